@@ -2,7 +2,7 @@
 # Builds Godwit's C code into $tools. deploy/setup.sh includes this file.
 #
 # With GODWIT_SANITIZE=1, all of it ends at undefined behaviour, and programs also at a wrong access to memory. The
-# address sanitizer cannot be loaded into CRIU or Node, and the fence could not lock its memory with it.
+# address sanitizer cannot be loaded into CRIU, Node or a static program, and the fence could not lock its memory with it.
 
 c=$repo/agent/c
 warnings=(-Wall -Wextra -Werror)
@@ -21,7 +21,7 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   set -- "$@" "${warnings[@]}"
   if [ "${GODWIT_SANITIZE:-}" = 1 ]; then
     set -- "$@" -g -fsanitize=undefined -fsanitize-undefined-trap-on-error
-    [[ $output = *.so || $name = fence ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
+    [[ $output = *.so || $name = fence || $name = relay ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
   fi
   recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
   [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
@@ -66,5 +66,6 @@ build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent"
   -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/bind.c"
+build relay bin/godwit-relay "connects a container's command with 'godwit run'" "$c/relay/relay.c" -static -s
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
 rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}

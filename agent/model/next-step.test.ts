@@ -315,3 +315,24 @@ describe("a container is left alone", () => {
     expect(look(owner(), { ...running, following: { migrationId: "m1", from: "n1" } })).toBe(false);
   });
 });
+
+test("a paused container is neither checkpointed, rehearsed nor given up, and a kill cuts a stop short", () => {
+  const paused = order(Role.OWNER, { paused: true, checkpoint: { id: "c1" } });
+  const held = { record: { paused: true, health: HealthState.UNHEALTHY } };
+  expect(step(paused, running)).toBe("pause");
+  expect(step(paused, running, held)).toBe("none");
+  expect(step(order(Role.OWNER), running, held)).toBe("unpause");
+  expect(step(order(Role.SOURCE, { migration: { id: "m1", copy: true } }), running, held)).toBe("unpause");
+  const observed = {
+    record: record(running, { paused: true }),
+    failedMigrations: new Set<string>(),
+    nowMs: 0,
+  };
+  expect(isLeftAlone(order(Role.OWNER, { paused: true }), observed)).toBe(false);
+  const stop = order(Role.OWNER, { desired: DesiredState.STOPPED });
+  expect(step(stop, running, held)).toBe("stop");
+  expect([stop, { ...stop, kill: true }].map((one) => interruption({ kind: "stop" }, one))).toEqual([
+    "none",
+    "abort",
+  ]);
+});

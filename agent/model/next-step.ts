@@ -17,6 +17,8 @@ export type Step =
   | { readonly kind: "wait"; readonly untilMs: number }
   | { readonly kind: "start" }
   | { readonly kind: "stop" }
+  /** Freeze the container for a user, or let it run again. */
+  | { readonly kind: "pause" | "unpause" }
   /** End the container at once and delete everything, including its writable layer. */
   | { readonly kind: "remove" }
   /** Target: prepare, receive, restore, hold the container, and run it once the log says so. */
@@ -113,6 +115,8 @@ function sourceStep(desired: DesiredAllocation, observed: Observation, migration
   // The same rules apply to a container that was stopped for a cold move.
   if (status?.kind === "halted")
     return status.migrationId !== migrationId || mayResumeAlone(status) ? { kind: "start" } : NONE;
+  // The move was ordered before this host heard that a pause has ended.
+  if (observed.record?.paused === true) return { kind: "unpause" };
   if (
     status?.kind === "running" &&
     desired.migration?.copy === true &&
@@ -166,6 +170,8 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
       if (desired.desired === DesiredState.STOPPED) return { kind: "stop" };
       if (desired.restartGeneration > record.restartGeneration) return { kind: "stop" };
       if (desired.spec !== undefined && isAmended(record.spec, desired.spec)) return { kind: "amend" };
+      if (desired.paused === true) return record.paused === true ? NONE : { kind: "pause" };
+      if (record.paused === true) return { kind: "unpause" };
       if (
         record.health === HealthState.UNHEALTHY &&
         record.spec.restart !== RestartPolicy.NEVER &&
@@ -207,7 +213,7 @@ export function isLeftAlone(desired: DesiredAllocation | undefined, observed: Ob
   if (desired.migration !== undefined || desired.checkpoint !== undefined) return false;
   const { status } = record;
   if (status.kind !== "running" && status.kind !== "frozen") return false;
-  if (lacksMemory(status)) return false;
+  if (lacksMemory(status) || record.paused === true) return false;
   const { init, startedAtMs } = status;
   const running = { ...record, status: { kind: "running", init, startedAtMs } } as const;
   return nextStep(desired, { ...observed, record: running }).kind === "none";
@@ -243,6 +249,10 @@ export function restartInMs(
   return isComing ? leftDelayMs(status.startAtMs, nowMs, spec.backoff) : 0;
 }
 
+/** Whether the container is to be stopped by SIGKILL, without the stop signal. */
+export const isKilled = (desired: DesiredAllocation | undefined): boolean =>
+  desired?.kill === true && desired.desired === DesiredState.STOPPED;
+
 const startOrStop = (desired: DesiredAllocation): Step => ({
   kind: desired.desired === DesiredState.RUNNING ? "start" : "stop",
 });
@@ -271,6 +281,9 @@ export function interruption(step: Step, desired: DesiredAllocation | undefined)
       return desired?.role === Role.SOURCE && migrationId === step.migrationId ? "none" : "abort";
     case "checkpoint":
       return desired?.role === Role.OWNER && desired.checkpoint?.id === step.checkpointId ? "none" : "abort";
+    case "stop":
+      // This cuts the grace period short.
+      return isKilled(desired) ? "abort" : "none";
     case "restore":
       return desired?.role === Role.OWNER && desired.desired === DesiredState.RUNNING ? "none" : "abort";
     case "start": {

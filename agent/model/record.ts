@@ -26,6 +26,8 @@ export interface ContainerRecord {
   readonly recentRestarts?: number;
   /** Undefined means that the container has no health check, or has not been checked yet. */
   readonly health?: HealthState;
+  /** A user has paused the container, so nothing but a stop may thaw it. */
+  readonly paused?: boolean;
   readonly status: RecordStatus;
 }
 

@@ -39,6 +39,10 @@ export const Feature = {
   olderDumps: "older-dumps",
   /** The agent follows MigrationOrder.stoppedWith. */
   stoppedMoves: "stopped-moves",
+  /** The agent pauses and kills containers, and sends them signals. */
+  signals: "signals",
+  /** The agent runs commands below a relay; see `hasRelay`. */
+  relay: "attach",
   /** Limits that the host can enforce; see rates.ts. */
   diskQuota: "disk-quota",
   ioRates: "io-rates",
@@ -53,6 +57,13 @@ export const Feature = {
   cgroupV2: "cgroup-v2",
 } as const;
 
+/** A container has the program of agent/c/relay at this path. */
+export const RELAY_PROGRAM = "/dev/relay";
+
+/** Whether the container's command runs below a relay, to which clients can attach. */
+export const hasRelay = (sandbox: Pick<Sandbox, "attached" | "interactive" | "tty"> | undefined): boolean =>
+  sandbox?.tty === true || sandbox?.interactive === true || sandbox?.attached === true;
+
 export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
   sandbox === undefined
     ? []
@@ -61,6 +72,7 @@ export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
         ...(sandbox.system ? [Feature.system] : []),
         ...(sandbox.lxcfs ? [Feature.lxcfs] : []),
         ...(sandbox.nameServers.length > 0 ? [Feature.nameServers] : []),
+        ...(hasRelay(sandbox) ? [Feature.relay] : []),
       ];
 
 /** The devices that a container may ask for. They have the same numbers on every host, and no hardware behind them. */

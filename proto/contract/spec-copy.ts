@@ -19,6 +19,8 @@ export function specOfCopy(original: ContainerSpec, name: string, node: string):
     imageDigest: "",
     failover: isImplied ? FailoverPolicy.UNSPECIFIED : original.failover,
     noHealthcheck: original.health === undefined,
+    // No client waits for the copy's output.
+    ...(original.sandbox?.attached === true && { sandbox: { ...original.sandbox, attached: undefined } }),
     ...(name === original.name
       ? {}
       : { hostname: "", ports: [], networking: withOwnAddresses(original.networking) }),

@@ -31,6 +31,8 @@ export const directorySubject = (node: string): string => `godwit.node.${node}.d
 export const nodeOf = (subject: string): string => subject.split(".")[2] ?? "";
 export const execSubject = (node: string): string => `godwit.node.${node}.exec`;
 export const logsSubject = (node: string): string => `godwit.node.${node}.logs`;
+/** Takes signals for the node's containers; see SignalQuestion. */
+export const signalSubject = (node: string): string => `godwit.node.${node}.signal`;
 /** Takes the input frames of one exec session. */
 export const execInputSubject = (node: string, session: string): string =>
   `godwit.node.${node}.exec.${session}`;

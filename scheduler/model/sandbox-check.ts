@@ -1,7 +1,7 @@
 /** Checks a container's sandbox: its capabilities, mounts and kernel settings. */
 
 import { isIpv4 } from "../../shared/net/ipv4.ts";
-import { ALL_CAPABILITIES, CAPABILITIES, OPTIONAL_DEVICES } from "../../proto/contract/sandbox.ts";
+import { ALL_CAPABILITIES, CAPABILITIES, hasRelay, OPTIONAL_DEVICES } from "../../proto/contract/sandbox.ts";
 import {
   type ContainerSpec,
   MigrationPolicy,
@@ -104,5 +104,9 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
       "with --no-cures, a live move would make systemd lose track of its services: add --migration cold",
     );
   if (system && init) throw invalid("a system container has an init of its own: leave out --init");
+  if (system && hasRelay(sandbox))
+    throw invalid(
+      "nothing can attach to the init of a system container: run it with -d, and use 'godwit enter'",
+    );
   if (system && user !== "") throw invalid("the init of a system container runs as root: leave out --user");
 };

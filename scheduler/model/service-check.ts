@@ -51,6 +51,8 @@ export const checkServiceSpec = (spec: ServiceSpec): void => {
     throw invalid(`the template of ${name} must not have a name: Godwit names the containers`);
   if (template.node !== "")
     throw invalid(`the template of ${name} is pinned to a node: use a constraint instead`);
+  if (template.autoRemove === true || template.sandbox?.attached === true)
+    throw invalid(`the template of ${name} has --rm or --attach, which are only for single containers`);
   if (name.length > MAX_SERVICE_NAME)
     throw invalid(`the service name ${quoted(name)} is longer than ${MAX_SERVICE_NAME} characters`);
   checkSpec(ContainerSpec.fromPartial({ ...template, name }));

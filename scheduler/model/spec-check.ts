@@ -12,6 +12,7 @@ import {
   Image,
   type HealthCheck,
   type RestartBackoff,
+  RestartPolicy,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
 import { isLabelKey } from "../../proto/contract/node-labels.ts";
@@ -150,6 +151,8 @@ export const checkSpec = (spec: ContainerSpec): void => {
   for (const [key] of labels) checkLabelKey(key);
   const limits = spec.limits === undefined ? undefined : limitsFault(spec.limits);
   if (limits !== undefined) throw invalid(limits);
+  if (spec.autoRemove === true && spec.restart !== RestartPolicy.NEVER)
+    throw invalid("a container that is removed when it ends (--rm) cannot have a restart policy");
   checkPlacementRules(spec);
   checkSandbox(spec);
   checkVolumeMounts(spec);

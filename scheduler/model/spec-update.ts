@@ -47,6 +47,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
   hostname: "never",
   sandbox: "never",
   noCures: "never",
+  autoRemove: "never",
   keepEntrypoint: "never",
   noHealthcheck: "never",
   publishExposed: "never",

@@ -140,6 +140,8 @@ const allocationFor = (
   inheritsEpoch: role === Role.OWNER ? (container.allocation?.inheritsEpoch ?? 0) : 0,
   migration,
   ...(role === Role.OWNER ? checkpointOrders(cluster, container) : {}),
+  ...(container.allocation?.paused === true && { paused: true }),
+  ...(container.allocation?.kill === true && { kill: true }),
   discard: false,
   keptCopy: role === Role.OWNER && container.keptOrigin?.epoch === epoch ? container.keptOrigin.copy : "",
 });

@@ -76,6 +76,7 @@ export const idleness = (
   if (container.job !== undefined && allocation !== undefined && isOver(allocation.state))
     return { kind: "wait", why: "has ended, and is removed once its output is stored" };
   if (isResting(container)) return { kind: "stay", why: `stopped to make room for others: ${STAYS}` };
+  if (allocation?.paused === true) return { kind: "failed", why: "is paused: unpause or stop it first" };
   switch (allocation?.state) {
     case AllocationState.RUNNING:
       return stopping ? { kind: "wait", why: "is being stopped" } : undefined;

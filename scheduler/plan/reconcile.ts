@@ -21,7 +21,7 @@ import { PlannedUse } from "./placement/choose-node.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { planPreemptions } from "./placement/preemption.ts";
 import { planStolenHosts } from "./stolen-hosts.ts";
-import { planRemovals } from "./removal.ts";
+import { planAutoRemovals, planRemovals } from "./removal.ts";
 import { planReplicas } from "./replicas.ts";
 import { planServices } from "./services.ts";
 import { planReturns } from "./return.ts";
@@ -104,6 +104,7 @@ export const reconcile = (
       { nowMs: options.timeOfDayMs ?? nowMs, leaderSinceMs: observed.leaderSinceMs },
       options.newId,
     ),
+    ...planAutoRemovals(cluster, observed, nowMs),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {
       planned: disruptions,

@@ -70,6 +70,8 @@ interface ClusterIndex {
   /** The unplaced containers whose files are on a lost node and are not given up automatically; see failover.ts. */
   readonly stranded: Set<string>;
   readonly removing: Set<string>;
+  /** Containers that are removed when they have ended. */
+  readonly transient: Set<string>;
   /** Ids of migrations that are running or switched. */
   readonly moving: Set<string>;
   /** Ids of ended migrations, oldest end first (by time, then id). */
@@ -255,6 +257,8 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
   else index.backedUp.delete(id);
   if (sign === 1 && container.removing) index.removing.add(id);
   else index.removing.delete(id);
+  if (sign === 1 && spec?.autoRemove === true && !container.removing) index.transient.add(id);
+  else index.transient.delete(id);
   if (allocation !== undefined) {
     put(index.onNode, allocation.node, id);
     reserve(cluster, allocation.node, container, sign);
@@ -478,6 +482,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       checkpointsOf: new Map(),
       taking: new Set(),
       periodic: new Set(),
+      transient: new Set(),
       backedUp: new Set(),
       requests: new Set(given.recentRequests),
       placement: emptyPlacementIndex(),

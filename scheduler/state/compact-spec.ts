@@ -156,6 +156,9 @@ export class CompactSpec implements ContainerSpec {
   get checkpointEverySeconds(): ContainerSpec["checkpointEverySeconds"] {
     return this.#template.spec.checkpointEverySeconds;
   }
+  get autoRemove(): ContainerSpec["autoRemove"] {
+    return this.#template.spec.autoRemove;
+  }
   get failoverSaid(): ContainerSpec["failoverSaid"] {
     return this.#template.spec.failoverSaid;
   }

@@ -39,13 +39,14 @@ export const isGivenUp = (container: {
  */
 export const whyItWaits = (container: {
   readonly desired: Container["desired"];
-  readonly allocation?: Pick<Allocation, "epoch" | "state" | "exitCode"> | undefined;
+  readonly allocation?: Pick<Allocation, "epoch" | "state" | "exitCode" | "paused"> | undefined;
   readonly spec?: Pick<ContainerSpec, "failover" | "restart"> | undefined;
   readonly givenUpEpoch?: number;
 }): string | undefined => {
   const { allocation, desired, spec } = container;
   if (desired !== DesiredState.RUNNING) return "it was told to stop";
   if (isGivenUp(container)) return undefined;
+  if (allocation?.paused === true) return "it is paused";
   if (spec?.failover === FailoverPolicy.NEVER) return 'its failover policy is "never"';
   if (spec?.restart === RestartPolicy.NEVER) return 'its restart policy is "never"';
   const hasSucceeded = allocation?.state === AllocationState.EXITED && allocation.exitCode === 0;

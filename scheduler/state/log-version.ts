@@ -6,7 +6,7 @@
 import { GodwitError } from "../../shared/error.ts";
 import { isLoopbackPort, isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
+import { Feature, hasRelay } from "../../proto/contract/sandbox.ts";
 import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, type Image, Networking, Platform } from "../../proto/gen/godwit/v1/spec.ts";
@@ -101,6 +101,8 @@ export const checkKnownToAll = (
   if (isOfV0_2) checkUpgraded(logVersion, SINCE.v0_2);
   const isOfV0_3 =
     hasRootVolume({ volumes }) ||
+    hasRelay(sandbox) ||
+    rest.autoRemove !== undefined ||
     volumes.some(({ fileSystem, shared }) => fileSystem !== undefined || shared !== undefined) ||
     rest.keepUnhealthy !== undefined ||
     rest.networking?.aliases[0] !== undefined ||

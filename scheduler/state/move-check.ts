@@ -40,6 +40,8 @@ export const stoppedMoveCheck = ({ state }: Cluster, node: string): Outcome =>
 
 const runningCheck = (container: Container): Outcome => {
   const name = nameOf(container);
+  if (container.allocation?.paused === true)
+    return reject("refused", `${name} is paused, and would run after a move: unpause or stop it first`);
   if (container.allocation?.state !== AllocationState.RUNNING)
     return reject(
       "refused",

@@ -54,6 +54,7 @@ const indexAsText = (cluster: Cluster): string => {
     checkpointsOf: sets(index.checkpointsOf),
     taking: [...index.taking].toSorted(),
     periodic: [...index.periodic].toSorted(),
+    transient: [...index.transient].toSorted(),
     backedUp: [...index.backedUp].toSorted(),
     requests: [...index.requests],
     volumesOnNode: sets(index.volumes.onNode),

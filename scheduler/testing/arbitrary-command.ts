@@ -228,6 +228,7 @@ const plainCommand = fc.oneof(
       restartGeneration: fc.integer({ min: 0, max: 2 }),
     })
     .map(make("containerDesiredSet")),
+  fc.record({ id, paused: fc.boolean() }).map(make("containerPauseSet")),
   fc.record({ id, force: fc.boolean() }).map(make("containerRemoveRequested")),
   fc.record({ id }).map(make("containerRemoved")),
   { weight: 10, arbitrary: fc.record({ containerId: id, node, epoch }).map(make("allocationPlaced")) },

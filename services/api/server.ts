@@ -215,7 +215,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...backupHandlers(calls, backups),
     ...balanceHandlers(calls, balance),
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
-    ...containerHandlers(calls, new ContainerService(scheduler)),
+    ...containerHandlers(calls, new ContainerService(scheduler, connection)),
     ...eventHandlers(calls, scheduler),
     ...failoverHandlers(calls, scheduler),
     ...imageHandlers(calls, images),

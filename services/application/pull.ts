@@ -131,11 +131,14 @@ export async function pullMissingImages(
   names: readonly string[],
   options: {
     readonly project: string | undefined;
+    /** Pulls them even if the cluster has them. */
+    readonly again?: boolean;
     readonly signal: AbortSignal;
     readonly onPull: (name: string) => void;
   },
 ): Promise<ImageInfo[]> {
-  const missing = await missingImages(api, names.filter(mayPull), options.project);
+  const wanted = names.filter(mayPull);
+  const missing = options.again === true ? wanted : await missingImages(api, wanted, options.project);
   if (missing.length === 0) return [];
   const { grants } = await api.call("whoAmI", {});
   const project = hasRight(grants, "run") ? undefined : options.project;

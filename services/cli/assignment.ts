@@ -15,3 +15,14 @@ export function addAssignment(
   if (at < 1) throw new GodwitError("invalid", `invalid ${what} ${JSON.stringify(text)}; use NAME=VALUE`);
   return { ...before, [text.slice(0, at)]: text.slice(at + 1) };
 }
+
+/** Like `addAssignment`. A name alone gets its value from `environment`, and is left out if it has none there. */
+export function addVariable(
+  text: string,
+  before: { readonly [name: string]: string },
+  environment: { readonly [name: string]: string | undefined },
+): { [name: string]: string } {
+  if (!/^[^\s=]+$/.test(text)) return addAssignment(text, before, "variable");
+  const value = Object.hasOwn(environment, text) ? environment[text] : undefined;
+  return value === undefined ? { ...before } : { ...before, [text]: value };
+}

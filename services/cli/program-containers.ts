@@ -3,13 +3,11 @@
 import { Option, type Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import { addAssignment } from "./assignment.ts";
+import { addVariable } from "./assignment.ts";
 import { logOptions } from "./log-flags.ts";
 import type { OutputFormat } from "./output.ts";
+import { addEndVerbs, addRunVerb } from "./program-run.ts";
 import { parseDurationMs, parseRate } from "./quantity.ts";
-import { containerOptions, specFromFlags } from "./settings/container.ts";
-import type { GivenFlags } from "./settings/field.ts";
-import { flagsInOrder } from "./settings/order.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import { parseMode } from "./shape/words.ts";
 
@@ -20,57 +18,49 @@ interface Common {
   readonly api?: string;
   readonly output: OutputFormat;
 }
-interface RunFlags extends Common {
-  readonly detach: boolean;
-  readonly dryRun: boolean;
-}
 
-const variable = (text: string, before: Assignments): Assignments => addAssignment(text, before, "variable");
+const variable = (text: string, before: Assignments): Assignments => addVariable(text, before, process.env);
 const NOTHING: Assignments = {};
 
+const formatOption = (flags: string, example: string): Option =>
+  new Option(`${flags} <template>`, `print each by a template as Docker's, such as ${example}`).conflicts(
+    "output",
+  );
+
 export function addContainerVerbs(program: Command): void {
-  const run = program
-    .command("run")
-    .description("start a container and wait until it runs")
-    .argument("<name>")
-    .argument("<image>")
-    .argument("[command...]", "replaces the image's command; put it after --")
-    .action(async (name: string, image: string, command: string[], _: unknown, self: Command) => {
-      const flags = self.optsWithGlobals<RunFlags & GivenFlags>();
-      const spec = { ...specFromFlags(flags), name, image, command };
-      if (flags.dryRun) {
-        const { planRun } = await import("./verb/placement.ts");
-        await planRun(spec, flags);
-      } else {
-        const { run } = await import("./verb/run.ts");
-        await run(spec, flags);
-      }
-    });
-  const dryRun = new Option(
-    "--dry-run",
-    "only show where it would be placed, and why not on the other nodes",
-  ).default(false);
-  const options = [...containerOptions, dryRun, detachOption(), outputOption(), apiOption()];
-  for (const option of flagsInOrder(options)) run.addOption(option);
+  addRunVerb(program);
   program
     .command("ps")
     .description("list containers")
     .option("--node <name>", "only containers on this node")
+    .option("--project <name>", "only containers of this project")
+    .option("-a, --all", "with -q or --format, also those that have ended; the table always has them", false)
+    .addOption(
+      new Option("-q, --quiet", "print only their ids").default(false).conflicts(["output", "format"]),
+    )
+    .option(
+      "-f, --filter <key=value>",
+      "only those with this name, id, label, status, exited, health, ancestor, volume, network, publish, node or service; can be repeated",
+      (text: string, before: readonly string[]) => [...before, text],
+      [],
+    )
+    .addOption(formatOption("--format", "'{{.Names}} {{.Status}}'"))
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (_: unknown, self: Command) => {
-      const { ps } = await import("./verb/inspect.ts");
-      await ps(self.optsWithGlobals<Common & { node?: string }>());
+      const { ps } = await import("./verb/ps.ts");
+      await ps(self.optsWithGlobals());
     });
   program
     .command("inspect")
-    .description("show the settings and state of a container")
-    .argument("<name>")
+    .description("show the settings and state of containers")
+    .argument("<names...>")
+    .addOption(formatOption("-f, --format", "'{{.State.ExitCode}}'"))
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { inspect } = await import("./verb/inspect.ts");
-      await inspect(name, self.optsWithGlobals<Common>());
+    .action(async (names: string[], _: unknown, self: Command) => {
+      const { inspect } = await import("./verb/ps.ts");
+      await inspect(names, self.optsWithGlobals());
     });
   program
     .command("why")
@@ -163,6 +153,36 @@ export function addContainerVerbs(program: Command): void {
         await act(action, names, flags);
       });
   }
+  program
+    .command("kill")
+    .description("stop containers at once by SIGKILL, or send them another signal")
+    .argument("<names...>")
+    .option(
+      "-s, --signal <signal>",
+      "such as HUP, SIGUSR1 or 15; if that ends one, its restart policy applies",
+      "KILL",
+    )
+    .addOption(detachOption())
+    .addOption(apiOption())
+    .action(async (names: string[], _: unknown, self: Command) => {
+      const { kill } = await import("./verb/signal.ts");
+      await kill(names, self.optsWithGlobals());
+    });
+  for (const [action, text] of [
+    ["pause", "freeze the processes of containers; they do not move until they are unpaused"],
+    ["unpause", "let paused containers run again"],
+  ] as const)
+    program
+      .command(action)
+      .description(text)
+      .argument("<names...>")
+      .addOption(detachOption())
+      .addOption(apiOption())
+      .action(async (names: string[], _: unknown, self: Command) => {
+        const { setPaused } = await import("./verb/signal.ts");
+        await setPaused(action, names, self.optsWithGlobals());
+      });
+  addEndVerbs(program);
   program
     .command("rm")
     .description("remove containers and their files")

@@ -1,6 +1,6 @@
 /** Defines the verbs and flags of the `godwit` command. The code of a verb is loaded only when it is used. */
 
-import { Command, CommanderError } from "commander";
+import { Command, type CommanderError } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { addAccessVerbs } from "./program-access.ts";
@@ -48,7 +48,7 @@ export function makeProgram(): Command {
     .version(`godwit ${VERSION}`, "-V, --version", "show the version of this command")
     .addOption(apiOption())
     .enablePositionalOptions()
-    .showSuggestionAfterError(true)
+    .showSuggestionAfterError(false)
     .addHelpText(
       "after",
       "\nExit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule or a budget, 4 'diff' found changes,\n5 'status --check' found warnings.",
@@ -68,11 +68,27 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
   try {
     await program.parseAsync([...argv], { from: "user" });
   } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
+    if (!(error instanceof Misuse)) throw error;
+    const { cause, command } = error;
     // Help and version exit with 0 and were printed; everything else that commander throws is wrong usage.
-    if (error.exitCode === 0) return;
-    if (error.code === "commander.help") throw new ExitWith(EXIT.usage);
-    throw new ExitWith(EXIT.usage, `${error.message.replace(/^error: /, "")}; see 'godwit --help'`);
+    if (cause.exitCode === 0) return;
+    if (cause.code === "commander.help") throw new ExitWith(EXIT.usage);
+    const { respelled, usageMessage } = await import("./usage-error.ts");
+    const other = cause.code === "commander.unknownCommand" ? respelled(argv, command) : undefined;
+    if (other === undefined) throw new ExitWith(EXIT.usage, usageMessage(cause, command));
+    await runProgram(other);
+  }
+}
+
+/** Commander has ended, at this command. */
+class Misuse extends Error {
+  override readonly cause: CommanderError;
+  readonly command: Command;
+
+  constructor(cause: CommanderError, command: Command) {
+    super(cause.message);
+    this.cause = cause;
+    this.command = command;
   }
 }
 
@@ -84,7 +100,9 @@ function quieten(command: Command): void {
     optionDescription: (option) => option.description,
     argumentDescription: (argument) => argument.description,
   });
-  command.exitOverride();
+  command.exitOverride((cause) => {
+    throw new Misuse(cause, command);
+  });
   command.configureOutput({ outputError: () => undefined });
   for (const child of command.commands) quieten(child);
 }

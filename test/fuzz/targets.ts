@@ -8,6 +8,7 @@ import type { Target } from "./target.ts";
 /** Targets closest to containers come first. */
 const TARGETS: Readonly<Record<string, () => Promise<{ readonly target: Target }>>> = {
   layer: () => import("./targets/layer.ts"),
+  habits: () => import("./targets/habits.ts"),
   log: () => import("./targets/log.ts"),
   proc: () => import("./targets/proc.ts"),
   packets: () => import("./targets/packets.ts"),

@@ -18,6 +18,8 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "container.failed": "Its node could not run it.",
     "container.start": "A start or a restart was requested.",
     "container.stop": "A stop was requested.",
+    "container.pause": "A pause was requested.",
+    "container.unpause": "The end of a pause was requested.",
     "container.updated": "Its settings or its name changed; the message names the settings.",
     "container.preempted": "It was stopped to make room for a container of higher priority.",
     "container.released": "It no longer reserves room on its node, and waits for room to start again.",

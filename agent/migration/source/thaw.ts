@@ -41,7 +41,7 @@ export async function thawAfterDump(runtime: ContainerRuntime, record: Container
 function resume(runtime: ContainerRuntime, record: ContainerRecord, plug: NetworkPlug): void {
   plug.plugIn();
   runtime.cgroup.limitCpu(record.spec.limits?.cpuMillis ?? 0);
-  runtime.cgroup.thaw();
+  if (record.paused !== true) runtime.cgroup.thaw();
 }
 
 const TRACE_DEADLINE_MS = 60_000;

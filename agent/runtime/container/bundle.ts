@@ -1,6 +1,7 @@
 /** Generates the config.json of a container's OCI bundle from its spec and image. Pure. */
 
 import { shortName } from "../../../proto/contract/full-names.ts";
+import { hasRelay, RELAY_PROGRAM } from "../../../proto/contract/sandbox.ts";
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { signalNumber } from "../../../shared/linux/signals.ts";
 import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
@@ -23,6 +24,8 @@ export interface ProvidedMount {
 /** Everything on which a bundle's config.json depends. The caller chooses paths and ids. */
 export interface BundleInputs {
   readonly spec: ContainerSpec;
+  /** Whether the container has never run. Only then does a relay wait for its client. */
+  readonly isFirstStart?: boolean;
   readonly image: ImageConfig;
   readonly rootfs: string;
   readonly provided: readonly ProvidedMount[];
@@ -75,6 +78,7 @@ export const hostNameOf = (spec: ContainerSpec): string => spec.hostname || shor
 /** Returns the environment as K=V. The spec's variables override the image's. */
 export function environmentOf(spec: ContainerSpec, image: ImageConfig): string[] {
   const merged = new Map<string, string>();
+  if (spec.sandbox?.tty === true) merged.set("TERM", "xterm");
   for (const entry of [DEFAULT_PATH, ...(isGuest(spec) ? GUEST_ENVIRONMENT : []), ...image.env]) {
     const at = entry.indexOf("=");
     if (at > 0) merged.set(entry.slice(0, at), entry.slice(at + 1));
@@ -102,6 +106,13 @@ export function stopSignalOf(spec: ContainerSpec, image: ImageConfig | undefined
  */
 export const ORDINARY_OOM_SCORE = 0;
 
+/** Returns the words before the command. A relay does the work of an init too. */
+function launcherOf({ isFirstStart, spec: { sandbox } }: BundleInputs): string[] {
+  if (!hasRelay(sandbox)) return sandbox?.init === true ? [INIT_PROGRAM, "--"] : [];
+  const modes = [sandbox?.tty && "t", sandbox?.interactive && "i", sandbox?.attached && isFirstStart && "a"];
+  return [RELAY_PROGRAM, "serve", `-${modes.filter(Boolean).join("")}`];
+}
+
 export function ociConfig(inputs: BundleInputs): object {
   const { spec, image } = inputs;
   const { limits, sandbox } = spec;
@@ -111,7 +122,7 @@ export function ociConfig(inputs: BundleInputs): object {
     process: {
       terminal: false,
       user: { uid: inputs.user.uid, gid: inputs.user.gid, additionalGids: inputs.user.additionalGids },
-      args: [...(sandbox?.init === true ? [INIT_PROGRAM, "--"] : []), ...commandOf(spec, image)],
+      args: [...launcherOf(inputs), ...commandOf(spec, image)],
       env: environmentOf(spec, image),
       cwd: spec.workingDir || image.workingDir || "/",
       ...restrictionsOf(spec, inputs.mostOpenFiles),

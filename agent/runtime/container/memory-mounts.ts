@@ -12,9 +12,10 @@ import {
 import { basename, dirname } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { hasRelay, RELAY_PROGRAM } from "../../../proto/contract/sandbox.ts";
 import { MAX_SECRET_BYTES, MAX_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { findProgram } from "../../config.ts";
+import { findOwnProgram, findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { makeNode } from "../../native/files.ts";
 import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
@@ -193,6 +194,12 @@ function fillDev(spec: ContainerSpec, dev: string): void {
   // Copy tini, so that it moves with the container: another host may have another version.
   if (spec.sandbox?.init === true)
     copyFileSync(findProgram("tini-static"), `${dev}/${basename(INIT_PROGRAM)}`);
+  if (hasRelay(spec.sandbox)) {
+    const relay = findOwnProgram("relay");
+    if (relay === undefined)
+      throw new GodwitError("refused", "agent/c/relay is not built here; run deploy/setup.sh");
+    copyFileSync(relay, `${dev}/${basename(RELAY_PROGRAM)}`);
+  }
   const root = rootIdOf(spec);
   for (const name of readdirSync(dev)) lchownSync(`${dev}/${name}`, root, root);
 }

@@ -296,6 +296,7 @@ export class ContainerRuntime {
     }
     const bundle = ociConfig({
       spec: record.spec,
+      isFirstStart: record.epoch === 1 && record.restarts + record.restartGeneration === 0,
       image: config,
       rootfs: reachablePath(record.spec, this.paths, rootfs),
       provided: [

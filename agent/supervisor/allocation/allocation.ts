@@ -23,6 +23,7 @@ import type { Errand } from "../../model/errand.ts";
 import {
   allowsErrand,
   belongsHere,
+  isKilled,
   isLeftAlone,
   nextStep,
   type Observation,
@@ -179,8 +180,10 @@ export class Allocation {
 
   /** Pid of the init process if the container runs and is not about to be frozen; otherwise undefined. */
   get livingInit(): number | undefined {
-    const { status } = this.#container;
-    return status?.kind === "running" && !this.#currentStep.freezes ? status.init.pid : undefined;
+    const { isPaused, status } = this.#container;
+    return status?.kind === "running" && !isPaused && !this.#currentStep.freezes
+      ? status.init.pid
+      : undefined;
   }
 
   sight(findingsOf: (id: string, initPid: number) => Findings | undefined): Sight | undefined {
@@ -390,7 +393,12 @@ export class Allocation {
         await this.#lifecycle.start(this.#wanted(), this.#currentStep.signal);
         return this.#account.startedAfterSwitch(this.#desired);
       case "stop":
-        return await this.#lifecycle.stop(this.#currentStep.signal);
+        return await this.#lifecycle.stop(this.#currentStep.signal, isKilled(this.#desired));
+      case "pause":
+        return await this.#lifecycle.pause(this.#currentStep.signal);
+      case "unpause":
+        this.#container.setPaused(false);
+        return this.#fenceRecovery.thawIfHeld();
       case "remove":
         return await this.#remove();
       case "checkpoint": {

@@ -47,7 +47,7 @@ export class BriefFreeze {
       wasStill = isLeftAlone() && runtime.cgroup.isFrozen();
     } finally {
       // Otherwise a move or the fence has taken the container over, and decides whether it runs again.
-      if (isLeftAlone() && this.#isOurs()) runtime.cgroup.thaw();
+      if (isLeftAlone() && this.#isOurs()) this.#container.thaw();
       await working?.catch(() => undefined);
     }
     if (!wasStill) throw new GodwitError("unavailable", "its container ran while the snapshots were taken");

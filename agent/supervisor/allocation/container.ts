@@ -78,6 +78,7 @@ export class RecordedContainer {
   found(status: RecordStatus): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a status without a record");
     this.#record = { ...this.#record, status: keepKnown(this.#record.status, status) };
+    if (status.kind === "stopped" && this.isPaused) this.#record = { ...this.#record, paused: false };
     this.#persist();
     this.changed();
   }
@@ -87,6 +88,23 @@ export class RecordedContainer {
     this.#record = { ...this.#record, health };
     this.#persist();
     this.changed();
+  }
+
+  get isPaused(): boolean {
+    return this.#record?.paused === true;
+  }
+
+  /** A container that fills the disk can be paused too, so the record may be written later. */
+  setPaused(paused: boolean): void {
+    if (this.#record === undefined) throw new GodwitError("internal", "a pause without a record");
+    this.#record = { ...this.#record, paused };
+    this.#persist();
+    this.changed();
+  }
+
+  /** Ends a freeze, unless a user has paused the container. */
+  thaw(): void {
+    if (!this.isPaused) this.runtime.cgroup.thaw();
   }
 
   /** Retries a failed write of the record. Cheap; called regularly. */

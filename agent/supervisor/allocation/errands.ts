@@ -59,7 +59,7 @@ export class Errands {
       undo.defer(() => {
         // After other orders or a lost lease, the next step decides whether this copy may run again.
         if (step.aborted || host.fence.isClosed) return;
-        runtime.cgroup.thaw();
+        this.#container.thaw();
         this.#container.found(running);
       });
       const why = `it would be frozen for more than ${limitMs} ms; stop it first, or raise its blackout budget`;

@@ -45,8 +45,7 @@ export class FenceRecovery {
     const isUnsent = status?.kind === "running" || (status?.kind === "frozen" && mayResumeAlone(status));
     if (this.#currentStep.freezes && isUnsent) this.#endCopy();
     // A container that is frozen for a move may be thawed only by the step that froze it.
-    else if (isOurs && !this.#currentStep.freezes && status?.kind !== "frozen")
-      this.#container.runtime.cgroup.thaw();
+    else if (isOurs && !this.#currentStep.freezes && status?.kind !== "frozen") this.#container.thaw();
     return isOurs && status?.kind === "running";
   }
 
@@ -54,7 +53,7 @@ export class FenceRecovery {
   thawIfHeld(): void {
     const { host, runtime, status } = this.#container;
     if (host.fence.isClosed || status?.kind !== "running") return;
-    if (this.#verdicts.isOurs() && runtime.cgroup.isFrozen()) runtime.cgroup.thaw();
+    if (this.#verdicts.isOurs() && runtime.cgroup.isFrozen()) this.#container.thaw();
   }
 
   /**
@@ -65,7 +64,7 @@ export class FenceRecovery {
   #endCopy(): void {
     const { cgroup } = this.#container.runtime;
     this.#currentStep.abort(new GodwitError("unavailable", "the host's lease ended during the move"));
-    if (this.#verdicts.isOurs()) cgroup.thaw();
+    if (this.#verdicts.isOurs()) this.#container.thaw();
     else if (this.#verdicts.isToGo())
       cgroup.killAll().catch((error: unknown) => {
         this.#container.logger.error(

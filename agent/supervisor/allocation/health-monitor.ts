@@ -46,7 +46,7 @@ export class HealthMonitor {
   follow(): void {
     const { record } = this.#container;
     const status = record?.status;
-    const init = status?.kind === "running" ? status.init : undefined;
+    const init = status?.kind === "running" && !this.#container.isPaused ? status.init : undefined;
     const check = record?.spec.health;
     const watched = this.#watched;
     if (

@@ -96,14 +96,23 @@ export class Lifecycle {
     }
   }
 
-  async stop(signal: AbortSignal): Promise<void> {
+  /** The pause is recorded last, because the report then tells the user that nothing runs any more. */
+  async pause(signal: AbortSignal): Promise<void> {
+    await this.#container.runtime.cgroup.freeze(signal);
+    this.#container.setPaused(true);
+  }
+
+  /** @param kills whether the processes get SIGKILL at once, without the stop signal */
+  async stop(signal: AbortSignal, kills: boolean): Promise<void> {
     const { record, runtime } = this.#container;
     const status = record?.status;
     if (record === undefined || status === undefined) return;
     let exitCode = 0;
     if (status.kind === "running" || status.kind === "halted") {
+      if (kills) await runtime.cgroup.killAll();
+      if (this.#container.isPaused) this.#container.setPaused(false);
       await runtime.stop(record, status.init, signal);
-      exitCode = (await this.#exitCode(status.init.pid)) ?? 0;
+      exitCode = (await this.#exitCode(status.init.pid)) ?? (kills ? KILLED : 0);
     } else await runtime.tearDown();
     this.#container.recover();
     this.#container.found({ kind: "stopped", exitCode, failed: false, message: "stopped", startAtMs: 0 });

@@ -23,7 +23,7 @@ export function observe(
   return {
     containerId: record.containerId,
     epoch: record.epoch,
-    state: stateOf(status, step),
+    state: record.paused === true ? AllocationState.FROZEN : stateOf(status, step),
     exitCode: status.kind === "stopped" ? status.exitCode : 0,
     restarts: record.restarts,
     message: status.kind === "stopped" ? shorten(status.message, LONGEST_WORDS) : "",

@@ -12,6 +12,7 @@ import { fencedStorageFeature, storageFeature } from "../../../proto/contract/vo
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
+import { findOwnProgram } from "../../config.ts";
 import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
@@ -77,6 +78,8 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.olderDumps]: true,
     [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
+    [Feature.signals]: true,
+    [Feature.relay]: findOwnProgram("relay") !== undefined,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,

@@ -166,6 +166,7 @@ export function warnOfLacks(host: AgentContext): void {
     "crowd",
     "many threads, processes and connections move slowly, and locks on mapped files are lost",
   );
+  need(findOwnProgram("relay"), "relay", "no container that a client attaches to can run here");
   need(socketsProgram, "sockets/sockets.c", "sockets lose settings and multicast groups in moves");
   need(
     bindProgram && platform.xsaveBytes > 0,

@@ -7,6 +7,7 @@ import type { AgentContext } from "../agent-context.ts";
 import { serveLayers } from "../../commit/layer-service.ts";
 import { serveKept } from "../../runtime/kept/kept-service.ts";
 import { serveLogs } from "../../sessions/logs/logs-service.ts";
+import { serveSignals } from "../../sessions/signal-service.ts";
 import { hardLimit } from "../../../shared/linux/process.ts";
 import type { Node } from "./node.ts";
 import { keptCopiesOf } from "../../volumes/kept-copies.ts";
@@ -28,8 +29,9 @@ export function serveCommands(
       runcPath: runc.path,
       runcArguments: runc.globalArguments,
       lookup: (id) => {
-        const status = node.container(id)?.record?.status;
+        const { paused, status } = node.container(id)?.record ?? {};
         if (status === undefined) return undefined;
+        if (paused === true) return { state: "other", detail: "paused" };
         if (fence.isClosed) return { state: "frozen", detail: "frozen: its host has lost the scheduler" };
         if (status.kind === "running") return { state: "running", detail: "running" };
         return { state: status.kind === "frozen" ? "frozen" : "other", detail: status.kind };
@@ -86,6 +88,8 @@ export async function serveQuestions(
   );
   stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
   stack.use(serveVolumes(host));
+  const statusOf = (id: string) => node.container(id)?.record?.status;
+  stack.use(serveSignals({ connection, node: config.node, logger, statusOf }));
   stack.use(
     serveLayers(host, (id) => {
       const container = node.container(id);

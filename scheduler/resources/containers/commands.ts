@@ -15,6 +15,7 @@ import {
   type ContainerRemoveRequested,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isOver } from "../../model/allocation-state.ts";
 import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../../model/network.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { endBackupSeries } from "../../state/backup-series.ts";
@@ -172,6 +173,12 @@ export const containerDesiredSet = (
   reindex(cluster, container, () => {
     container.desired = set.desired;
     container.restartGeneration = set.restartGeneration;
+    const { allocation } = container;
+    if (allocation === undefined) return;
+    if (set.kill === true) allocation.kill = true;
+    else if (allocation.kill === true && set.desired === DesiredState.RUNNING) allocation.kill = undefined;
+    if (allocation.paused === true && (restarts || set.desired === DesiredState.STOPPED))
+      allocation.paused = undefined;
   });
   // The container is about to stop, so it does not count as available until it is seen running again.
   if (restarts && container.allocation !== undefined) container.allocation.readyAtMs = 0;
@@ -320,6 +327,8 @@ export const allocationObserved = (
     return reject("refused", `${nameOf(container)} is not on ${seen.node}, or has another epoch there`);
   const node = cluster.state.nodes[seen.node];
   if (node !== undefined && isFenced(node)) return reject("refused", `node ${seen.node} is lost`);
+  if (allocation.paused === true && (isOver(seen.state) || seen.restarts !== allocation.restarts))
+    reindex(cluster, container, () => (allocation.paused = undefined));
   observeState(allocation, seen);
   noteAttempt(cluster, container, atMs);
   if (hasRun(allocation)) noteVolumesMade(cluster, container);

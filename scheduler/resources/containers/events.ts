@@ -20,15 +20,21 @@ const OBSERVED: Partial<Record<AllocationState, string>> = {
 
 export const events: Events = {
   containerCreated: ({ spec }) => event("container.created", spec?.name ?? "", `from ${spec?.image ?? ""}`),
-  containerDesiredSet({ desired, id, restartGeneration }, cluster) {
+  containerDesiredSet({ desired, id, kill, restartGeneration }, cluster) {
     const stops = desired === DesiredState.STOPPED;
     const restarts = restartGeneration > (cluster.state.containers[id]?.restartGeneration ?? 0);
     const reason = `the container was ${stops ? "stopped" : "restarted"}`;
     return [
       ...(stops || restarts ? abortedFor(cluster, id, reason) : []),
-      event(stops ? "container.stop" : "container.start", containerName(cluster, id)),
+      event(
+        stops ? "container.stop" : "container.start",
+        containerName(cluster, id),
+        kill ? "by SIGKILL" : "",
+      ),
     ];
   },
+  containerPauseSet: ({ id, paused }, cluster) =>
+    event(paused ? "container.pause" : "container.unpause", containerName(cluster, id)),
   containerUpdated({ after, before }) {
     if (after === undefined || before === undefined) return [];
     // Values are left out, because variables may hold secrets.

@@ -38,6 +38,7 @@ import {
   newContainerCheck,
 } from "./commands.ts";
 import { events } from "./events.ts";
+import { containerPauseSet, signalsCheck } from "./pause.ts";
 import { containerUpdated } from "./update.ts";
 
 /**
@@ -163,6 +164,26 @@ export class ContainerOperations extends Operations {
     );
   }
 
+  /** Stops the container by SIGKILL, also if it is being stopped already. */
+  async kill(id: string): Promise<void> {
+    this.requires(SINCE.v0_3);
+    this.checkSignals(id);
+    const { restartGeneration } = knownContainer(this.cluster, id);
+    await this.propose(
+      command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration, kill: true }),
+    );
+  }
+
+  /** Throws if the container's agent is too old to send it signals. */
+  checkSignals(id: string): void {
+    allow(signalsCheck(this.cluster, knownContainer(this.cluster, id)));
+  }
+
+  async setPaused(id: string, paused: boolean): Promise<void> {
+    this.requires(SINCE.v0_3);
+    await this.propose(command("containerPauseSet", { id, paused }));
+  }
+
   async update({ after, before, id, restart }: ContainerUpdated): Promise<void> {
     if (before === undefined || after === undefined)
       throw new GodwitError("invalid", "an update needs the container's present spec and its new one");
@@ -197,6 +218,7 @@ export const containers = {
     allocationPlaced,
     containerCreated,
     containerDesiredSet,
+    containerPauseSet,
     containerRemoved,
     containerRemoveRequested,
     containerUpdated,

@@ -148,6 +148,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
   run: () => ({ spec: spec(fresh()) }),
   planRun: { spec: spec("shop-planned") },
   setDesired: { ...web, action: "start" },
+  signalContainer: { nameOrId: "shop-stopped", signal: "HUP" },
   removeContainer: web,
   exec: {
     part: {

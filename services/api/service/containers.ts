@@ -1,5 +1,6 @@
 /** Handles the API's calls about containers, except for exec and logs. */
 
+import type { NatsConnection } from "@nats-io/transport-node";
 import { withFullNames } from "../access/own-names.ts";
 import type {
   ContainerInfo,
@@ -11,26 +12,34 @@ import type {
   RemoveContainerResponse,
   RunRequest,
   SetDesiredRequest,
+  SignalContainerRequest,
   UpdateContainerRequest,
   WhyReport,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { signalNumber } from "../../../shared/linux/signals.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { demand, sight } from "../access/scope.ts";
 import { authorizeSpec, checkPrivileges } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
 import { follow } from "../follow.ts";
+import { sendSignal } from "../session/signal.ts";
 import { containerInfo } from "../view/container.ts";
 import { migrationInfo, type MigrationRecord } from "../view/migration.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
+const ACTIONS = ["start", "stop", "restart", "kill", "pause", "unpause"] as const;
+const isAction = (word: string): word is (typeof ACTIONS)[number] => ACTIONS.some((one) => one === word);
+
 export class ContainerService {
   readonly #scheduler: Scheduler;
+  readonly #connection: NatsConnection;
 
-  constructor(scheduler: Scheduler) {
+  constructor(scheduler: Scheduler, connection: NatsConnection) {
     this.#scheduler = scheduler;
+    this.#connection = connection;
   }
 
   async run(request: RunRequest): Promise<ContainerInfo> {
@@ -93,22 +102,39 @@ export class ContainerService {
 
   async setDesired(request: SetDesiredRequest): Promise<ContainerInfo> {
     const { action } = request;
-    if (action !== "start" && action !== "stop" && action !== "restart") {
+    if (!isAction(action)) {
       throw new GodwitError(
         "invalid",
-        `unknown action ${JSON.stringify(action)}; use start, stop or restart`,
+        `unknown action ${JSON.stringify(action)}; use start, stop, restart, kill, pause or unpause`,
       );
     }
     const { id } = findContainer(this.#scheduler.state(), request.nameOrId);
     if (request.anew === true) {
-      if (action === "stop")
+      if (action !== "start" && action !== "restart")
         throw new GodwitError(
           "invalid",
-          "a stop cannot also restart the container from its image; use start or restart",
+          `the action ${action} cannot also restart the container from its image; use start or restart`,
         );
       await this.#scheduler.failover.giveUpFiles(id);
-    } else await this.#scheduler.containers.setDesired(id, action);
+    } else if (action === "kill") await this.#scheduler.containers.kill(id);
+    else if (action === "pause" || action === "unpause")
+      await this.#scheduler.containers.setPaused(id, action === "pause");
+    else await this.#scheduler.containers.setDesired(id, action);
     return this.#info(id);
+  }
+
+  async signal(request: SignalContainerRequest, cancelled: AbortSignal): Promise<ContainerInfo> {
+    const { id } = findContainer(this.#scheduler.state(), request.nameOrId);
+    const signal = signalNumber(request.signal);
+    if (signal === undefined)
+      throw new GodwitError(
+        "invalid",
+        `unknown signal ${JSON.stringify(request.signal)}; use one such as HUP`,
+      );
+    // The signal may end the container, and with --rm remove it.
+    const before = this.#info(id);
+    await sendSignal(this.#scheduler, this.#connection, { containerId: id, signal }, cancelled);
+    return this.#view(id) ?? before;
   }
 
   async update({ nameOrId, ...change }: UpdateContainerRequest): Promise<ContainerInfo> {
@@ -172,6 +198,7 @@ export const containerHandlers = (calls: Calls, containers: ContainerService) =>
       calls.leaderStream((request, signal) => containers.watch(request, signal)),
     ],
     setDesired: [inProject("run"), calls.change((request) => containers.setDesired(request))],
+    signalContainer: [inProject("run"), calls.unary((request, signal) => containers.signal(request, signal))],
     updateContainer: [inProject("run"), calls.change((request) => containers.update(request))],
     removeContainer: [inProject("run"), calls.change((request) => containers.remove(request))],
   }) satisfies Handlers;

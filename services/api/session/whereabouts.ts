@@ -63,6 +63,11 @@ export async function runningPlace(
         case "pending":
         case "frozen":
           return undefined;
+        case "paused":
+          throw new GodwitError(
+            "refused",
+            `the container ${name} is paused; unpause it first ('godwit unpause ${name}')`,
+          );
         case "lost":
           throw new GodwitError(
             "unavailable",

@@ -28,6 +28,7 @@ type ContainerStateName =
   | "running"
   | "migrating"
   | "frozen"
+  | "paused"
   | "stopping"
   | "stopped"
   | "exited"
@@ -58,13 +59,15 @@ export function containerState(container: StateContainer, nodeLost: boolean): Co
     case AllocationState.RUNNING:
       return stop ? "stopping" : "running";
     case AllocationState.FROZEN:
-      return "frozen";
+      return allocation.paused === true ? "paused" : "frozen";
     case AllocationState.EXITED:
       return stop ? "stopped" : "exited";
     case AllocationState.FAILED:
       return "failed";
   }
 }
+
+const ENDED = new Set<AllocationState | undefined>([AllocationState.EXITED, AllocationState.FAILED]);
 
 const HEALTH: Readonly<Record<HealthState, string>> = {
   [HealthState.UNSPECIFIED]: "",
@@ -136,6 +139,7 @@ export function containerInfo(
       : { addresses: Addresses.fromPartial(container.addresses as Addresses) }),
     restarts: allocation?.restarts ?? 0,
     exitCode: allocation?.exitCode ?? 0,
+    ...(container.removing && ENDED.has(allocation?.state) && { hadEnded: true }),
     message: nodeLost && message === "" ? lostMessage(state, container, allocation?.node ?? "") : message,
     createdAtMs: container.createdAtMs,
     migrationId: container.migrationId,

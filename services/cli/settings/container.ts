@@ -10,7 +10,7 @@ import {
   MigrationPolicy,
   type RestartBackoff,
 } from "../../../proto/gen/godwit/v1/spec.ts";
-import { addAssignment } from "../assignment.ts";
+import { addAssignment, addVariable } from "../assignment.ts";
 import type { MapReader } from "../manifest/reader.ts";
 import { parseDurationMs, parseSeconds } from "../quantity.ts";
 import { FAILOVERS, parseFailover, parsePolicy, POLICIES, policyWord } from "../shape/words.ts";
@@ -98,8 +98,8 @@ export const CONTAINER: Table<Settings> = {
   env: {
     flag: flag(
       "-e, --env <name=value>",
-      "set an environment variable; can be repeated",
-      (text, before = {}) => addAssignment(text, before, "variable"),
+      "set an environment variable; a name alone passes on its value from here; can be repeated",
+      (text, before = {}) => addVariable(text, before, process.env),
     ),
     key: assignmentsKey("env"),
     absent: {},
@@ -129,7 +129,7 @@ export const CONTAINER: Table<Settings> = {
   networking,
   limits,
   labels: {
-    flag: flag("--label <name=value>", "add a label; can be repeated", (text, before = {}) =>
+    flag: flag("-l, --label <name=value>", "add a label; can be repeated", (text, before = {}) =>
       addAssignment(text, before, "label"),
     ),
     key: assignmentsKey("labels"),
@@ -242,8 +242,13 @@ export const CONTAINER: Table<Settings> = {
     key: textKey("backupKeep", `counts such as ${DEFAULT_KEEP}`),
     absent: "",
   },
-  // The following two are only for single containers. Those of services are placed by the scheduler, and have
-  // no files to preserve.
+  // The following are only for single containers. Those of services are placed and removed by the scheduler, and
+  // have no files to preserve.
+  autoRemove: {
+    flag: bareFlag("--rm", "remove it when it has ended, even if this command is gone by then", true),
+    key: undefined,
+    absent: undefined,
+  },
   node: {
     flag: flag("--node <name>", "start it on this node", String),
     key: undefined,

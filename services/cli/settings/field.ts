@@ -128,3 +128,14 @@ export const toggle = (name: string, given: Flag<boolean>): Field<boolean> => ({
   ),
   absent: false,
 });
+
+/** Like `toggle`, for a field that is absent when it is off. */
+export const optionalToggle = (name: string, given: Flag<boolean>): Field<boolean | undefined> => ({
+  flag: given,
+  key: key<boolean | undefined>(
+    name,
+    (map) => map.flag(name) || undefined,
+    (isOn) => isOn || undefined,
+  ),
+  absent: undefined,
+});

@@ -95,7 +95,7 @@ export const RATE_LIMITS: Table<Rates> = {
 /** In files, 0 has always meant "not given" for memory and pids, so only the word "none" removes them. */
 export const LIMITS: Table<Limits> = {
   memory: {
-    flag: flag("--memory <size>", "memory limit, such as 256m, or none", parseSizeOrNone),
+    flag: flag("-m, --memory <size>", "memory limit, such as 256m, or none", parseSizeOrNone),
     key: key(
       "memory",
       (map, name) =>

@@ -49,7 +49,7 @@ export const PLACEMENT: Table<Placement> = {
   },
   ports: {
     flag: flag(
-      "--publish <host:container>",
+      "-p, --publish <host:container>",
       "forward a port of every node to the container, such as 8080:80, 192.0.2.1:53:53/udp or 10000-12000; can be repeated",
       (text, before = []) => addPort(text, before),
     ),

@@ -2,7 +2,7 @@
 
 import { RestartPolicy, type RestartBackoff } from "../../../proto/gen/godwit/v1/spec.ts";
 import { parseDurationMs } from "../quantity.ts";
-import { parseRestart, RESTARTS, restartWord } from "../shape/words.ts";
+import { parseRestart, RESTART_ALIASES, RESTARTS, restartWord } from "../shape/words.ts";
 import { flag, flagsOf, fromKeys, key, sectionOf, type Field, type Table } from "./field.ts";
 import { durationKey } from "./keys.ts";
 
@@ -15,7 +15,7 @@ const RESTART: Table<Restart> = {
   policy: {
     flag: flag(
       "--restart <policy>",
-      "restart it when it ends: always (default), on-failure or never",
+      "restart it when it ends: always or unless-stopped, on-failure, never or no (default: always after NAME IMAGE, unless it is attached; else never)",
       parseRestart,
     ),
     key: key(
@@ -68,7 +68,9 @@ export const restart: Field<Restart> = {
         name,
         "always, on-failure or never, or a mapping with policy, initial, max and resetAfter",
         (word, mismatch) => {
-          const policy = Object.hasOwn(RESTARTS, word) ? RESTARTS[word as keyof typeof RESTARTS] : undefined;
+          const policy = Object.entries({ ...RESTARTS, ...RESTART_ALIASES }).find(
+            ([one]) => one === word,
+          )?.[1];
           if (policy === undefined) throw mismatch();
           return ofPolicy(policy);
         },

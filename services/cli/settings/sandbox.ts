@@ -9,6 +9,7 @@ import {
   flagsOf,
   fromKeys,
   keyNamesOf,
+  optionalToggle,
   toggle,
   toKeys,
   type Field,
@@ -81,6 +82,13 @@ const SANDBOX: Table<Sandbox> = {
     "init",
     bareFlag("--init", "run its command below a small init that forwards signals and reaps orphans", true),
   ),
+  tty: optionalToggle("tty", bareFlag("-t, --tty", "give its command a terminal", true)),
+  interactive: optionalToggle(
+    "interactive",
+    bareFlag("-i, --interactive", "keep its command's input open, and pass this command's input to it", true),
+  ),
+  // `run` sets this.
+  attached: { flag: undefined, key: undefined, absent: undefined },
   readOnly: toggle("readOnly", bareFlag("--read-only", "mount its root file system read-only", true)),
   tmpfs: list(
     ["tmpfs", "a path such as /tmp or /tmp:64m"],

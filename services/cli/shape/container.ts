@@ -31,12 +31,19 @@ import {
 } from "./words.ts";
 
 /** Drops the prefix length: what remains is the address to connect to. */
-const plainAddress = (address: string): string => address.split("/", 1)[0] ?? "";
-const labelText = (labels: { readonly [key: string]: string }): string =>
+export const plainAddress = (address: string): string => address.split("/", 1)[0] ?? "";
+export const labelText = (labels: { readonly [key: string]: string }): string =>
   Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)
     .sort()
     .join(",");
+
+/** Whether the container's command is over, so that its exit code counts. One that makes room for another goes on. */
+export const hasEnded = ({ desired, hadEnded, state }: ContainerInfo): boolean =>
+  state === "exited" ||
+  state === "failed" ||
+  (state === "stopped" && desired === "stopped") ||
+  hadEnded === true;
 
 /** Returns the fields of `ps`. Scripts rely on the first nine. */
 export function containerRow(info: ContainerInfo): Record<string, unknown> {
@@ -61,6 +68,8 @@ export function containerRow(info: ContainerInfo): Record<string, unknown> {
     zone: info.zone ?? null,
     memoryKills: info.memoryKills ?? null,
     diskUsedBytes: info.diskUsedBytes ?? null,
+    exitCode:
+      info.state === "exited" || info.state === "failed" || info.state === "stopped" ? info.exitCode : null,
   };
 }
 
@@ -76,18 +85,18 @@ export function memoryKillsText({ memoryKills, node }: ContainerInfo): string | 
 const KILLED = 128 + 9;
 
 /**
- * Returns the state with the result of the health check if there is one, or with the time until the next
+ * Returns the state with the exit code or the result of the health check, or with the time until the next
  * restart, and with the process that was last killed for lack of memory.
  */
-function stateWord(info: ContainerInfo): string {
+export function stateWord(info: ContainerInfo): string {
   const isUp = info.state === "running" || info.state === "migrating";
   const { count = 0, process = "" } = info.memoryKills ?? {};
   const isShort = count > 0 && (isUp || (info.state === "exited" && info.exitCode === KILLED));
   const kill = isShort ? `, out of memory${process === "" ? "" : `: ${process}`}` : "";
-  if (info.restartInMs > 0)
-    return `${info.state}${kill}, restarting in ${Math.ceil(info.restartInMs / 1_000)}s`;
+  const state = info.state === "exited" && info.exitCode >= 0 ? `exited (${info.exitCode})` : info.state;
+  if (info.restartInMs > 0) return `${state}${kill}, restarting in ${Math.ceil(info.restartInMs / 1_000)}s`;
   if (info.waitsFor !== undefined) return `${info.state}, waits for ${info.waitsFor}`;
-  return `${isUp && info.health !== "" ? `${info.state} (${info.health})` : info.state}${kill}`;
+  return `${isUp && info.health !== "" ? `${state} (${info.health})` : state}${kill}`;
 }
 
 /** Says in a few words whether the container can be moved, or what prevents it. */
@@ -112,8 +121,6 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
       address6: textOrNull(plainAddress(address6)),
     })),
     healthOutput: textOrNull(info.healthOutput),
-    exitCode:
-      info.state === "exited" || info.state === "failed" || info.state === "stopped" ? info.exitCode : null,
     memoryBytes: info.memoryBytes,
     migration: textOrNull(info.migrationId),
     spec:
@@ -135,6 +142,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
               ...furtherLimitsDocument(spec.limits),
             },
             restart: restartWord(spec.restart),
+            autoRemove: spec.autoRemove === true,
             migration: policyWord(spec.migration),
             failover: failoverWord(spec.failover),
             checkpointEverySeconds: spec.checkpointEverySeconds,
@@ -275,6 +283,8 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
     ],
     ["Created", `${formatAge(nowMs - info.createdAtMs)} ago`],
   ];
+  if (hasEnded(info)) rows.push(["Exit code", String(info.exitCode)]);
+  if (spec?.autoRemove === true) rows.push(["Removed", "when it ends"]);
   if (info.health !== "")
     rows.push(["Health", info.healthOutput === "" ? info.health : `${info.health}: ${info.healthOutput}`]);
   const sandbox = Object.entries(sandboxFields(spec?.sandbox) ?? {}).map(([name, value]) =>

@@ -112,9 +112,9 @@ test("processes that were killed for lack of memory are counted and named", () =
   expect(stateOf?.(killed(3, "worker"))).toBe("running, out of memory: worker");
   expect(stateOf?.(killed(1, ""))).toBe("running, out of memory");
   const ended = { ...killed(1, "worker"), state: "exited", exitCode: 1 };
-  expect(stateOf?.(ended)).toBe("exited");
+  expect(stateOf?.(ended)).toBe("exited (1)");
   expect(stateOf?.({ ...ended, exitCode: 137, restartInMs: 2_000 })).toBe(
-    "exited, out of memory: worker, restarting in 2s",
+    "exited (137), out of memory: worker, restarting in 2s",
   );
 });
 

@@ -63,7 +63,11 @@ export const parseFailover = parser<FailoverPolicy>("failover policy", OWN_FAILO
 export const failoverWord = namer<FailoverPolicy>(OWN_FAILOVERS, "checkpoint");
 export const parseMode = parser<MigrationMode>("migration mode", MODES);
 export const modeWord = namer<MigrationMode>(MODES, "auto");
-export const parseRestart = parser<RestartPolicy>("restart policy", RESTARTS);
+/** Docker's words for two policies. In Godwit, a container that was stopped always stays stopped. */
+export const RESTART_ALIASES = { "unless-stopped": RestartPolicy.ALWAYS, no: RestartPolicy.NEVER } as const;
+const ownRestart = parser<RestartPolicy>("restart policy", RESTARTS);
+export const parseRestart = (text: string): RestartPolicy =>
+  Object.entries(RESTART_ALIASES).find(([word]) => word === text)?.[1] ?? ownRestart(text);
 export const restartWord = namer<RestartPolicy>(RESTARTS, "always");
 export const parsePolicy = parser<MigrationPolicy>("migration policy", POLICIES);
 export const policyWord = namer<MigrationPolicy>(POLICIES, "live");

@@ -1,4 +1,4 @@
-/** Verbs that show what exists: `ps`, `inspect`, `status`, `node ls`, `image ls` and `migrations`. */
+/** Verbs that show what exists: `status`, `node ls`, `image ls` and `migrations`. */
 
 import type { ClusterStatus, MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { expiriesOf } from "../../../shared/net/certificate-expiry.ts";
@@ -9,7 +9,6 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { connectApi } from "../session.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
 import { isWell, statusDocument, statusFields } from "../shape/cluster.ts";
-import { containerColumns, containerDetail, containerFields, containerRow } from "../shape/container.ts";
 import { imageColumns, imageRow } from "../shape/image.ts";
 import { migrationColumns, migrationDetail, migrationFields } from "../shape/migration.ts";
 import { NODE_COLUMNS, nodeRow } from "../shape/node.ts";
@@ -17,19 +16,6 @@ import { NODE_COLUMNS, nodeRow } from "../shape/node.ts";
 interface ListOptions {
   readonly api?: string;
   readonly output: OutputFormat;
-}
-
-export async function ps(options: ListOptions & { readonly node?: string }): Promise<void> {
-  using api = await connectApi(options.api);
-  const { containers } = await api.call("listContainers", { node: options.node ?? "" });
-  await printList(options.output, containers, containerColumns(Date.now()), containerRow);
-}
-
-export async function inspect(nameOrId: string, options: ListOptions): Promise<void> {
-  using api = await connectApi(options.api);
-  const info = await api.call("inspectContainer", { nameOrId, prefix: true });
-  if (options.output === "json") printJson(containerDetail(info));
-  else await printFields(containerFields(info, Date.now()));
 }
 
 export async function status(options: ListOptions & { readonly check: boolean }): Promise<void> {

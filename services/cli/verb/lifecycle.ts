@@ -11,13 +11,13 @@ import { say } from "../say.ts";
 
 export type Action = "start" | "stop" | "restart";
 
-interface WaitOptions {
+export interface WaitOptions {
   readonly api?: string;
   readonly detach: boolean;
 }
 
 const ENDED: ReadonlySet<string> = new Set(["stopped", "exited", "failed"]);
-const RUNNING: ReadonlySet<string> = new Set(["running", "stopping"]);
+const RUNNING: ReadonlySet<string> = new Set(["running", "stopping", "paused", "frozen"]);
 /**
  * Time within which a change should become visible, in addition to the container's grace period for stopping.
  */
@@ -25,7 +25,7 @@ const UNSEEN_MS = 3_000;
 const DEFAULT_GRACE_SECONDS = 10;
 
 /** Looks up all containers before changing the first, so that a typo in the last name has no effect. */
-async function found(api: ApiClient, names: readonly string[]): Promise<ContainerInfo[]> {
+export async function found(api: ApiClient, names: readonly string[]): Promise<ContainerInfo[]> {
   const byId = new Map<string, ContainerInfo>();
   for (const nameOrId of names) {
     const info = await api.call("inspectContainer", { nameOrId });
@@ -34,7 +34,7 @@ async function found(api: ApiClient, names: readonly string[]): Promise<Containe
   return [...byId.values()];
 }
 
-interface Work {
+export interface Work {
   /** Name of the action in messages, such as "stop" or "removal". */
   readonly what: string;
   readonly ask: (container: ContainerInfo) => Promise<unknown>;
@@ -42,13 +42,13 @@ interface Work {
   readonly settle: (container: ContainerInfo, signal: AbortSignal) => Promise<string>;
 }
 
-const nameOf = ({ id, spec }: ContainerInfo): string => spec?.name ?? id;
+export const nameOf = ({ id, spec }: ContainerInfo): string => spec?.name ?? id;
 
 /**
  * Requests all actions first and then waits for all of them at once, so that a hundred containers take no
  * longer than the slowest one.
  */
-async function together(
+export async function together(
   containers: readonly ContainerInfo[],
   { ask, settle, what }: Work,
   isDetached: boolean,
@@ -126,9 +126,11 @@ async function untilSettled(
   see: (info: ContainerInfo) => void,
 ): Promise<ContainerInfo> {
   const name = nameOf(before);
+  if (action === "start" && before.state === "paused")
+    throw new ExitWith(EXIT.refused, `${name} is paused; 'godwit unpause ${name}' lets it run`);
   const patience = new AbortController();
   // States from before the action, which the container may still show until its node has acted.
-  const stale = before.state === "running" ? RUNNING : ENDED;
+  const stale = before.state === "running" || before.state === "paused" ? RUNNING : ENDED;
   const graceMs = stale === RUNNING ? (before.spec?.stopGraceSeconds || DEFAULT_GRACE_SECONDS) * 1000 : 0;
   const timer = action === "stop" ? undefined : setTimeout(() => patience.abort(), graceMs + UNSEEN_MS);
   let last = before;
@@ -143,12 +145,20 @@ async function untilSettled(
         throw new ExitWith(EXIT.failed, message);
       }
       acted ||= !stale.has(info.state) || info.restarts !== before.restarts;
-      if (action === "stop" && ENDED.has(info.state)) return info;
+      if (action === "stop" && (ENDED.has(info.state) || info.hadEnded === true)) return info;
       if (action === "start" && acted && isUpOrOver(info, name)) return info;
       // During a restart the container ends, with any exit code. That is not a failure.
       if (action === "restart" && acted && info.state === "running") return info;
     }
   } catch (error) {
+    // A container with --rm may be gone before it is watched.
+    if (
+      action === "stop" &&
+      before.spec?.autoRemove === true &&
+      isCallFailure(error) &&
+      error.code === GRPC.notFound
+    )
+      return { ...last, state: "stopped" };
     // The container may have stopped and started, or started and ended, between two status messages.
     if (!patience.signal.aborted || interrupted.aborted) throw error;
     if (isUpOrOver(last, name)) return last;
@@ -187,7 +197,7 @@ export async function remove(
   await together(await found(api, names), work, options.detach);
 }
 
-async function gone(
+export async function gone(
   api: ApiClient,
   container: ContainerInfo,
   signal: AbortSignal,

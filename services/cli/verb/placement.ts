@@ -2,6 +2,7 @@
 
 import type { SetProjectRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import { PlacementStrategy, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, printList, table, type OutputFormat } from "../output.ts";
 import { parseLabelChanges } from "../placement-flags.ts";
@@ -17,8 +18,7 @@ interface Common {
 }
 
 /** Shows where a container would be placed. Ends with exit code 3 if it would have to wait. */
-export async function planRun(spec: ContainerSpec, options: Common): Promise<void> {
-  using api = await connectApi(options.api);
+export async function planRun(api: ApiClient, spec: ContainerSpec, options: Common): Promise<void> {
   const report = await api.call("planRun", { spec });
   if (report.notice !== undefined) remark(`notice: ${report.notice}`);
   if (options.output === "json") printJson(placementDocument(report));

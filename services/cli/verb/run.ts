@@ -1,9 +1,11 @@
-/** `run`: records a container and waits until it runs. */
+/** `run`: records a container and waits until it runs, or with --attach until it ends. */
 
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { pullMissingImages } from "../../application/pull.ts";
 import type { ApiClient } from "../../client/api-client.ts";
+import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
@@ -14,6 +16,11 @@ import { connectApi, waitInterruptibly } from "../session.ts";
 import { sizeText } from "../settings/plain.ts";
 import { containerDetail } from "../shape/container.ts";
 import { remark, say } from "../say.ts";
+import { attachTo, checkTerminal } from "./attach.ts";
+import { gone } from "./lifecycle.ts";
+import { planRun } from "./placement.ts";
+import { requestOf, type RunArguments, type RunFlags } from "./run-request.ts";
+import { exitCodeOf } from "./wait.ts";
 
 export interface RunOptions {
   readonly api?: string;
@@ -25,21 +32,87 @@ export interface RunOptions {
 const NO_ROOM_MS = 5_000;
 /** Time for which `run` waits while other containers are moved or stopped to make room. */
 const ROOM_IS_MADE_MS = 120_000;
+/** Time for which `run --rm` waits until its container is gone. */
+const REMOVAL_MS = 15_000;
 
-export async function run(spec: ContainerSpec, options: RunOptions): Promise<void> {
-  using api = await connectApi(options.api);
-  await reportRun(api, await api.call("run", { spec }), options);
+export async function run(given: RunArguments, flags: RunFlags): Promise<void> {
+  using api = await connectApi(flags.api);
+  const { isDockers, spec } = await requestOf(api, given, flags);
+  if (flags.dryRun) return await planRun(api, spec, flags);
+  const isAttached = spec.sandbox?.attached === true;
+  if (isAttached) checkTerminal(spec.sandbox);
+  const recorded = await create(api, spec, flags.pull);
+  if (isAttached) return await runAttached(api, recorded);
+  if (!isDockers) return await reportRun(api, recorded, flags);
+  await reportRun(api, recorded, flags, async () => {
+    const info = await started(api, recorded, true);
+    if (flags.output === "json") printJson(containerDetail(info));
+    else say(info.id);
+  });
+}
+
+/** The image is looked for only after the cluster has missed it, so that a usual `run` takes one call. */
+async function create(api: ApiClient, spec: ContainerSpec, pull: RunFlags["pull"]): Promise<ContainerInfo> {
+  const pulled = (again: boolean): Promise<unknown[]> =>
+    waitInterruptibly(
+      () => "",
+      (signal) =>
+        pullMissingImages(api, [spec.image], {
+          project: spec.project || undefined,
+          again,
+          signal,
+          onPull: (name) => remark(`pulling ${name}`),
+        }),
+    );
+  if (pull === "always") await pulled(true);
+  try {
+    return await api.call("run", { spec });
+  } catch (error) {
+    const mayLack = pull === "missing" && isCallFailure(error) && error.code === GRPC.notFound;
+    if (!mayLack || (await pulled(false)).length === 0) throw error;
+    return await api.call("run", { spec });
+  }
+}
+
+/** Ends this command with the container's exit code. */
+async function runAttached(api: ApiClient, recorded: ContainerInfo): Promise<void> {
+  const remove = async (): Promise<void> => {
+    if (recorded.spec?.autoRemove !== true) return;
+    // The scheduler removes it in any case. This only frees its name before a script's next command.
+    await api
+      .call("removeContainer", { nameOrId: recorded.id, force: true })
+      .then(() => gone(api, recorded, AbortSignal.timeout(REMOVAL_MS), () => undefined))
+      .catch(() => undefined);
+  };
+  let info = recorded;
+  try {
+    await reportRun(api, recorded, { output: "table", detach: false }, async () => {
+      info = await started(api, recorded, true);
+    });
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+  const end = await attachTo(api, info);
+  if (end === undefined) return;
+  await remove();
+  throw new ExitWith(exitCodeOf(end));
 }
 
 /** Says what has become of a new container. One that does not start stays, with its output. */
-export async function reportRun(api: ApiClient, recorded: ContainerInfo, options: RunOptions): Promise<void> {
+export async function reportRun(
+  api: ApiClient,
+  recorded: ContainerInfo,
+  options: RunOptions,
+  report = () => reportStart(api, recorded, options),
+): Promise<void> {
   const { limits, name, volumes = [] } = recorded.spec ?? {};
   const sized = volumes.filter(({ sizeBytes }) => sizeBytes > 0);
   if (recorded.notice !== undefined) remark(`notice: ${recorded.notice}`);
   await remarkOnLimits(api, limits);
   await remarkOnVolumes(api, sized);
   try {
-    await reportStart(api, recorded, options);
+    await report();
   } catch (error) {
     const names = sized.map((mount) => mount.name).join(", ");
     if (error instanceof ExitWith && names !== "")
@@ -75,16 +148,23 @@ export async function reportStart(
   options: RunOptions,
 ): Promise<void> {
   const name = recorded.spec?.name ?? recorded.id;
-  const hint = (): string =>
-    `${name} starts in the background; check it with 'godwit ps' and 'godwit logs ${name}'`;
-  const info = options.detach
-    ? recorded
-    : await waitInterruptibly(hint, (interrupted) =>
-        waitForContainer(recorded, interrupted, (signal, see) => untilStarted(api, recorded, signal, see)),
-      );
+  const info = options.detach ? recorded : await started(api, recorded, false);
   if (options.output === "json") printJson(containerDetail(info));
   else if (options.detach) say(`${name} created (${info.id})`);
   else say(`${name} ${info.state} on ${info.node} at ${info.address.split("/", 1)[0] ?? ""}`);
+}
+
+/** @param mayFail whether a command that has already ended with an error counts as started */
+function started(api: ApiClient, recorded: ContainerInfo, mayFail: boolean): Promise<ContainerInfo> {
+  const name = recorded.spec?.name ?? recorded.id;
+  const isDropped = recorded.spec?.autoRemove === true && recorded.spec.sandbox?.attached === true;
+  const hint = (): string =>
+    isDropped ? "" : `${name} starts in the background; check it with 'godwit ps' and 'godwit logs ${name}'`;
+  return waitInterruptibly(hint, (interrupted) =>
+    waitForContainer(recorded, interrupted, (signal, see) =>
+      untilStarted(api, recorded, signal, see, mayFail),
+    ),
+  );
 }
 
 /**
@@ -96,6 +176,7 @@ async function untilStarted(
   recorded: ContainerInfo,
   interrupted: AbortSignal,
   see: (info: ContainerInfo) => void,
+  mayFail: boolean,
 ): Promise<ContainerInfo> {
   const name = recorded.spec?.name ?? recorded.id;
   const noRoom = new AbortController();
@@ -108,7 +189,7 @@ async function untilStarted(
       last = info;
       see(info);
       if (info.state === "running") return info;
-      if (info.state === "exited" && info.exitCode === 0) return info;
+      if (info.state === "exited" && (info.exitCode === 0 || mayFail)) return info;
       if (info.state === "failed" || info.state === "exited")
         throw new ExitWith(EXIT.failed, `${name} did not start: ${reasonOf(info)}`);
       if (info.state === "stopped" || info.state === "removing")
@@ -130,6 +211,8 @@ async function untilStarted(
     throw new ExitWith(EXIT.failed, `${name} was removed before it ran`);
   } catch (error) {
     if (!noRoom.signal.aborted || interrupted.aborted) throw error;
+    if (recorded.spec?.autoRemove === true && recorded.spec.sandbox?.attached === true)
+      throw new ExitWith(EXIT.refused, `no node has room for ${name}: ${last.message}`);
     throw new ExitWith(
       EXIT.refused,
       `${name} was created, but no node has room yet: ${last.message}; it starts as soon as one has, or remove it with 'godwit rm ${name}'`,

@@ -685,7 +685,12 @@ export interface DesiredAllocation {
   discard: boolean;
   /** For OWNER: id of the kept files on this node with which the container begins. Empty: none. */
   keptCopy: string;
-  addresses?: Addresses | undefined;
+  addresses?:
+    | Addresses
+    | undefined;
+  /** For OWNER: see the fields of the same names in Allocation. */
+  paused?: boolean | undefined;
+  kill?: boolean | undefined;
 }
 
 export interface MigrationOrder {
@@ -849,6 +854,19 @@ export interface Resize {
 export interface ExecExit {
   code: number;
   error: string;
+}
+
+/** Sends a signal to a container's first process. The API requests it on "godwit.node.<name>.signal". */
+export interface SignalQuestion {
+  containerId: string;
+  signal: number;
+}
+
+export interface SignalAnswer {
+  /** Why the signal was not sent. Empty: it was. */
+  error: string;
+  /** The container is frozen for a moment, and the request may be repeated. */
+  passing: boolean;
 }
 
 /**
@@ -4106,6 +4124,8 @@ function createBaseDesiredAllocation(): DesiredAllocation {
     discard: false,
     keptCopy: "",
     addresses: undefined,
+    paused: undefined,
+    kill: undefined,
   };
 }
 
@@ -4161,6 +4181,12 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     }
     if (message.addresses !== undefined) {
       Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
+    }
+    if (message.paused !== undefined) {
+      writer.uint32(16800).bool(message.paused);
+    }
+    if (message.kill !== undefined) {
+      writer.uint32(16808).bool(message.kill);
     }
     return writer;
   },
@@ -4314,6 +4340,22 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
             message.addresses = Addresses.decode(reader, reader.uint32());
             continue;
           }
+          case 2100: {
+            if (tag !== 16800) {
+              break;
+            }
+
+            message.paused = reader.bool();
+            continue;
+          }
+          case 2101: {
+            if (tag !== 16808) {
+              break;
+            }
+
+            message.kill = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4361,6 +4403,8 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
         ? globalThis.String(object.kept_copy)
         : "",
       addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
+      paused: isSet(object.paused) ? globalThis.Boolean(object.paused) : undefined,
+      kill: isSet(object.kill) ? globalThis.Boolean(object.kill) : undefined,
     };
   },
 
@@ -4417,6 +4461,12 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     if (message.addresses !== undefined) {
       obj.addresses = Addresses.toJSON(message.addresses);
     }
+    if (message.paused !== undefined) {
+      obj.paused = message.paused;
+    }
+    if (message.kill !== undefined) {
+      obj.kill = message.kill;
+    }
     return obj;
   },
 
@@ -4452,6 +4502,8 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     message.addresses = (object.addresses !== undefined && object.addresses !== null)
       ? Addresses.fromPartial(object.addresses)
       : undefined;
+    message.paused = object.paused ?? undefined;
+    message.kill = object.kill ?? undefined;
     return message;
   },
 };
@@ -6470,6 +6522,180 @@ export const ExecExit: MessageFns<ExecExit> = {
     const message = createBaseExecExit();
     message.code = object.code ?? 0;
     message.error = object.error ?? "";
+    return message;
+  },
+};
+
+function createBaseSignalQuestion(): SignalQuestion {
+  return { containerId: "", signal: 0 };
+}
+
+export const SignalQuestion: MessageFns<SignalQuestion> = {
+  encode(message: SignalQuestion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.containerId !== "") {
+      writer.uint32(10).string(message.containerId);
+    }
+    if (message.signal !== 0) {
+      writer.uint32(16).uint32(message.signal);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SignalQuestion {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSignalQuestion();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.containerId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.signal = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SignalQuestion {
+    return {
+      containerId: isSet(object.containerId)
+        ? globalThis.String(object.containerId)
+        : isSet(object.container_id)
+        ? globalThis.String(object.container_id)
+        : "",
+      signal: isSet(object.signal) ? globalThis.Number(object.signal) : 0,
+    };
+  },
+
+  toJSON(message: SignalQuestion): unknown {
+    const obj: any = {};
+    if (message.containerId !== "") {
+      obj.containerId = message.containerId;
+    }
+    if (message.signal !== 0) {
+      obj.signal = Math.round(message.signal);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SignalQuestion>): SignalQuestion {
+    return SignalQuestion.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SignalQuestion>): SignalQuestion {
+    const message = createBaseSignalQuestion();
+    message.containerId = object.containerId ?? "";
+    message.signal = object.signal ?? 0;
+    return message;
+  },
+};
+
+function createBaseSignalAnswer(): SignalAnswer {
+  return { error: "", passing: false };
+}
+
+export const SignalAnswer: MessageFns<SignalAnswer> = {
+  encode(message: SignalAnswer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.error !== "") {
+      writer.uint32(10).string(message.error);
+    }
+    if (message.passing !== false) {
+      writer.uint32(16).bool(message.passing);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SignalAnswer {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSignalAnswer();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.passing = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SignalAnswer {
+    return {
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+      passing: isSet(object.passing) ? globalThis.Boolean(object.passing) : false,
+    };
+  },
+
+  toJSON(message: SignalAnswer): unknown {
+    const obj: any = {};
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    if (message.passing !== false) {
+      obj.passing = message.passing;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SignalAnswer>): SignalAnswer {
+    return SignalAnswer.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SignalAnswer>): SignalAnswer {
+    const message = createBaseSignalAnswer();
+    message.error = object.error ?? "";
+    message.passing = object.passing ?? false;
     return message;
   },
 };

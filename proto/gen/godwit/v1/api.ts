@@ -351,7 +351,7 @@ export interface ContainerInfo {
   spec:
     | ContainerSpec
     | undefined;
-  /** pending|starting|running|migrating|frozen|stopping|stopped|exited|failed|lost|removing */
+  /** pending|starting|running|migrating|frozen|paused|stopping|stopped|exited|failed|lost|removing */
   state: string;
   node: string;
   epoch: number;
@@ -403,7 +403,11 @@ export interface ContainerInfo {
     | Addresses
     | undefined;
   /** Only in the answers to Run and UpdateContainer: says who else publishes its ports. */
-  notice?: string | undefined;
+  notice?:
+    | string
+    | undefined;
+  /** Only while the container is being removed: its command had ended before, with exit_code. */
+  hadEnded?: boolean | undefined;
 }
 
 export interface WhyReport {
@@ -460,9 +464,15 @@ export interface UpdateContainerRequest {
   restart: boolean;
 }
 
+export interface SignalContainerRequest {
+  nameOrId: string;
+  /** a name such as SIGHUP or HUP, or a number */
+  signal: string;
+}
+
 export interface SetDesiredRequest {
   nameOrId: string;
-  /** start|stop|restart */
+  /** start|stop|restart|kill|pause|unpause; kill is a stop by SIGKILL */
   action: string;
   /**
    * With start or restart: a container that waits for its lost node gives up its files there and restarts
@@ -3586,6 +3596,7 @@ function createBaseContainerInfo(): ContainerInfo {
     diskUsedBytes: undefined,
     addresses: undefined,
     notice: undefined,
+    hadEnded: undefined,
   };
 }
 
@@ -3674,6 +3685,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.notice !== undefined) {
       writer.uint32(8802).string(message.notice);
+    }
+    if (message.hadEnded !== undefined) {
+      writer.uint32(16800).bool(message.hadEnded);
     }
     return writer;
   },
@@ -3915,6 +3929,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.notice = reader.string();
             continue;
           }
+          case 2100: {
+            if (tag !== 16800) {
+              break;
+            }
+
+            message.hadEnded = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4007,6 +4029,11 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         : undefined,
       addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
       notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
+      hadEnded: isSet(object.hadEnded)
+        ? globalThis.Boolean(object.hadEnded)
+        : isSet(object.had_ended)
+        ? globalThis.Boolean(object.had_ended)
+        : undefined,
     };
   },
 
@@ -4096,6 +4123,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.notice !== undefined) {
       obj.notice = message.notice;
     }
+    if (message.hadEnded !== undefined) {
+      obj.hadEnded = message.hadEnded;
+    }
     return obj;
   },
 
@@ -4140,6 +4170,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
       ? Addresses.fromPartial(object.addresses)
       : undefined;
     message.notice = object.notice ?? undefined;
+    message.hadEnded = object.hadEnded ?? undefined;
     return message;
   },
 };
@@ -4804,6 +4835,95 @@ export const UpdateContainerRequest: MessageFns<UpdateContainerRequest> = {
       ? ContainerSpec.fromPartial(object.after)
       : undefined;
     message.restart = object.restart ?? false;
+    return message;
+  },
+};
+
+function createBaseSignalContainerRequest(): SignalContainerRequest {
+  return { nameOrId: "", signal: "" };
+}
+
+export const SignalContainerRequest: MessageFns<SignalContainerRequest> = {
+  encode(message: SignalContainerRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nameOrId !== "") {
+      writer.uint32(10).string(message.nameOrId);
+    }
+    if (message.signal !== "") {
+      writer.uint32(18).string(message.signal);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SignalContainerRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSignalContainerRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.nameOrId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.signal = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SignalContainerRequest {
+    return {
+      nameOrId: isSet(object.nameOrId)
+        ? globalThis.String(object.nameOrId)
+        : isSet(object.name_or_id)
+        ? globalThis.String(object.name_or_id)
+        : "",
+      signal: isSet(object.signal) ? globalThis.String(object.signal) : "",
+    };
+  },
+
+  toJSON(message: SignalContainerRequest): unknown {
+    const obj: any = {};
+    if (message.nameOrId !== "") {
+      obj.nameOrId = message.nameOrId;
+    }
+    if (message.signal !== "") {
+      obj.signal = message.signal;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SignalContainerRequest>): SignalContainerRequest {
+    return SignalContainerRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SignalContainerRequest>): SignalContainerRequest {
+    const message = createBaseSignalContainerRequest();
+    message.nameOrId = object.nameOrId ?? "";
+    message.signal = object.signal ?? "";
     return message;
   },
 };
@@ -17888,6 +18008,17 @@ export const GodwitService = {
     responseSerialize: (value: ContainerInfo): Buffer => Buffer.from(ContainerInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): ContainerInfo => ContainerInfo.decode(value),
   },
+  /** Sends a signal to the first process of a running container. If that ends it, its restart policy applies. */
+  signalContainer: {
+    path: "/godwit.v1.Godwit/SignalContainer" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SignalContainerRequest): Buffer =>
+      Buffer.from(SignalContainerRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SignalContainerRequest => SignalContainerRequest.decode(value),
+    responseSerialize: (value: ContainerInfo): Buffer => Buffer.from(ContainerInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ContainerInfo => ContainerInfo.decode(value),
+  },
   updateContainer: {
     path: "/godwit.v1.Godwit/UpdateContainer" as const,
     requestStream: false as const,
@@ -19023,6 +19154,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   /** Explains why the container is where it is, and where it can be moved. */
   why: handleUnaryCall<ContainerRef, WhyReport>;
   setDesired: handleUnaryCall<SetDesiredRequest, ContainerInfo>;
+  /** Sends a signal to the first process of a running container. If that ends it, its restart policy applies. */
+  signalContainer: handleUnaryCall<SignalContainerRequest, ContainerInfo>;
   updateContainer: handleUnaryCall<UpdateContainerRequest, ContainerInfo>;
   removeContainer: handleUnaryCall<RemoveContainerRequest, RemoveContainerResponse>;
   exec: handleBidiStreamingCall<ExecRequest, ExecResponse>;
@@ -19371,6 +19504,22 @@ export interface GodwitClient extends Client {
   ): ClientUnaryCall;
   setDesired(
     request: SetDesiredRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: ContainerInfo) => void,
+  ): ClientUnaryCall;
+  /** Sends a signal to the first process of a running container. If that ends it, its restart policy applies. */
+  signalContainer(
+    request: SignalContainerRequest,
+    callback: (error: ServiceError | null, response: ContainerInfo) => void,
+  ): ClientUnaryCall;
+  signalContainer(
+    request: SignalContainerRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: ContainerInfo) => void,
+  ): ClientUnaryCall;
+  signalContainer(
+    request: SignalContainerRequest,
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ContainerInfo) => void,

@@ -497,6 +497,7 @@ export interface Command {
     | { $case: "imageRemoved"; value: ImageRemoved }
     | { $case: "containerCreated"; value: ContainerCreated }
     | { $case: "containerDesiredSet"; value: ContainerDesiredSet }
+    | { $case: "containerPauseSet"; value: ContainerPauseSet }
     | { $case: "containerRemoveRequested"; value: ContainerRemoveRequested }
     | { $case: "containerRemoved"; value: ContainerRemoved }
     | { $case: "allocationPlaced"; value: AllocationPlaced }
@@ -929,6 +930,14 @@ export interface ContainerDesiredSet {
   id: string;
   desired: DesiredState;
   restartGeneration: number;
+  /** With STOPPED: its processes are killed at once, without the stop signal. */
+  kill?: boolean | undefined;
+}
+
+/** Freezes the processes of a running container, or lets them run again. */
+export interface ContainerPauseSet {
+  id: string;
+  paused: boolean;
 }
 
 /**
@@ -1746,7 +1755,15 @@ export interface Allocation {
     | string
     | undefined;
   /** The container has run in this allocation, even if `state` no longer shows it. */
-  hasRun?: boolean | undefined;
+  hasRun?:
+    | boolean
+    | undefined;
+  /** A user has paused the container. It is FROZEN once its node has done that. A pause ends with the processes. */
+  paused?:
+    | boolean
+    | undefined;
+  /** See ContainerDesiredSet.kill. */
+  kill?: boolean | undefined;
 }
 
 export interface Service {
@@ -2042,6 +2059,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "containerDesiredSet":
         ContainerDesiredSet.encode(message.command.value, writer.uint32(82).fork()).join();
+        break;
+      case "containerPauseSet":
+        ContainerPauseSet.encode(message.command.value, writer.uint32(16802).fork()).join();
         break;
       case "containerRemoveRequested":
         ContainerRemoveRequested.encode(message.command.value, writer.uint32(90).fork()).join();
@@ -2450,6 +2470,14 @@ export const Command: MessageFns<Command> = {
               $case: "containerDesiredSet",
               value: ContainerDesiredSet.decode(reader, reader.uint32()),
             };
+            continue;
+          }
+          case 2100: {
+            if (tag !== 16802) {
+              break;
+            }
+
+            message.command = { $case: "containerPauseSet", value: ContainerPauseSet.decode(reader, reader.uint32()) };
             continue;
           }
           case 11: {
@@ -3367,6 +3395,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "containerDesiredSet", value: ContainerDesiredSet.fromJSON(object.containerDesiredSet) }
         : isSet(object.container_desired_set)
         ? { $case: "containerDesiredSet", value: ContainerDesiredSet.fromJSON(object.container_desired_set) }
+        : isSet(object.containerPauseSet)
+        ? { $case: "containerPauseSet", value: ContainerPauseSet.fromJSON(object.containerPauseSet) }
+        : isSet(object.container_pause_set)
+        ? { $case: "containerPauseSet", value: ContainerPauseSet.fromJSON(object.container_pause_set) }
         : isSet(object.containerRemoveRequested)
         ? {
           $case: "containerRemoveRequested",
@@ -3823,6 +3855,8 @@ export const Command: MessageFns<Command> = {
       obj.containerCreated = ContainerCreated.toJSON(message.command.value);
     } else if (message.command?.$case === "containerDesiredSet") {
       obj.containerDesiredSet = ContainerDesiredSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "containerPauseSet") {
+      obj.containerPauseSet = ContainerPauseSet.toJSON(message.command.value);
     } else if (message.command?.$case === "containerRemoveRequested") {
       obj.containerRemoveRequested = ContainerRemoveRequested.toJSON(message.command.value);
     } else if (message.command?.$case === "containerRemoved") {
@@ -4102,6 +4136,12 @@ export const Command: MessageFns<Command> = {
             $case: "containerDesiredSet",
             value: ContainerDesiredSet.fromPartial(object.command.value),
           };
+        }
+        break;
+      }
+      case "containerPauseSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "containerPauseSet", value: ContainerPauseSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -8809,7 +8849,7 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
 };
 
 function createBaseContainerDesiredSet(): ContainerDesiredSet {
-  return { id: "", desired: DesiredState.UNSPECIFIED, restartGeneration: 0 };
+  return { id: "", desired: DesiredState.UNSPECIFIED, restartGeneration: 0, kill: undefined };
 }
 
 export const ContainerDesiredSet: MessageFns<ContainerDesiredSet> = {
@@ -8822,6 +8862,9 @@ export const ContainerDesiredSet: MessageFns<ContainerDesiredSet> = {
     }
     if (message.restartGeneration !== 0) {
       writer.uint32(24).uint32(message.restartGeneration);
+    }
+    if (message.kill !== undefined) {
+      writer.uint32(16800).bool(message.kill);
     }
     return writer;
   },
@@ -8863,6 +8906,14 @@ export const ContainerDesiredSet: MessageFns<ContainerDesiredSet> = {
             message.restartGeneration = reader.uint32();
             continue;
           }
+          case 2100: {
+            if (tag !== 16800) {
+              break;
+            }
+
+            message.kill = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -8884,6 +8935,7 @@ export const ContainerDesiredSet: MessageFns<ContainerDesiredSet> = {
         : isSet(object.restart_generation)
         ? globalThis.Number(object.restart_generation)
         : 0,
+      kill: isSet(object.kill) ? globalThis.Boolean(object.kill) : undefined,
     };
   },
 
@@ -8898,6 +8950,9 @@ export const ContainerDesiredSet: MessageFns<ContainerDesiredSet> = {
     if (message.restartGeneration !== 0) {
       obj.restartGeneration = Math.round(message.restartGeneration);
     }
+    if (message.kill !== undefined) {
+      obj.kill = message.kill;
+    }
     return obj;
   },
 
@@ -8909,6 +8964,92 @@ export const ContainerDesiredSet: MessageFns<ContainerDesiredSet> = {
     message.id = object.id ?? "";
     message.desired = object.desired ?? DesiredState.UNSPECIFIED;
     message.restartGeneration = object.restartGeneration ?? 0;
+    message.kill = object.kill ?? undefined;
+    return message;
+  },
+};
+
+function createBaseContainerPauseSet(): ContainerPauseSet {
+  return { id: "", paused: false };
+}
+
+export const ContainerPauseSet: MessageFns<ContainerPauseSet> = {
+  encode(message: ContainerPauseSet, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.paused !== false) {
+      writer.uint32(16).bool(message.paused);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ContainerPauseSet {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseContainerPauseSet();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.paused = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ContainerPauseSet {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      paused: isSet(object.paused) ? globalThis.Boolean(object.paused) : false,
+    };
+  },
+
+  toJSON(message: ContainerPauseSet): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.paused !== false) {
+      obj.paused = message.paused;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ContainerPauseSet>): ContainerPauseSet {
+    return ContainerPauseSet.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ContainerPauseSet>): ContainerPauseSet {
+    const message = createBaseContainerPauseSet();
+    message.id = object.id ?? "";
+    message.paused = object.paused ?? false;
     return message;
   },
 };
@@ -19613,6 +19754,8 @@ function createBaseAllocation(): Allocation {
     readyAtMs: 0,
     restoreFrom: undefined,
     hasRun: undefined,
+    paused: undefined,
+    kill: undefined,
   };
 }
 
@@ -19653,6 +19796,12 @@ export const Allocation: MessageFns<Allocation> = {
     }
     if (message.hasRun !== undefined) {
       writer.uint32(1840).bool(message.hasRun);
+    }
+    if (message.paused !== undefined) {
+      writer.uint32(16800).bool(message.paused);
+    }
+    if (message.kill !== undefined) {
+      writer.uint32(16808).bool(message.kill);
     }
     return writer;
   },
@@ -19766,6 +19915,22 @@ export const Allocation: MessageFns<Allocation> = {
             message.hasRun = reader.bool();
             continue;
           }
+          case 2100: {
+            if (tag !== 16800) {
+              break;
+            }
+
+            message.paused = reader.bool();
+            continue;
+          }
+          case 2101: {
+            if (tag !== 16808) {
+              break;
+            }
+
+            message.kill = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19816,6 +19981,8 @@ export const Allocation: MessageFns<Allocation> = {
         : isSet(object.has_run)
         ? globalThis.Boolean(object.has_run)
         : undefined,
+      paused: isSet(object.paused) ? globalThis.Boolean(object.paused) : undefined,
+      kill: isSet(object.kill) ? globalThis.Boolean(object.kill) : undefined,
     };
   },
 
@@ -19857,6 +20024,12 @@ export const Allocation: MessageFns<Allocation> = {
     if (message.hasRun !== undefined) {
       obj.hasRun = message.hasRun;
     }
+    if (message.paused !== undefined) {
+      obj.paused = message.paused;
+    }
+    if (message.kill !== undefined) {
+      obj.kill = message.kill;
+    }
     return obj;
   },
 
@@ -19877,6 +20050,8 @@ export const Allocation: MessageFns<Allocation> = {
     message.readyAtMs = object.readyAtMs ?? 0;
     message.restoreFrom = object.restoreFrom ?? undefined;
     message.hasRun = object.hasRun ?? undefined;
+    message.paused = object.paused ?? undefined;
+    message.kill = object.kill ?? undefined;
     return message;
   },
 };

@@ -714,6 +714,8 @@ export interface ContainerSpec {
    * AUTO without this field is read as UNSPECIFIED.
    */
   failoverSaid: boolean;
+  /** The scheduler removes the container when it has ended or was stopped. Its restart policy must be NEVER. */
+  autoRemove?: boolean | undefined;
 }
 
 export interface ContainerSpec_EnvEntry {
@@ -831,6 +833,19 @@ export interface Sandbox {
   lxcfs: boolean;
   /** IPv4 addresses for /etc/resolv.conf. Empty: Godwit's resolver, or without `networking` the image's file. */
   nameServers: string[];
+  /**
+   * With any of the next three, the command runs below a relay, to which clients can attach. This one gives it a
+   * terminal.
+   */
+  tty?:
+    | boolean
+    | undefined;
+  /** The command's input stays open. */
+  interactive?:
+    | boolean
+    | undefined;
+  /** The first start waits for a client, which so gets all output. */
+  attached?: boolean | undefined;
 }
 
 /** A file system in memory. It moves with the running container, and is empty after each start. */
@@ -1799,6 +1814,7 @@ function createBaseContainerSpec(): ContainerSpec {
     failover: FailoverPolicy.UNSPECIFIED,
     checkpointEverySeconds: 0,
     failoverSaid: false,
+    autoRemove: undefined,
   };
 }
 
@@ -1926,6 +1942,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.failoverSaid !== false) {
       writer.uint32(1840).bool(message.failoverSaid);
+    }
+    if (message.autoRemove !== undefined) {
+      writer.uint32(16800).bool(message.autoRemove);
     }
     return writer;
   },
@@ -2277,6 +2296,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.failoverSaid = reader.bool();
             continue;
           }
+          case 2100: {
+            if (tag !== 16800) {
+              break;
+            }
+
+            message.autoRemove = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2432,6 +2459,11 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : isSet(object.failover_said)
         ? globalThis.Boolean(object.failover_said)
         : false,
+      autoRemove: isSet(object.autoRemove)
+        ? globalThis.Boolean(object.autoRemove)
+        : isSet(object.auto_remove)
+        ? globalThis.Boolean(object.auto_remove)
+        : undefined,
     };
   },
 
@@ -2572,6 +2604,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.failoverSaid !== false) {
       obj.failoverSaid = message.failoverSaid;
     }
+    if (message.autoRemove !== undefined) {
+      obj.autoRemove = message.autoRemove;
+    }
     return obj;
   },
 
@@ -2647,6 +2682,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.failover = object.failover ?? FailoverPolicy.UNSPECIFIED;
     message.checkpointEverySeconds = object.checkpointEverySeconds ?? 0;
     message.failoverSaid = object.failoverSaid ?? false;
+    message.autoRemove = object.autoRemove ?? undefined;
     return message;
   },
 };
@@ -3592,6 +3628,9 @@ function createBaseSandbox(): Sandbox {
     devices: [],
     lxcfs: false,
     nameServers: [],
+    tty: undefined,
+    interactive: undefined,
+    attached: undefined,
   };
 }
 
@@ -3632,6 +3671,15 @@ export const Sandbox: MessageFns<Sandbox> = {
     }
     for (const v of message.nameServers) {
       writer.uint32(98).string(v!);
+    }
+    if (message.tty !== undefined) {
+      writer.uint32(16800).bool(message.tty);
+    }
+    if (message.interactive !== undefined) {
+      writer.uint32(16808).bool(message.interactive);
+    }
+    if (message.attached !== undefined) {
+      writer.uint32(16816).bool(message.attached);
     }
     return writer;
   },
@@ -3745,6 +3793,30 @@ export const Sandbox: MessageFns<Sandbox> = {
             message.nameServers.push(reader.string());
             continue;
           }
+          case 2100: {
+            if (tag !== 16800) {
+              break;
+            }
+
+            message.tty = reader.bool();
+            continue;
+          }
+          case 2101: {
+            if (tag !== 16808) {
+              break;
+            }
+
+            message.interactive = reader.bool();
+            continue;
+          }
+          case 2102: {
+            if (tag !== 16816) {
+              break;
+            }
+
+            message.attached = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3795,6 +3867,9 @@ export const Sandbox: MessageFns<Sandbox> = {
         : globalThis.Array.isArray(object?.name_servers)
         ? object.name_servers.map((e: any) => globalThis.String(e))
         : [],
+      tty: isSet(object.tty) ? globalThis.Boolean(object.tty) : undefined,
+      interactive: isSet(object.interactive) ? globalThis.Boolean(object.interactive) : undefined,
+      attached: isSet(object.attached) ? globalThis.Boolean(object.attached) : undefined,
     };
   },
 
@@ -3836,6 +3911,15 @@ export const Sandbox: MessageFns<Sandbox> = {
     if (message.nameServers?.length) {
       obj.nameServers = message.nameServers;
     }
+    if (message.tty !== undefined) {
+      obj.tty = message.tty;
+    }
+    if (message.interactive !== undefined) {
+      obj.interactive = message.interactive;
+    }
+    if (message.attached !== undefined) {
+      obj.attached = message.attached;
+    }
     return obj;
   },
 
@@ -3856,6 +3940,9 @@ export const Sandbox: MessageFns<Sandbox> = {
     message.devices = object.devices?.map((e) => e) || [];
     message.lxcfs = object.lxcfs ?? false;
     message.nameServers = object.nameServers?.map((e) => e) || [];
+    message.tty = object.tty ?? undefined;
+    message.interactive = object.interactive ?? undefined;
+    message.attached = object.attached ?? undefined;
     return message;
   },
 };

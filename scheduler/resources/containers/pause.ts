@@ -1,0 +1,44 @@
+/** Pauses containers, and lets them run again. */
+
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import {
+  AllocationState,
+  type Container,
+  type ContainerPauseSet,
+  DesiredState,
+  NodeState,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
+import { type Outcome, reject } from "../../state/rejection.ts";
+
+/** Returns why the container's node would ignore a pause, a kill or a signal. */
+export const signalsCheck = ({ state }: Cluster, { allocation }: Container): Outcome =>
+  allocation === undefined || state.nodes[allocation.node]?.info?.features.includes(Feature.signals) !== false
+    ? undefined
+    : reject(
+        "refused",
+        `the agent of ${allocation.node} is too old to pause, kill or signal containers: upgrade it`,
+      );
+
+const pauseCheck = (cluster: Cluster, container: Container): Outcome => {
+  const { allocation, desired, migrationId, removing, retiring } = container;
+  const name = nameOf(container);
+  if (migrationId !== "") return reject("refused", `${name} is moving: pause it when it has arrived`);
+  const isUp = allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.FROZEN;
+  if (!isUp || desired !== DesiredState.RUNNING || removing || retiring)
+    return reject("refused", `${name} is not running`);
+  if (cluster.state.nodes[allocation.node]?.state !== NodeState.READY)
+    return reject("refused", `${name} cannot be paused: its node ${allocation.node} is lost`);
+  return signalsCheck(cluster, container);
+};
+
+export const containerPauseSet = (cluster: Cluster, { id, paused }: ContainerPauseSet): Outcome => {
+  const container = cluster.state.containers[id];
+  if (container === undefined) return reject("not-found", `there is no container ${id}`);
+  const { allocation } = container;
+  if (!paused && allocation?.paused !== true) return reject("refused", `${nameOf(container)} is not paused`);
+  const refused = paused ? pauseCheck(cluster, container) : undefined;
+  if (refused !== undefined || allocation === undefined) return refused;
+  reindex(cluster, container, () => (allocation.paused = paused || undefined));
+  return undefined;
+};

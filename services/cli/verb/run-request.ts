@@ -1,0 +1,110 @@
+/** Makes a container's spec of the arguments of `run`, in either order. */
+
+import { randomBytes } from "node:crypto";
+import { shortName } from "../../../proto/contract/full-names.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import { type ContainerSpec, RestartPolicy, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { missingImages } from "../../application/pull.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { MAX_ENV_FILE_BYTES, parseEnvFile } from "../docker/env-file.ts";
+import { generatedName, type Reading, settleOrder } from "../docker/run-order.ts";
+import type { OutputFormat } from "../output.ts";
+import { formatBytes } from "../quantity.ts";
+import { inputName, readText } from "../read-input.ts";
+import { remark } from "../say.ts";
+
+export interface RunFlags {
+  readonly api?: string;
+  readonly output: OutputFormat;
+  readonly detach: boolean;
+  readonly attach: boolean;
+  readonly dryRun: boolean;
+  readonly name?: string;
+  readonly entrypoint?: string;
+  readonly envFile: readonly string[];
+  readonly pull: "missing" | "always" | "never";
+  readonly restart?: RestartPolicy;
+}
+
+export interface RunArguments {
+  /** The spec as far as the flags of settings give it. */
+  readonly settings: ContainerSpec;
+  readonly reading: Reading;
+  readonly operands: readonly string[];
+}
+
+export interface RunRequest {
+  readonly spec: ContainerSpec;
+  readonly isDockers: boolean;
+}
+
+const DEFAULT_VOLUME_BYTES = 10 * 2 ** 30;
+
+const invalid = (message: string): GodwitError => new GodwitError("invalid", message);
+
+async function orderOf(api: ApiClient, { operands, reading, settings }: RunArguments) {
+  if (reading.order !== "unsure") return reading.order;
+  const missing = await missingImages(api, operands.slice(0, 2), settings.project);
+  const order = settleOrder(reading, operands, (name) => !missing.includes(name));
+  const flag = operands.find((word) => /^-./.test(word));
+  if (order === "godwit" && flag !== undefined)
+    throw invalid(`cannot tell what '${flag}' belongs to; put flags before the name, and a command after --`);
+  return order;
+}
+
+async function variablesOf(files: readonly string[]): Promise<Record<string, string>> {
+  let variables = {};
+  for (const file of files) {
+    const text = await readText(file, MAX_ENV_FILE_BYTES).catch((cause: unknown) => {
+      if (cause instanceof GodwitError) throw cause;
+      throw invalid(`cannot read --env-file ${file}: ${(cause as NodeJS.ErrnoException).code}`);
+    });
+    variables = { ...variables, ...parseEnvFile(text, inputName(file), process.env) };
+  }
+  return variables;
+}
+
+/** Like Docker, this gives a volume that does not exist yet a size, with which it is created. */
+async function withNewVolumes(api: ApiClient, spec: ContainerSpec): Promise<ContainerSpec> {
+  const volumes = spec.volumes.map(async (mount) => {
+    if (!isVolume(mount) || mount.sizeBytes > 0) return mount;
+    const { volumes } = await api.call("listVolumes", {});
+    if (volumes.some(({ volume: { name = "" } = {} }) => [name, shortName(name)].includes(mount.name)))
+      return mount;
+    remark(
+      `notice: the new volume ${mount.name} gets ${formatBytes(DEFAULT_VOLUME_BYTES)}; ':size=' sets another size`,
+    );
+    return { ...mount, sizeBytes: DEFAULT_VOLUME_BYTES };
+  });
+  return { ...spec, volumes: await Promise.all(volumes) };
+}
+
+export async function requestOf(api: ApiClient, given: RunArguments, flags: RunFlags): Promise<RunRequest> {
+  const { operands, settings } = given;
+  const isDockers = (await orderOf(api, given)) === "docker";
+  if (!isDockers && flags.name !== undefined) throw invalid("with --name, all flags stand before the image");
+  const [image, ...rest] = operands.slice(isDockers ? 0 : 1);
+  if (image === undefined) throw invalid("missing required argument 'image'; see 'godwit --help'");
+  const name = isDockers ? (flags.name ?? generatedName(image, randomBytes(3).toString("hex"))) : operands[0];
+  const words = isDockers && rest[0] === "--" ? rest.slice(1) : rest;
+  const { autoRemove = false, sandbox } = settings;
+  const isOneOff = isDockers || flags.attach || autoRemove || Boolean(sandbox?.tty ?? sandbox?.interactive);
+  const attached = isOneOff && !flags.detach;
+  if (attached && flags.output === "json" && !flags.dryRun)
+    throw invalid("an attached container prints its own output; add -d to -o json");
+  const spec: ContainerSpec = {
+    ...settings,
+    name: name ?? "",
+    image,
+    command: flags.entrypoint ? [flags.entrypoint, ...words] : [...words],
+    keepEntrypoint: settings.keepEntrypoint || (isDockers && flags.entrypoint === undefined),
+    env: { ...(await variablesOf(flags.envFile)), ...settings.env },
+    restart: flags.restart ?? (isDockers || attached || autoRemove ? RestartPolicy.NEVER : settings.restart),
+    sandbox: attached ? { ...(sandbox ?? Sandbox.create()), attached } : sandbox,
+  };
+  if (autoRemove && spec.restart !== RestartPolicy.NEVER)
+    throw invalid("--rm removes the container when it ends, so it cannot have --restart");
+  if (flags.entrypoint === "" && words.length === 0) throw invalid("an empty --entrypoint needs a command");
+  return { spec: isDockers ? await withNewVolumes(api, spec) : spec, isDockers };
+}
