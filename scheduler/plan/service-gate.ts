@@ -33,5 +33,12 @@ export function planGate(
     return [];
   const failure =
     unmet.outlook === "failed" ? unmet.reason : `after ${formatSeconds(timeoutMs)} still ${unmet.reason}`;
-  return [command("serviceRolloutEnded", { name, revision, failure: failure.slice(0, LONGEST_REASON) })];
+  return [
+    command("serviceRolloutEnded", {
+      name,
+      revision,
+      failure: failure.slice(0, LONGEST_REASON),
+      failedContainer: "",
+    }),
+  ];
 }

@@ -47,6 +47,10 @@ export const withVersions = (
         secrets: spec.secrets.map((mount) => ({ ...mount, version: versionOf(refOf(spec, mount)) })),
       };
 
+/** Returns the version that a new revision gets. */
+export const presentVersion = ({ state }: Cluster, ref: SecretRef): number | undefined =>
+  state.secrets[secretKey(ref)]?.version;
+
 /** A container of its own has no revision, even if it was restored from a replica. */
 export const withoutVersions = (spec: ContainerSpec): ContainerSpec => withVersions(spec, () => undefined);
 
@@ -67,6 +71,7 @@ export function neededVersions({ index, state }: Cluster, project: string): Map<
   for (const service of Object.values(state.services))
     for (const { revision, template } of service.history)
       add(template, revision === service.revision || revision === service.stableRevision);
+  for (const { spec } of Object.values(state.jobs)) add(spec?.template, true);
   for (const spec of index.templates.usedSpecs()) add(spec, true);
   return needs;
 }

@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,6 +19,7 @@ import { ARCHIVE } from "../../criu/dump-files/archive.ts";
 import { imageEntries, words } from "../../criu/dump-files/image-entries.ts";
 import { EXTERNAL_NETNS } from "../../criu/criu.ts";
 import type { AgentConfig } from "../../config.ts";
+import { boundFolder } from "../../runtime/container/memory-mounts.ts";
 import { containerPaths, type ContainerPaths } from "../../runtime/container/paths.ts";
 import { Admission } from "./admission.ts";
 import { MountEntry } from "./criu-messages.ts";
@@ -41,6 +43,17 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const prepare = (criuVersion = "4.2.1"): Admission =>
   Admission.prepare(paths, process.pid, criuVersion, ContainerSpec.create());
+test("the file of a secret must not have arrived as a link", async () => {
+  mkdirSync(boundFolder(paths), { recursive: true });
+  const spec = ContainerSpec.create({ secrets: [{ name: "key", path: "/key", bound: true }] });
+  const admit = () => Admission.prepare(paths, process.pid, "4.2.1", spec).admit(description, EXTERNAL_NETNS);
+  symlinkSync(`${paths.bundle}/config.json`, `${boundFolder(paths)}/0`);
+  await expect(admit()).rejects.toThrow("the source of '/key' is not a regular file");
+  rmSync(`${boundFolder(paths)}/0`);
+  writeFileSync(`${boundFolder(paths)}/0`, "value");
+  await expect(admit()).resolves.toBeUndefined();
+});
+
 const edit = (file: string, field: readonly number[], value: number): void =>
   writeFileSync(
     `${paths.images}/${file}`,

@@ -20,7 +20,7 @@ import { hardLimit } from "../../../shared/linux/process.ts";
 import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { separateFamilies } from "../../criu/dump-files/separate-families.ts";
 import { settingsIn } from "../../criu/settings/apply-settings.ts";
-import { storagePathsOf } from "../../volumes/shared-storage.ts";
+import { isOnStorage, storagePathsOf } from "../../volumes/shared-storage.ts";
 import { askStorage } from "../../volumes/storage-process.ts";
 import { checkImage } from "./check-image.ts";
 import { adaptCovers } from "./covers.ts";
@@ -124,6 +124,8 @@ export class Admission {
   #allowBoundFiles(): void {
     const mounts = new Map(this.#rules.mounts);
     for (const file of boundFilesOf(this.#spec, this.#paths)) {
+      // Others can put links into shared storage at any time, so no mount may be inside it.
+      if (isOnStorage(file.destination, this.#spec.volumes)) continue;
       // CRIU would follow a link, and mount a file of this host.
       if (lstatSync(file.source, { throwIfNoEntry: false })?.isFile() !== true)
         refuse(`the source of '${file.destination}' is not a regular file`);

@@ -8,6 +8,7 @@ import { MAX_MOUNTS } from "../../model/guest.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { BOOT_ID, CGROUP_MOUNT, MASKED_PATHS, READONLY_PATHS } from "../../runtime/container/bundle.ts";
 import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
+import { isBoundFile } from "../../runtime/container/memory-mounts.ts";
 import { GHOST_LIMIT_BYTES } from "../../criu/criu.ts";
 import { AIO_RING, aioStateOf } from "../../memory/io/aio.ts";
 import { readMappings } from "../../memory/mappings.ts";
@@ -220,7 +221,7 @@ class Look {
     if (this.#mountNamespaces !== undefined)
       return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()], provided));
     for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {
-      if (!provided.includes(mount.mountPoint)) this.add(mountBlocker(mount, MASKED));
+      if (!provided.includes(mount.mountPoint) && !isBoundFile(mount)) this.add(mountBlocker(mount, MASKED));
       // A system container sees the same kind of cgroups on every host.
       if (mount.mountPoint === CGROUP_MOUNT && !this.#isGuest)
         this.needs.add(mount.fileSystem === "cgroup2" ? Feature.cgroupV2 : Feature.cgroupV1);

@@ -10,7 +10,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { secretFolderAbove, targetOf } from "../../../proto/contract/secrets.ts";
 import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec, SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import { rootIdOf } from "../../model/guest.ts";
+import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type FolderInside, mountedInside } from "../../native/read-inside.ts";
 import { reachablePath } from "../guest/staging.ts";
 import type { ProvidedMount } from "./bundle.ts";
@@ -26,7 +26,10 @@ export interface BoundFile extends ProvidedMount {
   readonly name: string;
 }
 
-/** A mount of the container. Shared storage has no `folder` here, because the agent must never wait for it. */
+/**
+ * A mount of the container. It has no `folder` if only runc can make mount points in it: the agent must never wait for
+ * shared storage, and is no user of a system container's volumes.
+ */
 interface Base {
   readonly destination: string;
   readonly folder: string | undefined;
@@ -41,7 +44,10 @@ const basesOf = (spec: ContainerSpec, paths: ContainerPaths): Base[] => [
   ...spec.volumes.flatMap((mount, index) =>
     isRootVolume(mount)
       ? []
-      : { destination: mount.path, folder: isVolume(mount) ? volumeFolder(paths, index) : undefined },
+      : {
+          destination: mount.path,
+          folder: isVolume(mount) && !isGuest(spec) ? volumeFolder(paths, index) : undefined,
+        },
   ),
 ];
 
@@ -114,7 +120,6 @@ export function makeMountPoint(
   const [base = { destination: "", folder: paths.rootfs }] = basesOf(spec, paths)
     .filter((one) => isBelow(destination, one.destination))
     .sort((a, b) => b.destination.length - a.destination.length);
-  // runc makes it on shared storage.
   if (base.folder === undefined) return;
   const owner = rootIdOf(spec);
   using folder = makeFolders(base.folder, dirname(destination.slice(base.destination.length)), owner, mount);

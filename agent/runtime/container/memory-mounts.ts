@@ -18,7 +18,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findOwnProgram, findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { makeNode } from "../../native/files.ts";
-import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
+import { hasOwnFileSystem, type Mount } from "../../../shared/linux/mountinfo.ts";
 import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { statEntry } from "../layer/scan.ts";
@@ -115,6 +115,10 @@ export function memoryMountsOf(
     })),
   ];
 }
+
+/** Whether a mount is one of the files of `boundFolder`. */
+export const isBoundFile = ({ fileSystem, source }: Mount): boolean =>
+  fileSystem === "tmpfs" && source === "godwit-files";
 
 /** Returns the folder with the files that are bound at the paths of secrets; see bound-files.ts. */
 export const boundFolder = ({ tmpfs }: Pick<ContainerPaths, "tmpfs">): string => `${tmpfs}/files`;

@@ -1,7 +1,7 @@
 /** Commands about jobs as a whole, and the one that lets a waiting service go on. */
 
 import { runsOnApply } from "../../../proto/contract/jobs.ts";
-import { projectOfSpec } from "../../../proto/contract/rights.ts";
+import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
 import {
   Job,
   type JobApplication,
@@ -21,7 +21,9 @@ import { imageOf } from "../../state/image-of.ts";
 import { containerOfRun, isOpen, liveAttempt } from "../../state/jobs.ts";
 import { cycleCheck, isGated, unmetOf } from "../../state/order.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
+import { dropUnneededVersions } from "../../state/secret-versions.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
+import { secretsCheck } from "../secrets/commands.ts";
 import { addRun, beingRemoved, noSuchJob, stopRun } from "./run-commands.ts";
 
 /** The leader looks at every job in each round. */
@@ -61,7 +63,7 @@ function applicationCheck(cluster: Cluster, { expectedVersion, spec }: JobApplic
     return reject("refused", `the job ${name} belongs to the project ${project}: choose another name`);
   if (template === undefined || imageOf(cluster, template) === undefined)
     return reject("not-found", `there is no image ${template?.image ?? ""}: "godwit image ls" lists them`);
-  return networksCheck(cluster, template);
+  return networksCheck(cluster, template) ?? secretsCheck(cluster, template);
 }
 
 /** Returns why `jobsApplied` would be rejected; undefined means that it would take effect. */
@@ -88,6 +90,13 @@ export function jobsCheck(cluster: Cluster, { jobs }: JobsApplied): Outcome {
   return cycleCheck(cluster, "job", specs);
 }
 
+/** Drops the image and the secrets that only a former specification needed. */
+function dropUnused(cluster: Cluster, former: JobSpec | undefined): void {
+  if (former?.template === undefined) return;
+  dropUnusedReplaced(cluster, former.template.imageDigest);
+  dropUnneededVersions(cluster, former.template.project || DEFAULT_PROJECT);
+}
+
 function applyJob(cluster: Cluster, spec: JobSpec, context: ApplyContext): void {
   const known = cluster.state.jobs[spec.name];
   const job = known ?? Job.fromPartial({ createdAtMs: context.atMs });
@@ -96,7 +105,7 @@ function applyJob(cluster: Cluster, spec: JobSpec, context: ApplyContext): void 
   reindexJob(cluster, spec.name, () => {
     cluster.state.jobs[spec.name] = Object.assign(job, { spec, version: job.version + 1 });
   });
-  if (before?.template !== undefined) dropUnusedReplaced(cluster, before.template.imageDigest);
+  dropUnused(cluster, before);
   // A new schedule has missed nothing.
   if (before?.schedule !== spec.schedule || before.timeZone !== spec.timeZone)
     Object.assign(job, {
@@ -155,7 +164,7 @@ export const jobRemoved = (cluster: Cluster, { name }: JobRemoved): Outcome => {
   if (job.runs.some((run) => containerOfRun(cluster, run) !== undefined))
     return reject("refused", `the job ${name} still has containers`);
   reindexJob(cluster, name, () => delete cluster.state.jobs[name]);
-  dropUnusedReplaced(cluster, job.spec?.template?.imageDigest ?? "");
+  dropUnused(cluster, job.spec);
   return undefined;
 };
 

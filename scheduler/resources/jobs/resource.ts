@@ -22,7 +22,14 @@ import { sameValue } from "../../model/service-policy.ts";
 import { command } from "../../plan/command.ts";
 import type { JobClock } from "../../plan/jobs.ts";
 import { isOpen } from "../../state/jobs.ts";
-import { hasSandboxes, SINCE, withDiskQuota, withNetworking } from "../../state/log-version.ts";
+import {
+  hasSandboxes,
+  SINCE,
+  withDiskQuota,
+  withNetworking,
+  withSecretFiles,
+} from "../../state/log-version.ts";
+import { presentVersion, withVersions } from "../../state/secret-versions.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import {
@@ -61,7 +68,10 @@ export class JobOperations extends Operations {
     checkJobSpec(given);
     const fault = schedule && (scheduleFault(schedule) ?? (timeZone && timeZoneFault(timeZone)));
     if (fault) throw new GodwitError("invalid", `the schedule of ${name}: ${fault}`);
-    const wanted = ContainerSpec.fromPartial({ ...given.template, restart: RestartPolicy.NEVER });
+    const wanted = withVersions(
+      ContainerSpec.fromPartial({ ...given.template, restart: RestartPolicy.NEVER }),
+      (ref) => presentVersion(cluster, ref),
+    );
     allow(secretsCheck(cluster, wanted));
     const image = cluster.state.images[wanted.image];
     if (image === undefined)
@@ -69,7 +79,11 @@ export class JobOperations extends Operations {
         "not-found",
         `there is no image ${wanted.image}, which the job ${name} needs: "godwit image pull" gets it`,
       );
-    const resolved = resolveSpec(wanted, image, hasSandboxes(cluster, logVersion));
+    const resolved = withSecretFiles(
+      resolveSpec(wanted, image, hasSandboxes(cluster, logVersion)),
+      cluster,
+      logVersion,
+    );
     const template = withDiskQuota(withNetworking(resolved, cluster, logVersion), cluster, logVersion);
     return JobSpec.fromPartial({ ...given, template });
   }

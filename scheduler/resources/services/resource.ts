@@ -34,7 +34,7 @@ import {
 } from "../../state/log-version.ts";
 import { claimsOf } from "../../state/port-claims.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
-import { secretOf, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
+import { presentVersion, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import {
@@ -115,10 +115,7 @@ export class ServiceOperations extends Operations {
     if (this.logVersion < SINCE.v0_3) return withoutVersions(template);
     return withVersions(
       template,
-      (ref) =>
-        versions?.get(versionKey(ref)) ??
-        secretOf(this.cluster.state, { ...ref, version: undefined })?.version ??
-        ref.version,
+      (ref) => versions?.get(versionKey(ref)) ?? presentVersion(this.cluster, ref) ?? ref.version,
     );
   }
 

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { Feature } from "../../../proto/contract/sandbox.ts";
+import { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import { RolloutState } from "../../../proto/gen/godwit/v1/log.ts";
 import { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -134,6 +135,21 @@ describe("the configs of a revision", () => {
     const spec = ContainerSpec.create({ name: "own", image: "redis", secrets: [{ ...CONFIG, version: 1 }] });
     await world.on.containers.create(spec);
     expect(refsOf(world.cluster.state.containers[idOf(999)]?.spec)).toEqual([CONFIG]);
+  });
+
+  test("stay with a job too, until it is applied again", async () => {
+    const world = new World();
+    const spec = JobSpec.create({
+      name: "nightly",
+      schedule: "0 3 * * *",
+      template: { image: "redis", secrets: [CONFIG] },
+    });
+    await world.set("old");
+    await world.on.jobs.apply([{ spec }]);
+    await world.set("new");
+    expect(world.kept).toEqual([1]);
+    expect(await world.on.jobs.apply([{ spec }])).toMatchObject([{ action: "update" }]);
+    expect(world.kept).toEqual([]);
   });
 
   test("come back with a restored service, beside the present value", async () => {

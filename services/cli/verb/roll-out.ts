@@ -96,7 +96,10 @@ export async function untilRolledOut(
       const failed = failedSince(info, toldVersion);
       for (const revision of failed) await remarkFailure(api, name, revision);
       toldVersion = failed.at(-1)?.failure?.version ?? toldVersion;
-      const line = progress(info);
+      // The reason for a failure was printed once, and would only be repeated.
+      const line = progress(
+        toldVersion > afterVersion ? { ...info, message: info.message.split("; now ")[1] ?? "" } : info,
+      );
       if (line !== said) remark(line);
       said = line;
       if (isOver(info)) return info;
