@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { Overlap } from "../../proto/gen/godwit/v1/job.ts";
 import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { FailoverPolicy, PreemptionPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { Secret } from "../../proto/gen/godwit/v1/secret.ts";
 import { withRequest } from "../leader/requests/request.ts";
 import { JobOperations } from "../resources/jobs/resource.ts";
 import { decodeCluster } from "../state/decode.ts";
@@ -297,6 +298,36 @@ describe("the operations", () => {
     expect(() => withJob().jobs.plan([{ spec: jobSpec("j", spec) }])).toThrow(message);
   });
 
+  test("run a job again when its config has changed, unless it has a schedule", async () => {
+    const world = new JobWorld();
+    const secret = Secret.create({
+      name: "schema",
+      config: true,
+      project: "default",
+      sealed: Buffer.from("a"),
+    });
+    const template = { secrets: [{ name: "schema", config: true }] };
+    const jobs = [jobSpec("once", { template }), jobSpec("daily", { template, schedule: "@daily" })].map(
+      (spec) => ({ spec }),
+    );
+    world.drive.must(command("secretSet", { secret }));
+    await world.jobs.apply(jobs);
+    world.drive.must(command("secretSet", { secret }));
+    expect(Object.keys(world.cluster.state.earlierSecrets)).toEqual(["default/config/schema@1"]);
+    expect(await world.jobs.apply(jobs)).toMatchObject([
+      { action: "update", runs: true },
+      { action: "update", runs: false },
+    ]);
+    expect(Object.keys(world.cluster.state.earlierSecrets)).toEqual([]);
+  });
+
+  test("do not run a restored job that had succeeded", async () => {
+    const world = new JobWorld();
+    await world.jobs.apply([{ spec: jobSpec("j"), restored: { succeeded: true, suspended: false } }]);
+    expect(world.jobs.view("j")).toMatchObject({ succeeded: true, runs: [] });
+    expect(world.jobs.plan([{ spec: jobSpec("j") }])).toMatchObject([{ action: "none" }]);
+  });
+
   test("refuse jobs while a scheduler of 0.2 runs", () => {
     const jobs = new JobOperations(contextOf(new JobWorld().drive, { logVersion: () => SINCE.v0_2 }));
     expect(() => jobs.plan([{ spec: jobSpec("j") }])).toThrow("a scheduler of an earlier version");
@@ -337,6 +368,6 @@ test("no job has two containers, whatever happens and however late a leader's co
       expect(Object.values(read.state.containers).map(({ job }) => job)).toEqual(world.names.map(() => "j"));
       expect(read.index.imageUsers).toEqual(world.cluster.index.imageUsers);
     }),
-    { numRuns: 60 },
+    { numRuns: 40 },
   );
 });

@@ -102,6 +102,20 @@ test("neither scaling nor a rollback waits for a job", () => {
   expect(versions(world)).toEqual(["1", "1"]);
 });
 
+test("a restart waits only if the revision that it repeats is waiting", async () => {
+  const world = released();
+  world.applyJob("migrate", release(2));
+  const [before] = world.containers;
+  await world.services.restart("web");
+  world.settle();
+  world.settle(MINUTE);
+  expect([versions(world), world.containers.includes(before!)]).toEqual([["1"], false]);
+  deploy(world, 2);
+  await world.services.restart("web");
+  world.settle(MINUTE);
+  expect(versions(world)).toEqual(["1"]);
+});
+
 test("the containers that an update is about to replace are not healthy for those who wait", () => {
   const world = released();
   world.starting.add("web-1");
@@ -121,8 +135,7 @@ test("a service of another project does not exist, and the wait for it ends at t
   world.settle(4 * MINUTE);
   expect(world.cluster.state.services["web.shop"]?.rollout?.failure).toBe(`after 300 s still ${reason}`);
   world.applyService("db.shop", { template: { project: "shop" } });
-  world.settle();
-  expect(world.names).toContain("web-1.shop");
+  expect(world.services.waitOf("web.shop")?.reason).toBe("waiting for the service db.shop to start");
 });
 
 test("a run fails with the service that it waits for", () => {

@@ -50,7 +50,7 @@ import { failoverHandlers } from "./service/failover.ts";
 import { commitContainer } from "./service/commit.ts";
 import { ImageService, imageHandlers } from "./service/images.ts";
 import { jobHandlers } from "./service/jobs.ts";
-import { OutputKeeper, outputShelf } from "./job-output/keeper.ts";
+import { OutputKeeper, outputStore } from "./job-output/keeper.ts";
 import { KeptService, keptHandlers } from "./service/kept.ts";
 import { limitsHandlers } from "./service/limits.ts";
 import { loginService } from "./service/login.ts";
@@ -176,7 +176,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const backups = new BackupService(copying, repository, sealKey);
   const overview = new OverviewService(scheduler, new BackupTimes(repository, stopping.signal, nowMs));
   const feeds = new LogFeeds();
-  const jobOutput = { scheduler, connection, shelf: outputShelf(connection) };
+  const jobOutput = { scheduler, connection, store: outputStore(connection) };
   // The compiler names a call that is missing here, so no call can be served without a right.
   const handlers: Required<Handlers> = {
     commitContainer: [

@@ -7,7 +7,9 @@ export function addDefinitionsVerbs(backup: Command): void {
   const verbs = () => import("./verb/definitions.ts");
   const definitions = backup
     .command("definitions")
-    .description("backups of projects, networks, configs, secrets and services: create, ls, restore, rm");
+    .description(
+      "backups of projects, networks, configs, secrets, services and jobs: create, ls, restore, rm",
+    );
   const verb = (name: string, description: string): Command =>
     definitions.command(name).description(description).addOption(apiOption());
   verb("create", "store them now if they have changed; every backup of a container does that too")

@@ -23,6 +23,9 @@ name: idle
 replicas: 0
 container: {image: redis}`;
 const withServices = (verb: string): string => `godwit ${verb} - <<'END'\n${SERVICES}\nEND`;
+const JOB = `application: seed
+jobs:
+  once: {container: {image: redis, command: [echo]}}`;
 const REPLICAS = ["store-1", "store-2"];
 
 export async function define(sh: Shell): Promise<void> {
@@ -30,7 +33,8 @@ export async function define(sh: Shell): Promise<void> {
     godwit network create back --project shop --range 10.1.0.0/24
     printf ${SECRET} | godwit secret set --project shop key
     printf hello | godwit config set --project shop motd
-    ${withServices("apply")}`);
+    ${withServices("apply")}
+    godwit apply - <<'END'\n${JOB}\nEND`);
   for (const name of REPLICAS)
     await sh(
       `godwit exec ${name} -- sh -c 'echo ${name} | tee /data/mine /own'; godwit backup create ${name}`,
@@ -46,6 +50,7 @@ export async function expectDefined(sh: Shell, said: string): Promise<void> {
     "secret shop/key",
     "service idle",
     "service store",
+    "job once.seed",
   ];
   const withOutcome = (output: string, outcome: string) =>
     [...output.matchAll(new RegExp(`^(.*) ${outcome}`, "gm"))].map(([, thing]) => thing);
@@ -56,6 +61,7 @@ export async function expectDefined(sh: Shell, said: string): Promise<void> {
       `${name}\n${name}\nhello${SECRET}`,
     );
   expect(await sh("godwit project ls")).toMatch(/^shop .*2 ?(of|\/) ?5/m);
+  expect(JSON.parse(await sh("godwit job ls -o json"))).toMatchObject([{ succeeded: true, lastRun: null }]);
   await sh(withServices("diff")); // fails if anything differs
   expect(withOutcome(await sh("godwit backup restore --all"), "left alone: it exists$")).toEqual(things);
 }

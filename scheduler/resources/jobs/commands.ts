@@ -9,6 +9,7 @@ import {
   type JobRemoveRequested,
   type JobsApplied,
   type JobSpec,
+  type JobStanding,
   type JobSuspended,
   type ServiceCleared,
 } from "../../../proto/gen/godwit/v1/job.ts";
@@ -37,8 +38,8 @@ const isNewRevision = (job: Job | undefined, { template }: JobSpec): boolean =>
   templateChange(job.spec.template, template) === "rolling";
 
 /** Whether applying the specification starts a run. */
-export function startsRun(job: Job | undefined, spec: JobSpec): boolean {
-  if (!runsOnApply(spec)) return false;
+export function startsRun(job: Job | undefined, spec: JobSpec, restored?: JobStanding): boolean {
+  if (!runsOnApply(spec) || restored?.succeeded === true) return false;
   if (job === undefined || isNewRevision(job, spec)) return true;
   const isUnderWay = job.runs.some(
     (run) => isOpen(run) && run.revision === job.revision && run.reason === "",
@@ -97,10 +98,15 @@ function dropUnused(cluster: Cluster, former: JobSpec | undefined): void {
   dropUnneededVersions(cluster, former.template.project || DEFAULT_PROJECT);
 }
 
-function applyJob(cluster: Cluster, spec: JobSpec, context: ApplyContext): void {
+function applyJob(
+  cluster: Cluster,
+  spec: JobSpec,
+  restored: JobStanding | undefined,
+  context: ApplyContext,
+): void {
   const known = cluster.state.jobs[spec.name];
   const job = known ?? Job.fromPartial({ createdAtMs: context.atMs });
-  const [before, isNew, runs] = [job.spec, isNewRevision(known, spec), startsRun(known, spec)];
+  const [before, isNew, runs] = [job.spec, isNewRevision(known, spec), startsRun(known, spec, restored)];
   if (!runs && sameValue(before, spec)) return;
   reindexJob(cluster, spec.name, () => {
     cluster.state.jobs[spec.name] = Object.assign(job, { spec, version: job.version + 1 });
@@ -120,13 +126,19 @@ function applyJob(cluster: Cluster, spec: JobSpec, context: ApplyContext): void 
       if (runs || run.attempts.length > 0) stopRun(cluster, job, run, "the job was changed", context);
       else run.revision = job.revision;
   }
+  if (restored !== undefined)
+    Object.assign(job, {
+      succeededRevision: restored.succeeded ? job.revision : 0,
+      suspended: restored.suspended,
+    });
   if (runs) addRun(cluster, job, "apply", context);
 }
 
 export const jobsApplied = (cluster: Cluster, applied: JobsApplied, context: ApplyContext): Outcome => {
   const refused = jobsCheck(cluster, applied);
   if (refused !== undefined) return refused;
-  for (const { spec } of applied.jobs) if (spec !== undefined) applyJob(cluster, spec, context);
+  for (const { restored, spec } of applied.jobs)
+    if (spec !== undefined) applyJob(cluster, spec, restored, context);
   return undefined;
 };
 

@@ -92,13 +92,13 @@ export class JobOperations extends Operations {
   #application(applications: readonly JobApplication[]): { changes: JobChange[]; applied: JobsApplied } {
     this.requires(this.since);
     const applied: JobsApplied = { jobs: [] };
-    const changes = applications.map(({ expectedVersion, spec = JobSpec.create() }): JobChange => {
+    const changes = applications.map(({ expectedVersion, restored, spec = JobSpec.create() }): JobChange => {
       const after = this.#resolved(spec);
       const job = this.cluster.state.jobs[after.name];
-      const [version, runs] = [job?.version ?? 0, startsRun(job, after)];
+      const [version, runs] = [job?.version ?? 0, startsRun(job, after, restored)];
       const isSame = !runs && sameValue(job?.spec, after);
       if (!isSame || job?.removing === true || (expectedVersion ?? version) !== version)
-        applied.jobs.push({ spec: after, expectedVersion: expectedVersion ?? version });
+        applied.jobs.push({ spec: after, expectedVersion: expectedVersion ?? version, restored });
       const action = job === undefined ? "create" : isSame ? "none" : "update";
       return { name: after.name, action, runs, version, before: structuredClone(job?.spec), after };
     });

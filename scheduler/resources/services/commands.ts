@@ -23,7 +23,7 @@ import { dropUnusedReplaced } from "../images/commands.ts";
 import { makeVolumeChange, volumeChangeCheck } from "../volumes/commands.ts";
 import { reindexService, type Cluster } from "../../state/cluster.ts";
 import { disown } from "../../state/ownership.ts";
-import { cycleCheck } from "../../state/order.ts";
+import { cycleCheck, isGated } from "../../state/order.ts";
 import { claimKey, claimsOf, type PortClaim } from "../../state/port-claims.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
@@ -113,6 +113,9 @@ const update = (
     const isNew = restarts || templateChange(before, template) !== "none";
     const isStuck = service.rollout?.state === RolloutState.PAUSED;
     if (!isNew && !isStuck && service.spec !== undefined && sameValue(service.spec, spec)) return;
+    // A restart repeats a revision, and waits only if that is still waiting.
+    if (restarts && spec.after.length > 0 && !isGated(service))
+      service.clearedRevision = service.lastRevision + 1;
     service.spec = spec;
     service.version += 1;
     if (isNew) {

@@ -8,7 +8,7 @@ import { Empty, type NatsConnection } from "@nats-io/transport-node";
 import { isNobody } from "../../../shared/net/nats-errors.ts";
 import type { Segment } from "../../../proto/contract/audit-trail.ts";
 import { AUDIT_HOLD_SUBJECT, AUDIT_STREAM, AUDIT_SUBJECT } from "../../../proto/contract/subjects.ts";
-import { Shelf } from "../shelf.ts";
+import { MessageStore } from "../message-store.ts";
 import { digestOf } from "./pages.ts";
 
 export type SegmentKey = Pick<Segment, "digest" | "revision">;
@@ -17,11 +17,11 @@ const nameOf = ({ digest, revision }: SegmentKey): string => `${revision}.${dige
 
 export class SegmentStore {
   readonly #connection: NatsConnection;
-  readonly #shelf: Shelf;
+  readonly #messages: MessageStore;
 
   constructor(connection: NatsConnection) {
     this.#connection = connection;
-    this.#shelf = new Shelf(connection, {
+    this.#messages = new MessageStore(connection, {
       stream: AUDIT_STREAM,
       subject: AUDIT_SUBJECT,
       holds: "audit trail",
@@ -30,7 +30,7 @@ export class SegmentStore {
 
   /** Makes the stream if there is none. Returns all that it holds. */
   async open(): Promise<SegmentKey[]> {
-    return (await this.#shelf.open()).map((name) => {
+    return (await this.#messages.open()).map((name) => {
       const [revision, digest = ""] = name.split(".");
       return { revision: Number(revision), digest };
     });
@@ -38,16 +38,16 @@ export class SegmentStore {
 
   /** Resolves when the page is on disk. A repetition stores nothing. */
   put(key: SegmentKey, page: Uint8Array): Promise<void> {
-    return this.#shelf.put(nameOf(key), page);
+    return this.#messages.put(nameOf(key), page);
   }
 
   /** Returns undefined if the page is missing or damaged. */
   get(key: SegmentKey): Promise<Uint8Array | undefined> {
-    return this.#shelf.get(nameOf(key), (page) => digestOf(page) === key.digest);
+    return this.#messages.get(nameOf(key), (page) => digestOf(page) === key.digest);
   }
 
   remove(key: SegmentKey): Promise<void> {
-    return this.#shelf.remove(nameOf(key));
+    return this.#messages.remove(nameOf(key));
   }
 
   /** Whether a backup is copying the streams. One that is too busy to answer counts too. */

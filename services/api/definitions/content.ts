@@ -4,6 +4,7 @@ import { derivedName, shortName } from "../../../proto/contract/full-names.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
 import { isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { Definitions, type DefinitionsInfo } from "../../../proto/gen/godwit/v1/definitions.ts";
+import type { Job } from "../../../proto/gen/godwit/v1/job.ts";
 import type { Service } from "../../../proto/gen/godwit/v1/log.ts";
 import { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import { type DeepReadonlyState, imageOf, refsOf, versionKey } from "../../../scheduler/mod.ts";
@@ -52,6 +53,13 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
     networks: inOrder(state.networks).map(definedNetwork),
     secrets: inOrder(state.secrets).map((secret) => ({ ...secret, version: 0, setAtMs: 0 })),
     earlierSecrets: inOrder(state.earlierSecrets).filter((secret) => inUse.has(versionKey(secret))),
+    jobs: (inOrder(state.jobs) as Job[])
+      .filter(({ removing }) => !removing)
+      .map(({ revision, spec, succeededRevision, suspended }) => ({
+        spec,
+        imageProject: spec?.template && imageOf({ state }, spec.template)?.project,
+        standing: { succeeded: succeededRevision === revision, suspended },
+      })),
     services: services.map(({ spec }) => ({
       spec,
       imageProject: spec?.template && imageOf({ state }, spec.template)?.project,
@@ -61,14 +69,18 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
   });
 }
 
-export type Counts = Pick<DefinitionsInfo, "projects" | "networks" | "configs" | "secrets" | "services">;
+export type Counts = Pick<
+  DefinitionsInfo,
+  "projects" | "networks" | "configs" | "secrets" | "services" | "jobs"
+>;
 
-export const countsOf = ({ networks, projects, secrets, services }: Definitions): Counts => ({
+export const countsOf = ({ jobs, networks, projects, secrets, services }: Definitions): Counts => ({
   projects: projects.length,
   networks: networks.length,
   configs: secrets.filter(({ config }) => config).length,
   secrets: secrets.filter(({ config }) => !config).length,
   services: services.length,
+  jobs: jobs.length,
 });
 
 /**
@@ -108,6 +120,10 @@ export function merged<S extends { readonly definitions: Definitions }>(sources:
     projects: firsts((all) => all.projects, nameOf),
     networks: firsts((all) => all.networks, nameOf),
     secrets: firsts((all) => all.secrets, secretKey),
+    jobs: firsts(
+      (all) => all.jobs,
+      ({ spec }) => spec?.name ?? "",
+    ),
     services: firsts(
       (all) => all.services,
       ({ spec }) => spec?.name ?? "",

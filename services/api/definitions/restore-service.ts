@@ -7,7 +7,7 @@ import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
-import type { SavedService } from "../../../proto/gen/godwit/v1/definitions.ts";
+import type { SavedJob, SavedService } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Node, RestoredReplica } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
@@ -47,11 +47,15 @@ interface Work extends Restoring {
 }
 
 /** An image may have come back under another name, and the versions of secrets are counted anew. */
+export const plainTemplate = (template: ContainerSpec | undefined): Partial<ContainerSpec> => ({
+  ...template,
+  image: "",
+  secrets: template?.secrets.map((one) => ({ ...one, version: 0, bound: false })) ?? [],
+});
+
 export function isSameService(present: ServiceSpec, saved: SavedService): boolean {
-  const plain = (spec: ServiceSpec | undefined) => {
-    const secrets = spec?.template?.secrets.map((one) => ({ ...one, version: 0, bound: false })) ?? [];
-    return ServiceSpec.fromPartial({ ...spec, template: { ...spec?.template, image: "", secrets } });
-  };
+  const plain = (spec: ServiceSpec | undefined) =>
+    ServiceSpec.fromPartial({ ...spec, template: plainTemplate(spec?.template) });
   return sameValue(plain(present), plain(saved.spec));
 }
 
@@ -68,10 +72,10 @@ async function addImage(
 }
 
 /** Returns the name of the template's image. It is the former one, unless that stands for another image now. */
-async function restoreImage(
+export async function restoreImage(
   restoring: Restoring,
   undo: AsyncDisposableStack,
-  { imageProject: project, spec }: SavedService,
+  { imageProject: project, spec }: SavedService | SavedJob,
   stored: StoredDefinitions,
 ): Promise<string> {
   const { image: former = "", imageDigest = "" } = spec?.template ?? {};

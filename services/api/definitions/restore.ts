@@ -8,6 +8,7 @@ import {
   type Definitions,
   type SavedService,
 } from "../../../proto/gen/godwit/v1/definitions.ts";
+import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
@@ -17,6 +18,7 @@ import { demand } from "../access/scope.ts";
 import { seal } from "../secrets/seal.ts";
 import { definedNetwork, merged } from "./content.ts";
 import { replicaBackups } from "./replicas.ts";
+import { isSameJob, restoreJob } from "./restore-job.ts";
 import { isSameService, restoreService, type Restoring } from "./restore-service.ts";
 import { valueOf } from "./seal.ts";
 import type { StoredDefinitions } from "./store.ts";
@@ -117,7 +119,7 @@ export async function* restoreDefinitions(
       return { ...outcome, result: DefinitionResult.FAILED, notes: [messageOf(error)] };
     }
   }
-  const { networks, projects, secrets, services } = merged(sources);
+  const { jobs, networks, projects, secrets, services } = merged(sources);
   for (const { name, saved, source } of projects)
     yield await take("project", name, source, ofProject(restoring, saved));
   for (const { name, saved, source } of networks)
@@ -136,5 +138,13 @@ export async function* restoreDefinitions(
       create: () => restoreService(restoring, saved, source.stored, earlierSecretsOf(saved, source, keys)),
     });
     yield { ...outcome, replicas: replicaBackups(restoring.backups, saved).map((one) => one.container) };
+  }
+  // Jobs come last, so that none runs before the volumes of the services have their data.
+  for (const { name, saved, source } of jobs) {
+    const present = restoring.scheduler.state().jobs[name]?.spec as JobSpec | undefined;
+    yield await take("job", name, source, {
+      isSame: present && isSameJob(present, saved),
+      create: () => restoreJob(restoring, saved, source.stored),
+    });
   }
 }

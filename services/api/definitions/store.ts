@@ -27,8 +27,8 @@ export interface Shelf {
   readonly isWhole: boolean;
 }
 
-export const digestsIn = ({ services }: Definitions): Set<string> =>
-  new Set(services.map(({ spec }) => spec?.template?.imageDigest ?? ""));
+export const digestsIn = ({ jobs, services }: Definitions): Set<string> =>
+  new Set([...services, ...jobs].map(({ spec }) => spec?.template?.imageDigest ?? ""));
 
 export const imageIn = ({ images }: Shelf, series: string, digest: string): ResticSnapshot | undefined =>
   images.findLast((one) => valueOf(one, "series") === series && valueOf(one, "image") === digest);
@@ -39,7 +39,7 @@ function storedOf(snapshot: ResticSnapshot, ownSeries: string | undefined): Stor
   return {
     ...{ id: valueOf(snapshot, "id"), series, own: series === ownSeries, takenAtMs: count("at") },
     ...{ projects: count("projects"), networks: count("networks"), services: count("services") },
-    ...{ configs: count("configs"), secrets: count("secrets") },
+    ...{ configs: count("configs"), secrets: count("secrets"), jobs: count("jobs") },
     ...{ fingerprint: valueOf(snapshot, "fingerprint"), snapshot },
   };
 }

@@ -11,7 +11,7 @@ import { runContainerName } from "../../../proto/contract/jobs.ts";
 import { JOB_OUTPUT_STREAM, JOB_OUTPUT_SUBJECT } from "../../../proto/contract/subjects.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { LogSource } from "../session/log-source.ts";
-import { Shelf } from "../shelf.ts";
+import { MessageStore } from "../message-store.ts";
 import { ATTEMPT_BYTES, type LogEnd, neededPieces, pieceName, withPiece } from "./kept.ts";
 
 const ROUND_MS = 200;
@@ -25,11 +25,15 @@ const LINES = ATTEMPT_BYTES / 16;
 export interface JobOutput {
   readonly scheduler: Scheduler;
   readonly connection: NatsConnection;
-  readonly shelf: Shelf;
+  readonly store: MessageStore;
 }
 
-export const outputShelf = (connection: NatsConnection): Shelf =>
-  new Shelf(connection, { stream: JOB_OUTPUT_STREAM, subject: JOB_OUTPUT_SUBJECT, holds: "output of jobs" });
+export const outputStore = (connection: NatsConnection): MessageStore =>
+  new MessageStore(connection, {
+    stream: JOB_OUTPUT_STREAM,
+    subject: JOB_OUTPUT_SUBJECT,
+    holds: "output of jobs",
+  });
 
 export class OutputKeeper {
   readonly #parts: JobOutput;
@@ -76,7 +80,7 @@ export class OutputKeeper {
   }
 
   async #fetch(job: string, id: string, name: string, signal: AbortSignal): Promise<void> {
-    const { connection, scheduler, shelf } = this.#parts;
+    const { connection, scheduler, store } = this.#parts;
     const request = { id, name, follow: false, waits: false, tail: LINES, fromOffset: undefined };
     let end: LogEnd = { offset: 0, data: Buffer.alloc(0) };
     for await (const piece of new LogSource(scheduler, connection, request).pieces(signal))
@@ -90,25 +94,25 @@ export class OutputKeeper {
     };
     if (output.bytes > 0) {
       await this.#open();
-      await shelf.put(pieceName(id, output), end.data);
+      await store.put(pieceName(id, output), end.data);
     }
     await scheduler.jobs.noteOutput({ name: job, containerId: id, output });
   }
 
   async #open(): Promise<void> {
     const { epoch } = this.#parts.scheduler.state();
-    if (this.#openedIn !== epoch) await this.#parts.shelf.open();
+    if (this.#openedIn !== epoch) await this.#parts.store.open();
     this.#openedIn = epoch;
   }
 
   async #sweep(): Promise<void> {
-    const { scheduler, shelf } = this.#parts;
-    const stored = await shelf.names();
+    const { scheduler, store } = this.#parts;
+    const stored = await store.names();
     if (stored === undefined) return;
     await this.#open();
     // The state has to be newer than the list, or it could lack an attempt whose output is stored.
     await scheduler.confirm();
     const isNeeded = neededPieces(scheduler.state());
-    for (const name of stored) if (!isNeeded(name)) await shelf.remove(name);
+    for (const name of stored) if (!isNeeded(name)) await store.remove(name);
   }
 }

@@ -25,7 +25,7 @@ function findAttempt(scheduler: Scheduler, { attempt, name, run: number }: JobLo
 
 /** @param request has the job's full name, and the caller may read its output */
 export async function* readJobOutput(
-  { connection, scheduler, shelf }: JobOutput,
+  { connection, scheduler, store }: JobOutput,
   request: JobLogsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<LogsResponse> {
@@ -63,7 +63,7 @@ export async function* readJobOutput(
   if (output.lost !== "") throw missing(output.lost);
   const { bytes, offset } = output;
   if (bytes === 0 || (reader.next ?? 0) >= offset + bytes) return;
-  const stored = await shelf.get(pieceName(id, output), ({ length }) => length === bytes);
+  const stored = await store.get(pieceName(id, output), ({ length }) => length === bytes);
   if (stored === undefined) throw missing(`a project keeps only the newest ${formatBytes(PROJECT_BYTES)}`);
   const data = Buffer.from(stored);
   const start =

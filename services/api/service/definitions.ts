@@ -65,10 +65,12 @@ export class DefinitionService {
   }
 
   /** Returns the first failure, which must not keep the rest from being stored. */
-  async #writeImages(shelf: Shelf, series: string, { services }: Definitions, signal: AbortSignal) {
+  async #writeImages(shelf: Shelf, series: string, { jobs, services }: Definitions, signal: AbortSignal) {
     const { layers, scheduler } = this.#copying;
     const templates = new Map(
-      services.flatMap(({ spec }) => (spec?.template ? [[spec.template.imageDigest, spec.template]] : [])),
+      [...services, ...jobs].flatMap(({ spec }) =>
+        spec?.template ? [[spec.template.imageDigest, spec.template]] : [],
+      ),
     );
     let failure: string | undefined;
     for (const [digest, template] of templates) {

@@ -1,4 +1,4 @@
-/** `backup definitions`: stores, lists, restores and removes backups of projects, networks, configs, secrets and services. */
+/** `backup definitions`: stores, lists, restores and removes backups of projects, networks, configs, secrets, services and jobs. */
 
 import {
   type DefinitionOutcome,
@@ -31,7 +31,7 @@ const COLUMNS: Column<DefinitionsInfo>[] = [
   { title: "ID", cell: ({ id }) => id },
   { title: "CLUSTER", cell: ({ own, series }) => (own ? "this one" : series) },
   { title: "AGE", cell: ({ takenAtMs }) => formatAge(Date.now() - takenAtMs), right: true },
-  ...(["projects", "networks", "configs", "secrets", "services"] as const).map((kind) => ({
+  ...(["projects", "networks", "configs", "secrets", "services", "jobs"] as const).map((kind) => ({
     title: kind.toUpperCase(),
     cell: (info: DefinitionsInfo) => String(info[kind]),
     right: true,

@@ -12,6 +12,7 @@ import { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { MAX_NODES, nodeAddress } from "../../../scheduler/mod.ts";
 import { adoptContainers } from "./adopt-containers.ts";
+import { adoptJobs } from "./adopt-jobs.ts";
 import { adoptServices } from "./adopt-services.ts";
 import type { Findings } from "./findings.ts";
 
@@ -168,6 +169,7 @@ export function adopt(backup: State, findings: Findings): { state: State; notes:
     state.nodes,
     state.images,
     state.services,
+    state.jobs,
     state.volumes,
     state.networks,
     state.projects,
@@ -178,6 +180,7 @@ export function adopt(backup: State, findings: Findings): { state: State; notes:
   adoptEpochs(state, findings);
   const changed = adoptContainers(state, findings, notes);
   adoptServices(state, findings, changed, notes);
+  adoptJobs(state, backup, findings, notes);
   adoptVolumes(state, findings, notes);
   adoptNetworks(state, findings, notes);
   endWork(state, findings);

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { JobSpec, JobStanding } from "./job.ts";
 import { Project } from "./log.ts";
 import { Network } from "./network.ts";
 import { Secret } from "./secret.ts";
@@ -102,8 +103,18 @@ export interface Definitions {
    */
   secrets: Secret[];
   services: SavedService[];
+  jobs: SavedJob[];
   /** The versions that services use instead of the present ones. They are sealed like `secrets`. */
   earlierSecrets: Secret[];
+}
+
+export interface SavedJob {
+  spec:
+    | JobSpec
+    | undefined;
+  /** as in SavedService */
+  imageProject?: string | undefined;
+  standing: JobStanding | undefined;
 }
 
 export interface SavedService {
@@ -133,6 +144,7 @@ export interface DefinitionsInfo {
   configs: number;
   secrets: number;
   services: number;
+  jobs: number;
 }
 
 export interface SaveDefinitionsRequest {
@@ -164,7 +176,7 @@ export interface DefinitionsProgress {
 }
 
 export interface DefinitionOutcome {
-  /** project, network, config, secret or service; or definitions, if a whole backup of them cannot be read. */
+  /** project, network, config, secret, service or job; or definitions, if a whole backup of them cannot be read. */
   kind: string;
   name: string;
   result: DefinitionResult;
@@ -177,7 +189,7 @@ export interface DefinitionOutcome {
 }
 
 function createBaseDefinitions(): Definitions {
-  return { formatVersion: 0, projects: [], networks: [], secrets: [], services: [], earlierSecrets: [] };
+  return { formatVersion: 0, projects: [], networks: [], secrets: [], services: [], jobs: [], earlierSecrets: [] };
 }
 
 export const Definitions: MessageFns<Definitions> = {
@@ -196,6 +208,9 @@ export const Definitions: MessageFns<Definitions> = {
     }
     for (const v of message.services) {
       SavedService.encode(v!, writer.uint32(42).fork()).join();
+    }
+    for (const v of message.jobs) {
+      SavedJob.encode(v!, writer.uint32(14402).fork()).join();
     }
     for (const v of message.earlierSecrets) {
       Secret.encode(v!, writer.uint32(16002).fork()).join();
@@ -256,6 +271,14 @@ export const Definitions: MessageFns<Definitions> = {
             message.services.push(SavedService.decode(reader, reader.uint32()));
             continue;
           }
+          case 1800: {
+            if (tag !== 14402) {
+              break;
+            }
+
+            message.jobs.push(SavedJob.decode(reader, reader.uint32()));
+            continue;
+          }
           case 2000: {
             if (tag !== 16002) {
               break;
@@ -289,6 +312,7 @@ export const Definitions: MessageFns<Definitions> = {
       services: globalThis.Array.isArray(object?.services)
         ? object.services.map((e: any) => SavedService.fromJSON(e))
         : [],
+      jobs: globalThis.Array.isArray(object?.jobs) ? object.jobs.map((e: any) => SavedJob.fromJSON(e)) : [],
       earlierSecrets: globalThis.Array.isArray(object?.earlierSecrets)
         ? object.earlierSecrets.map((e: any) => Secret.fromJSON(e))
         : globalThis.Array.isArray(object?.earlier_secrets)
@@ -314,6 +338,9 @@ export const Definitions: MessageFns<Definitions> = {
     if (message.services?.length) {
       obj.services = message.services.map((e) => SavedService.toJSON(e));
     }
+    if (message.jobs?.length) {
+      obj.jobs = message.jobs.map((e) => SavedJob.toJSON(e));
+    }
     if (message.earlierSecrets?.length) {
       obj.earlierSecrets = message.earlierSecrets.map((e) => Secret.toJSON(e));
     }
@@ -330,7 +357,115 @@ export const Definitions: MessageFns<Definitions> = {
     message.networks = object.networks?.map((e) => Network.fromPartial(e)) || [];
     message.secrets = object.secrets?.map((e) => Secret.fromPartial(e)) || [];
     message.services = object.services?.map((e) => SavedService.fromPartial(e)) || [];
+    message.jobs = object.jobs?.map((e) => SavedJob.fromPartial(e)) || [];
     message.earlierSecrets = object.earlierSecrets?.map((e) => Secret.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseSavedJob(): SavedJob {
+  return { spec: undefined, imageProject: undefined, standing: undefined };
+}
+
+export const SavedJob: MessageFns<SavedJob> = {
+  encode(message: SavedJob, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.spec !== undefined) {
+      JobSpec.encode(message.spec, writer.uint32(10).fork()).join();
+    }
+    if (message.imageProject !== undefined) {
+      writer.uint32(18).string(message.imageProject);
+    }
+    if (message.standing !== undefined) {
+      JobStanding.encode(message.standing, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SavedJob {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSavedJob();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.spec = JobSpec.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.imageProject = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.standing = JobStanding.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SavedJob {
+    return {
+      spec: isSet(object.spec) ? JobSpec.fromJSON(object.spec) : undefined,
+      imageProject: isSet(object.imageProject)
+        ? globalThis.String(object.imageProject)
+        : isSet(object.image_project)
+        ? globalThis.String(object.image_project)
+        : undefined,
+      standing: isSet(object.standing) ? JobStanding.fromJSON(object.standing) : undefined,
+    };
+  },
+
+  toJSON(message: SavedJob): unknown {
+    const obj: any = {};
+    if (message.spec !== undefined) {
+      obj.spec = JobSpec.toJSON(message.spec);
+    }
+    if (message.imageProject !== undefined) {
+      obj.imageProject = message.imageProject;
+    }
+    if (message.standing !== undefined) {
+      obj.standing = JobStanding.toJSON(message.standing);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SavedJob>): SavedJob {
+    return SavedJob.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SavedJob>): SavedJob {
+    const message = createBaseSavedJob();
+    message.spec = (object.spec !== undefined && object.spec !== null) ? JobSpec.fromPartial(object.spec) : undefined;
+    message.imageProject = object.imageProject ?? undefined;
+    message.standing = (object.standing !== undefined && object.standing !== null)
+      ? JobStanding.fromPartial(object.standing)
+      : undefined;
     return message;
   },
 };
@@ -475,6 +610,7 @@ function createBaseDefinitionsInfo(): DefinitionsInfo {
     configs: 0,
     secrets: 0,
     services: 0,
+    jobs: 0,
   };
 }
 
@@ -506,6 +642,9 @@ export const DefinitionsInfo: MessageFns<DefinitionsInfo> = {
     }
     if (message.services !== 0) {
       writer.uint32(72).uint32(message.services);
+    }
+    if (message.jobs !== 0) {
+      writer.uint32(14400).uint32(message.jobs);
     }
     return writer;
   },
@@ -595,6 +734,14 @@ export const DefinitionsInfo: MessageFns<DefinitionsInfo> = {
             message.services = reader.uint32();
             continue;
           }
+          case 1800: {
+            if (tag !== 14400) {
+              break;
+            }
+
+            message.jobs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -622,6 +769,7 @@ export const DefinitionsInfo: MessageFns<DefinitionsInfo> = {
       configs: isSet(object.configs) ? globalThis.Number(object.configs) : 0,
       secrets: isSet(object.secrets) ? globalThis.Number(object.secrets) : 0,
       services: isSet(object.services) ? globalThis.Number(object.services) : 0,
+      jobs: isSet(object.jobs) ? globalThis.Number(object.jobs) : 0,
     };
   },
 
@@ -654,6 +802,9 @@ export const DefinitionsInfo: MessageFns<DefinitionsInfo> = {
     if (message.services !== 0) {
       obj.services = Math.round(message.services);
     }
+    if (message.jobs !== 0) {
+      obj.jobs = Math.round(message.jobs);
+    }
     return obj;
   },
 
@@ -671,6 +822,7 @@ export const DefinitionsInfo: MessageFns<DefinitionsInfo> = {
     message.configs = object.configs ?? 0;
     message.secrets = object.secrets ?? 0;
     message.services = object.services ?? 0;
+    message.jobs = object.jobs ?? 0;
     return message;
   },
 };

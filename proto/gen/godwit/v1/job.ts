@@ -416,7 +416,17 @@ export interface JobApplication {
     | JobSpec
     | undefined;
   /** Version that the dry run returned. 0: the job must not exist. Absent: any version. */
-  expectedVersion?: number | undefined;
+  expectedVersion?:
+    | number
+    | undefined;
+  /** Only for a job that is restored from a backup. ApplyJobs ignores it. */
+  restored?: JobStanding | undefined;
+}
+
+/** A backup keeps this much of a job's past. */
+export interface JobStanding {
+  succeeded: boolean;
+  suspended: boolean;
 }
 
 export interface ApplyJobsResponse {
@@ -2884,7 +2894,7 @@ export const ApplyJobsRequest: MessageFns<ApplyJobsRequest> = {
 };
 
 function createBaseJobApplication(): JobApplication {
-  return { spec: undefined, expectedVersion: undefined };
+  return { spec: undefined, expectedVersion: undefined, restored: undefined };
 }
 
 export const JobApplication: MessageFns<JobApplication> = {
@@ -2894,6 +2904,9 @@ export const JobApplication: MessageFns<JobApplication> = {
     }
     if (message.expectedVersion !== undefined) {
       writer.uint32(16).uint64(message.expectedVersion);
+    }
+    if (message.restored !== undefined) {
+      JobStanding.encode(message.restored, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -2927,6 +2940,14 @@ export const JobApplication: MessageFns<JobApplication> = {
             message.expectedVersion = longToNumber(reader.uint64());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.restored = JobStanding.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2947,6 +2968,7 @@ export const JobApplication: MessageFns<JobApplication> = {
         : isSet(object.expected_version)
         ? globalThis.Number(object.expected_version)
         : undefined,
+      restored: isSet(object.restored) ? JobStanding.fromJSON(object.restored) : undefined,
     };
   },
 
@@ -2958,6 +2980,9 @@ export const JobApplication: MessageFns<JobApplication> = {
     if (message.expectedVersion !== undefined) {
       obj.expectedVersion = Math.round(message.expectedVersion);
     }
+    if (message.restored !== undefined) {
+      obj.restored = JobStanding.toJSON(message.restored);
+    }
     return obj;
   },
 
@@ -2968,6 +2993,94 @@ export const JobApplication: MessageFns<JobApplication> = {
     const message = createBaseJobApplication();
     message.spec = (object.spec !== undefined && object.spec !== null) ? JobSpec.fromPartial(object.spec) : undefined;
     message.expectedVersion = object.expectedVersion ?? undefined;
+    message.restored = (object.restored !== undefined && object.restored !== null)
+      ? JobStanding.fromPartial(object.restored)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseJobStanding(): JobStanding {
+  return { succeeded: false, suspended: false };
+}
+
+export const JobStanding: MessageFns<JobStanding> = {
+  encode(message: JobStanding, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.succeeded !== false) {
+      writer.uint32(8).bool(message.succeeded);
+    }
+    if (message.suspended !== false) {
+      writer.uint32(16).bool(message.suspended);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): JobStanding {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseJobStanding();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.succeeded = reader.bool();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.suspended = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): JobStanding {
+    return {
+      succeeded: isSet(object.succeeded) ? globalThis.Boolean(object.succeeded) : false,
+      suspended: isSet(object.suspended) ? globalThis.Boolean(object.suspended) : false,
+    };
+  },
+
+  toJSON(message: JobStanding): unknown {
+    const obj: any = {};
+    if (message.succeeded !== false) {
+      obj.succeeded = message.succeeded;
+    }
+    if (message.suspended !== false) {
+      obj.suspended = message.suspended;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<JobStanding>): JobStanding {
+    return JobStanding.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<JobStanding>): JobStanding {
+    const message = createBaseJobStanding();
+    message.succeeded = object.succeeded ?? false;
+    message.suspended = object.suspended ?? false;
     return message;
   },
 };

@@ -31,7 +31,7 @@ const unless =
     throw error;
   };
 
-export class Shelf {
+export class MessageStore {
   readonly #connection: NatsConnection;
   readonly #place: Place;
 
