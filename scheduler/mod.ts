@@ -4,7 +4,7 @@ export { connectionOptions } from "./log/connection.ts";
 export { keepReplicas } from "./log/replicas.ts";
 export { rewriteState } from "./log/rewrite.ts";
 export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
-export { portText } from "./model/placement-check.ts";
+export { portsOverlap, portText } from "./model/placement-check.ts";
 export { isLan } from "./model/network-check.ts";
 export { changedFields, sameValue, templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./resources/limits/commands.ts";

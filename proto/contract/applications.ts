@@ -1,5 +1,6 @@
 /** Rules for applications that all parts share. Pure. */
 
+import type { PartChange } from "../gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../gen/godwit/v1/application.ts";
 
 /** Parts are removed in this order, because the earlier kinds use the later ones. */
@@ -21,3 +22,6 @@ export function partsWithout<T extends ApplicationPart>(
   const keys = new Set(others.map(partKey));
   return parts.filter((part) => !keys.has(partKey(part)));
 }
+
+export const isChange = ({ action, adopted, service }: PartChange): boolean =>
+  action !== "none" || adopted || (service?.volumes.length ?? 0) > 0;

@@ -4,13 +4,18 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
+import { Definitions } from "../../proto/gen/godwit/v1/definitions.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeAnswer, VolumeQuestion } from "../../proto/gen/godwit/v1/volume.ts";
 import { sampleImage } from "../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
+import { definitionsOf } from "../api/definitions/content.ts";
+import type { Restoring } from "../api/definitions/restore-service.ts";
+import { restoreDefinitions, type Source } from "../api/definitions/restore.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
+import { serveLogs } from "../api/testing/scripted-sessions.ts";
 import { type SecuredApi, startSecuredApi } from "../api/testing/secured-api.ts";
 import { apiAddress } from "../client/address.ts";
 import { ApiClient, requestMetadata } from "../client/api-client.ts";
@@ -23,6 +28,7 @@ import { changesAnything, planApplication, type PlanOptions, refusalText, reques
 let cluster: ApiCluster;
 let secured: SecuredApi;
 let root: ApiClient;
+const agents: SimulatedAgent[] = [];
 /** The ids of the volumes whose import has been completed. */
 const filled: string[] = [];
 const progress = { signal: AbortSignal.timeout(120_000) };
@@ -31,7 +37,11 @@ beforeAll(async () => {
   const features = Object.values(Feature);
   cluster = await ApiCluster.start(
     () => NatsServer.start(),
-    (url, name) => SimulatedAgent.start(url, name, { info: { features } }),
+    async (url, name) => {
+      const agent = await SimulatedAgent.start(url, name, { info: { features } });
+      agents.push(agent);
+      return agent;
+    },
   );
   secured = await startSecuredApi(cluster);
   root = cluster.stack.use(new ApiClient([apiAddress(secured.socket, {})], {}));
@@ -94,14 +104,14 @@ async function clientOf(name: string, ...roles: string[]): Promise<ApiClient> {
   const env = { GODWIT_TOKEN: await secured.token(name, ...roles), GODWIT_TLS_CA: secured.caFile };
   return cluster.stack.use(new ApiClient([apiAddress(secured.address, env)], env));
 }
-const definitions = (): string => {
+const stored = (): string => {
   const { applications, images, networks, projects, secrets, services, volumes } = cluster.scheduler.state();
   return JSON.stringify({ applications, images, networks, projects, secrets, services, volumes });
 };
 
 test("a plan works before anything exists and changes nothing, and a second apply has nothing to do", async () => {
   const blog = { ...whole("blog"), quota: { limits: { containers: 5 }, place: at(2) } };
-  const before = definitions();
+  const before = stored();
   expect(await heads(blog)).toEqual([
     "~ quota blog: changed",
     "+ network back.blog: new",
@@ -110,7 +120,7 @@ test("a plan works before anything exists and changes nothing, and a second appl
     "+ volume data.blog: new",
     "+ db.blog: new",
   ]);
-  expect(definitions()).toBe(before);
+  expect(stored()).toBe(before);
   await apply(blog);
   expect(await partsOf("blog")).toEqual([
     "service db.blog",
@@ -150,7 +160,7 @@ test("all refusals come at once with their lines, and the real call refuses too"
     secrets: [{ name: "outside", value: "external", place: at(40) }],
     networks: [network("back", "nonsense")],
   });
-  const before = definitions();
+  const before = stored();
   expect((await refusalsOf(broken)).sort()).toEqual([
     expect.stringMatching(/^app.yaml:10: the project broken has no secret nowhere/),
     expect.stringMatching(/^app.yaml:21: there is no image absent/),
@@ -161,7 +171,7 @@ test("all refusals come at once with their lines, and the real call refuses too"
   ]);
   const request = { application: requestOf(broken, {}), claimOnly: false };
   await expect(root.call("applyApplication", request)).rejects.toThrow(/outside does not exist/);
-  expect(definitions()).toBe(before);
+  expect(stored()).toBe(before);
 });
 
 test("of two applies from the same state one wins whole, and a repeated request is not refused", async () => {
@@ -273,6 +283,80 @@ test("a removal stops when somebody has applied the application since", async ()
   await apply(whole("back", "another"));
   await expect(prune(root, plan, progress)).rejects.toThrow(/changed by somebody else/);
   expect(await partsOf("back")).toContain("service db.back");
+});
+
+test("a renamed service is gone before its successor mounts its volume", async () => {
+  const named = (name: string) =>
+    app("rename", {
+      services: [service(name, { volumes: [{ name: "data", path: "/data", shared: true }] }, 1)],
+      volumes: [volume("data")],
+    });
+  await apply(named("db"));
+  expect((await planApplication(root, named("pg"))).notices.at(-1)).toMatch(
+    /db.rename .* stays beside a new service/,
+  );
+  await apply(named("pg"), { prune: true });
+  const events = await Array.fromAsync(secured.root.events({}));
+  const order = events.map(({ kind, subject }) => `${kind} ${subject}`);
+  expect(order.filter((one) => /^service\.(removed db|applied pg|created pg)\.rename/.test(one))).toEqual([
+    "service.removed db.rename",
+    expect.stringContaining("pg.rename"),
+  ]);
+});
+
+test("the commands wait for a job, fail with its reason, finish with the next apply, and take all down", async () => {
+  const file = `${cluster.folder}/chain.yaml`;
+  const text = `application: chain
+services:
+  web: {after: {migrate: succeeded}, update: {monitor: 1ms}, container: {image: redis}}
+jobs:
+  migrate: {container: {image: redis}}
+`;
+  await writeFile(file, text);
+  using _ = serveLogs(
+    cluster,
+    () => "e 2026-01-01T00:00:00.000Z no such table\n",
+    100,
+    () => "done",
+  );
+  const applyWhileJobExits = async (exitCode: number) => {
+    for (const agent of agents)
+      agent.onRun = (id) => {
+        const isRun = cluster.scheduler.state().containers[id]?.spec?.name.startsWith("migrate-run");
+        if (isRun === true) agent.exit(id, exitCode);
+      };
+    return await secured.cli(["apply", "-f", file]);
+  };
+  const failed = await applyWhileJobExits(7);
+  expect(failed.code).toBe(1);
+  expect(failed.stderr).toContain("  | no such table");
+  expect(failed.stderr).toMatch(/^godwit: job migrate.chain has failed: .*7.*; web.chain is paused: /m);
+  const mended = await applyWhileJobExits(0);
+  expect(mended.stdout).toContain("job migrate.chain has succeeded\nweb.chain is steady");
+  expect(mended.stderr).toContain("web.chain: steady");
+  expect(mended.code).toBe(0);
+  expect(await secured.cli(["down", file])).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/job migrate.chain removed\n(.*\n)?chain is down\n$/),
+  });
+  expect(Object.keys(cluster.scheduler.state().applications)).not.toContain("chain.chain");
+});
+
+test("a restore of definitions brings back who owns what, without claiming a stranger of the same name", async () => {
+  const saved = app("saved", { networks: [network("front"), network("back", "10.9.0.0/24")] });
+  await apply(saved);
+  const { applications, networks } = definitionsOf(cluster.scheduler.state());
+  const isOwn = ({ project }: { project: string }): boolean => project === "saved";
+  const definitions = Definitions.create({
+    applications: applications.filter(isOwn),
+    networks: networks.filter(isOwn),
+  });
+  await takeDown(root, await findApplication(root, saved), progress);
+  await secured.root.createNetwork({ name: "back.saved", project: "saved", range: "10.8.0.0/24" });
+  const restoring = { scheduler: cluster.scheduler, signal: progress.signal } as Restoring;
+  const source = { stored: { id: "1" }, definitions } as Source;
+  await Array.fromAsync(restoreDefinitions(restoring, [source], { ofCluster: undefined, ofRepository: "" }));
+  expect(await partsOf("saved")).toEqual(["network front.saved"]);
 });
 
 test("secrets and quotas need their own rights, also in a plan", async () => {

@@ -5,14 +5,9 @@ import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { importVolume } from "../cli/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import { type Plan, planApplication, refusalText, requestOf } from "./plan.ts";
+import { prune } from "./down.ts";
+import { type Plan, planApplication, type Progress, refusalText, requestOf } from "./plan.ts";
 import { pullMissingImages } from "./pull.ts";
-
-export interface Progress {
-  readonly signal: AbortSignal;
-  /** It is told about each step that may take long, in a line for people. */
-  readonly onStep?: (line: string) => void;
-}
 
 /** The plan has refusals. Nothing but images was added to the cluster. */
 export class PlanRefused extends GodwitError {
@@ -72,11 +67,13 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
     return plan;
   }
   const application = requestOf(plan.application, plan.options);
-  let { basis } = plan;
   const fills = plan.changes.flatMap((change) => change.fill ?? []);
-  if (fills.length > 0)
-    ({ basis } = await api.call("applyApplication", { application, basis, claimOnly: true }));
+  const { basis, version } =
+    fills.length + plan.firstRemovals.length === 0
+      ? plan
+      : await api.call("applyApplication", { application, basis: plan.basis, claimOnly: true });
   for (const request of fills) await fill(api, plan, request, progress);
+  await prune(api, { ...plan, version, removals: plan.firstRemovals }, progress);
   const done = await api.call("applyApplication", { application, basis, claimOnly: false });
   return { ...plan, basis: done.basis, version: done.version };
 }

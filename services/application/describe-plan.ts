@@ -27,7 +27,10 @@ function linesOf(change: PartChange): string[] {
   ];
 }
 
-export const planLines = ({ changes, removals }: Plan): string[] => [
+export const planLines = ({ changes, firstRemovals, removals }: Plan): string[] => [
+  ...firstRemovals.map(
+    ({ kind, name }) => `- ${kind} ${name}: removed first, because a new service has its port or volume`,
+  ),
   ...changes.flatMap(linesOf),
   ...removals.map(({ kind, name }) => `- ${kind} ${name}: removed`),
 ];
@@ -42,7 +45,7 @@ function documentOf(change: PartChange): Record<string, unknown> {
   return { ...(ofWorkload ?? { name, action, fields }), kind, ...(adopted && { adopted }) };
 }
 
-export const planDocument = ({ changes, removals }: Plan): Record<string, unknown>[] => [
+export const planDocument = ({ changes, firstRemovals, removals }: Plan): Record<string, unknown>[] => [
   ...changes.map(documentOf),
-  ...removals.map(({ kind, name }) => ({ name, action: "remove", fields: [], kind })),
+  ...[...firstRemovals, ...removals].map(({ kind, name }) => ({ name, action: "remove", fields: [], kind })),
 ];

@@ -10,9 +10,8 @@ import type {
 } from "../../proto/gen/godwit/v1/application.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import type { Progress } from "./carry-out.ts";
 import type { Application } from "./model.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan, Progress } from "./plan.ts";
 
 const LOOK_EVERY_MS = 500;
 
@@ -56,7 +55,11 @@ async function remove(
 }
 
 /** @param plan What `carryOut` has returned. */
-export async function prune(api: ApiClient, plan: Plan, options: RemovalOptions): Promise<Removal> {
+export async function prune(
+  api: ApiClient,
+  plan: Pick<Plan, "name" | "project" | "removals" | "version">,
+  options: RemovalOptions,
+): Promise<Removal> {
   if (plan.removals.length === 0) return { left: [], notices: [] };
   return await remove(api, plan, plan.removals, { ...options, down: false });
 }

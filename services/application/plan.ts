@@ -1,5 +1,6 @@
 /** Compares an application with a cluster. The API decides what would change; this adds the places in the files. */
 
+import { isChange, partsWithout } from "../../proto/contract/applications.ts";
 import { MAX_REQUEST_BYTES } from "../../proto/contract/request-size.ts";
 import {
   ApplicationPlan,
@@ -41,7 +42,9 @@ export interface Plan {
   readonly project: string;
   /** These are in the order in which they are made, and include what stays as it is. */
   readonly changes: readonly PartChange[];
-  /** `prune` in down.ts removes these. */
+  /** These are in the way of a new service, so `carryOut` removes them before it makes the changes. */
+  readonly firstRemovals: readonly ApplicationPart[];
+  /** `prune` in down.ts removes these afterwards. */
   readonly removals: readonly ApplicationPart[];
   /** The plan cannot be carried out while there are any. */
   readonly refusals: readonly Refusal[];
@@ -51,11 +54,14 @@ export interface Plan {
   readonly version: number;
 }
 
-export const isChange = ({ action, adopted, job, service }: PartChange): boolean =>
-  action !== "none" || adopted || job?.runs === true || (service?.volumes.length ?? 0) > 0;
+export interface Progress {
+  readonly signal: AbortSignal;
+  /** It is told about each step that may take long, in a line for people. */
+  readonly onStep?: (line: string) => void;
+}
 
-export const changesAnything = ({ changes, removals }: Plan): boolean =>
-  changes.some(isChange) || removals.length > 0;
+export const changesAnything = ({ changes, firstRemovals, removals }: Plan): boolean =>
+  changes.some(isChange) || firstRemovals.length + removals.length > 0;
 
 export const refusalText = ({ message, place }: Refusal): string =>
   place === undefined ? message : `${place.file}:${place.line}: ${message}`;
@@ -165,7 +171,7 @@ export async function planApplication(
     application.name === undefined
       ? await planServices(api, application, pull)
       : await api.call("planApplication", requestOf(application, options));
-  const { basis, changes, leftovers, name, project, version } = answer;
+  const { basis, changes, inTheWay, leftovers, name, project, version } = answer;
   const unpullable = changes.filter((one) => one.kind === "image" && !(pull && mayPull(one.name)));
   const refusals: Refusal[] = [
     ...answer.refusals.map((one) => ({
@@ -179,15 +185,20 @@ export async function planApplication(
       byRule: false,
     })),
   ];
-  const removals = prune ? leftovers.filter(({ kind }) => kind !== "volume") : [];
+  const firstRemovals = prune ? inTheWay : [];
+  const removals = partsWithout(prune ? leftovers : [], inTheWay).filter(({ kind }) => kind !== "volume");
+  const stays = (part: ApplicationPart): string => {
+    const although =
+      partsWithout([part], inTheWay).length === 0 ? " beside a new service with its port or volume" : "";
+    const remedy = part.kind === "volume" ? `"godwit volume rm ${part.name}"` : "--prune";
+    return `the ${part.kind} ${part.name} is no longer in the files, and stays${although}: ${remedy} removes it`;
+  };
   const notices = [
     ...answer.notices.map(({ message }) => message),
-    ...leftovers
-      .filter((part) => !removals.includes(part))
-      .map(
-        (part) =>
-          `the ${part.kind} ${part.name} is no longer in the files, and stays: ${part.kind === "volume" ? `"godwit volume rm ${part.name}"` : "--prune"} removes it`,
-      ),
+    ...partsWithout(leftovers, [...firstRemovals, ...removals]).map(stays),
   ];
-  return { application, options, name, project, changes, removals, refusals, notices, basis, version };
+  return {
+    ...{ application, options, name, project, basis, version },
+    ...{ changes, firstRemovals, removals, refusals, notices },
+  };
 }

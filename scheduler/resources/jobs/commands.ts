@@ -21,6 +21,7 @@ import { type Cluster, reindexJob, reindexService } from "../../state/cluster.ts
 import { imageOf } from "../../state/image-of.ts";
 import { containerOfRun, isOpen, liveAttempt } from "../../state/jobs.ts";
 import { cycleCheck, isGated, unmetOf } from "../../state/order.ts";
+import { disown } from "../../state/ownership.ts";
 import { type ApplyContext, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
 import { dropUnneededVersions } from "../../state/secret-versions.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
@@ -177,6 +178,7 @@ export const jobRemoved = (cluster: Cluster, { name }: JobRemoved): Outcome => {
     return reject("refused", `the job ${name} still has containers`);
   reindexJob(cluster, name, () => delete cluster.state.jobs[name]);
   dropUnused(cluster, job.spec);
+  disown(cluster, projectOfSpec(job.spec?.template), { kind: "job", name });
   return undefined;
 };
 

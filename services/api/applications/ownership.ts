@@ -22,7 +22,7 @@ export function versionOf(
     return state.secrets[secretKey({ project, name, config: kind === "config" })]?.version;
   if (kind === "network" || kind === "volume")
     return state[`${kind}s`][name]?.project === project ? 0 : undefined;
-  const workload = kind === "service" ? state.services[name] : undefined;
+  const workload = kind === "service" || kind === "job" ? state[`${kind}s`][name] : undefined;
   return projectOfSpec(workload?.spec?.template) === project ? workload?.version : undefined;
 }
 

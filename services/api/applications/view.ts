@@ -6,7 +6,7 @@ import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/go
 const STATES: readonly (readonly [application: string, parts: readonly string[]])[] = [
   ["failed", ["paused", "rolled-back", "rolling-back", "failed"]],
   ["incomplete", ["missing"]],
-  ["updating", ["rolling-out", "removing", "waiting", "starting"]],
+  ["updating", ["rolling-out", "removing"]],
   ["degraded", ["degraded"]],
 ];
 

@@ -1,15 +1,14 @@
 /** Creates and grows the named volumes of an application. A file never shrinks a volume or drops its replica. */
 
 import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
-import { fileSystemOf, isVolume } from "../../../proto/contract/volumes.ts";
+import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { ApplicationVolume, SettingChange } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CreateVolumeRequest } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type DeepReadonlyState, formatBytes, isReplicaVolume } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { withFullNames } from "../access/own-names.ts";
 import type { Pass } from "./pass.ts";
-import type { WantedPart } from "./wanted.ts";
+import { namedMounts, type WantedPart } from "./wanted.ts";
 
 type Part = WantedPart<ApplicationVolume>;
 type Present = DeepReadonlyState["volumes"][string];
@@ -74,9 +73,6 @@ async function grow(pass: Pass, part: Part, present: Present): Promise<void> {
   pass.change(part, settings.length > 0 ? "update" : "none", { settings });
 }
 
-const sharedOf = (template: ContainerSpec | undefined): string[] =>
-  (template?.volumes ?? []).filter((one) => isVolume(one) && one.shared === true).map(({ name }) => name);
-
 /**
  * A volume is filled before its containers are placed, and then decides where they run. So it goes to the node of the
  * other volumes that they mount, or else to one on which they fit. An empty result leaves the choice to the scheduler.
@@ -86,7 +82,7 @@ function nodeFor({ target, wanted }: Pass, volume: string): string {
   const users = new Set<(typeof wanted.services | typeof wanted.jobs)[number]>();
   for (const name of group)
     for (const part of [...wanted.services, ...wanted.jobs]) {
-      const shared = sharedOf(part.spec.template);
+      const shared = namedMounts(part.kind, part.spec.template).map((mount) => mount.name);
       if (!shared.includes(name)) continue;
       users.add(part);
       for (const other of shared) group.add(other);

@@ -1,6 +1,7 @@
 /** Gives the parts of an application their project and their full names. */
 
 import { isName } from "../../../proto/contract/ids.ts";
+import { kindAwaited } from "../../../proto/contract/order.ts";
 import { projectsWith } from "../../../proto/contract/rights.ts";
 import { kindOf } from "../../../proto/contract/secrets.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
@@ -14,7 +15,7 @@ import {
 import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
 import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, type VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { fullName, type Names } from "../access/own-names.ts";
 import { demand, presentScope } from "../access/scope.ts";
@@ -60,12 +61,19 @@ export function projectOf({ name, project: given }: Pick<ApplicationRequest, "na
   return project;
 }
 
-/** A shared volume that only a mount describes is the application's too. */
+/** A service's replicas get a volume each, unless the mount is shared. A job always means the volume of that name. */
+export const namedMounts = (kind: string, template: ContainerSpec | undefined): VolumeMount[] =>
+  template?.volumes.filter((mount) => isVolume(mount) && (kind === "job" || mount.shared === true)) ?? [];
+
+/** A named volume that only a mount describes is the application's too. */
 function volumesOf({ jobs, services, volumes }: ApplicationRequest): ApplicationVolume[] {
-  const mounts = [...services, ...jobs].flatMap(({ template }) => template?.volumes ?? []);
+  const mounts = [
+    ...services.flatMap(({ template }) => namedMounts("service", template)),
+    ...jobs.flatMap(({ template }) => namedMounts("job", template)),
+  ];
   const all = [...volumes];
   for (const mount of mounts.toSorted((a, b) => b.sizeBytes - a.sizeBytes))
-    if (isVolume(mount) && mount.shared === true && !all.some(({ name }) => name === mount.name))
+    if (!all.some(({ name }) => name === mount.name))
       all.push(ApplicationVolume.fromPartial({ ...mount, external: mount.sizeBytes === 0 }));
   return all;
 }
@@ -85,11 +93,16 @@ export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
       [kind, own(kind, name)].join(":"),
     );
 
-  const templateOf = ({ networking, volumes, ...rest } = ContainerSpec.create()): ContainerSpec => ({
+  const templateOf = (
+    kind: string,
+    { networking, volumes, ...rest } = ContainerSpec.create(),
+  ): ContainerSpec => ({
     ...rest,
     project: rest.project || project,
     volumes: volumes.map((mount) =>
-      isVolume(mount) && mount.shared === true ? { ...mount, name: own("volume", mount.name) } : mount,
+      isVolume(mount) && (kind === "job" || mount.shared === true)
+        ? { ...mount, name: own("volume", mount.name) }
+        : mount,
     ),
     networking: networking && {
       ...networking,
@@ -108,10 +121,10 @@ export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
     ...{ external: spec.external ?? false, spec: { ...spec, name } },
   });
   const workload = <T extends ServiceSpec | JobSpec>(kind: "service" | "job", spec: T): WantedPart<T> =>
-    part(kind, own("service", spec.name), {
+    part(kind, own(kind, spec.name), {
       ...spec,
-      template: templateOf(spec.template),
-      after: spec.after.map((one) => ({ ...one, name: own("service", one.name) })),
+      template: templateOf(kind, spec.template),
+      after: spec.after.map((one) => ({ ...one, name: own(kindAwaited(one), one.name) })),
     });
 
   return {

@@ -5,9 +5,11 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { seesImage } from "../access/images.ts";
 import { withFullNames } from "../access/own-names.ts";
+import { applyJobs } from "../service/jobs.ts";
 import { ServiceService } from "../service/services.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import type { WantedPart } from "./wanted.ts";
+import { wavesOf } from "./waves.ts";
 
 type Workload = { readonly template: ContainerSpec | undefined };
 
@@ -57,15 +59,29 @@ async function together<T extends Workload, C>(
 }
 
 export async function convergeWorkloads(pass: Pass): Promise<void> {
-  const { means, target, wanted } = pass;
+  const { means, rehearsal, target, wanted } = pass;
+  const waves = wavesOf(wanted);
+  if ("cycle" in waves) {
+    const message = `these would wait for each other: ${waves.cycle.map(({ given }) => given).join(" → ")}`;
+    await pass.attempt(waves.cycle[0] ?? WHOLE, () => Promise.reject(new GodwitError("invalid", message)));
+  }
   const services = new ServiceService(target, means.volumes);
-  await together(
-    pass,
-    wanted.services,
-    async (list, dryRun) => (await services.apply({ services: list, dryRun })).services,
-    (part, service) => {
-      pass.change(part, service.action, { service });
-      for (const notice of service.notices) pass.notice(part, notice);
-    },
-  );
+  // A rehearsal stores no services or jobs, so it has to check all of a kind at once.
+  for (const wave of rehearsal === undefined && "list" in waves ? waves.list : [wanted]) {
+    await together(
+      pass,
+      wave.jobs,
+      async (jobs, dryRun) => (await applyJobs(target, { jobs, dryRun })).jobs,
+      (part, job) => pass.change(part, job.action, { job }),
+    );
+    await together(
+      pass,
+      wave.services,
+      async (list, dryRun) => (await services.apply({ services: list, dryRun })).services,
+      (part, service) => {
+        pass.change(part, service.action, { service });
+        for (const notice of service.notices) pass.notice(part, notice);
+      },
+    );
+  }
 }

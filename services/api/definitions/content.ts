@@ -1,5 +1,6 @@
 /** Says what a backup of a cluster's definitions contains, and which of several backups count. Pure. */
 
+import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
 import { derivedName, shortName } from "../../../proto/contract/full-names.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
 import { isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
@@ -50,6 +51,10 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
   return Definitions.fromPartial({
     formatVersion: FORMAT_VERSION,
     projects: inOrder(state.projects),
+    applications: inOrder(state.applications).map(({ down, name, parts, project }) => ({
+      ...{ name, project, down },
+      parts: parts.toSorted((a, b) => (partKey(a) < partKey(b) ? -1 : 1)),
+    })),
     networks: inOrder(state.networks).map(definedNetwork),
     secrets: inOrder(state.secrets).map((secret) => ({ ...secret, version: 0, setAtMs: 0 })),
     earlierSecrets: inOrder(state.earlierSecrets).filter((secret) => inUse.has(versionKey(secret))),
@@ -118,6 +123,7 @@ export function merged<S extends { readonly definitions: Definitions }>(sources:
   const nameOf = ({ name }: { name: string }): string => name;
   return {
     projects: firsts((all) => all.projects, nameOf),
+    applications: firsts((all) => all.applications, applicationKey),
     networks: firsts((all) => all.networks, nameOf),
     secrets: firsts((all) => all.secrets, secretKey),
     jobs: firsts(

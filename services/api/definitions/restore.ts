@@ -1,7 +1,9 @@
 /** Creates the definitions that the cluster lacks, each before those that need it. It changes none that exists. */
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { applicationKey, partKey, partsWithout } from "../../../proto/contract/applications.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
+import type { ApplicationPart, ApplicationRecord } from "../../../proto/gen/godwit/v1/application.ts";
 import {
   type DefinitionOutcome,
   DefinitionResult,
@@ -13,7 +15,7 @@ import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import { isLan, refsOf, sameValue, versionKey } from "../../../scheduler/mod.ts";
+import { isLan, ownerOf, refsOf, sameValue, versionKey } from "../../../scheduler/mod.ts";
 import { demand } from "../access/scope.ts";
 import { seal } from "../secrets/seal.ts";
 import { definedNetwork, merged } from "./content.ts";
@@ -97,12 +99,41 @@ function earlierSecretsOf({ spec }: SavedService, { definitions }: Source, keys:
     .map((one) => forCluster(one, keys));
 }
 
+/** @param strangers These have the name of a saved definition and differ from it, so they may be somebody else's. */
+function ofApplication(
+  { scheduler }: Restoring,
+  saved: ApplicationRecord,
+  strangers: ReadonlySet<string>,
+): Step {
+  const { down, name, project } = saved;
+  const present = scheduler.state().applications[applicationKey(saved)];
+  const isForeign = (part: ApplicationPart): boolean =>
+    strangers.has(partKey(part)) ||
+    strangers.has(partKey({ ...part, name: `${project}/${part.name}` })) ||
+    ownerOf(scheduler.state(), project, part) !== undefined;
+  const missing = partsWithout(saved.parts, present?.parts ?? []);
+  const parts = missing.filter((part) => !isForeign(part));
+  return {
+    // A repeated restore adds the parts that an earlier one had to leave out.
+    isSame: present !== undefined && parts.length === 0 ? missing.length === 0 : undefined,
+    async create() {
+      demand(project, "run");
+      const set = { name, project, parts, expectedVersion: present?.version ?? 0, requestId: "" };
+      await scheduler.applications.set({ ...set, down: present?.down ?? down });
+      return missing
+        .filter(isForeign)
+        .map((part) => `another ${partKey(part)} exists, and is not made its part`);
+    },
+  };
+}
+
 /** @param sources where two have the same name, the earlier one counts */
 export async function* restoreDefinitions(
   restoring: Restoring,
   sources: readonly Source[],
   keys: Keys,
 ): AsyncGenerator<DefinitionOutcome> {
+  const strangers = new Set<string>();
   async function take(
     kind: string,
     name: string,
@@ -110,6 +141,7 @@ export async function* restoreDefinitions(
     step: Step,
   ): Promise<DefinitionOutcome> {
     const outcome = { kind, name, source: stored.id, notes: [], replicas: [] };
+    if (step.isSame === false) strangers.add(partKey({ kind, name }));
     if (step.isSame !== undefined)
       return { ...outcome, result: step.isSame ? DefinitionResult.SAME : DefinitionResult.DIFFERENT };
     try {
@@ -119,7 +151,7 @@ export async function* restoreDefinitions(
       return { ...outcome, result: DefinitionResult.FAILED, notes: [messageOf(error)] };
     }
   }
-  const { jobs, networks, projects, secrets, services } = merged(sources);
+  const { applications, jobs, networks, projects, secrets, services } = merged(sources);
   for (const { name, saved, source } of projects)
     yield await take("project", name, source, ofProject(restoring, saved));
   for (const { name, saved, source } of networks)
@@ -139,7 +171,7 @@ export async function* restoreDefinitions(
     });
     yield { ...outcome, replicas: replicaBackups(restoring.backups, saved).map((one) => one.container) };
   }
-  // Jobs come last, so that none runs before the volumes of the services have their data.
+  // Jobs follow the services, so that none runs before the volumes of the services have their data.
   for (const { name, saved, source } of jobs) {
     const present = restoring.scheduler.state().jobs[name]?.spec as JobSpec | undefined;
     yield await take("job", name, source, {
@@ -147,4 +179,6 @@ export async function* restoreDefinitions(
       create: () => restoreJob(restoring, saved, source.stored),
     });
   }
+  for (const { name, saved, source } of applications)
+    yield await take("application", name, source, ofApplication(restoring, saved, strangers));
 }

@@ -1,12 +1,17 @@
 /** Handles the API's calls about applications. */
 
 import { createHash } from "node:crypto";
-import { applicationKey, PART_KINDS, partKey, partsWithout } from "../../../proto/contract/applications.ts";
+import {
+  applicationKey,
+  isChange,
+  PART_KINDS,
+  partKey,
+  partsWithout,
+} from "../../../proto/contract/applications.ts";
 import type {
   ApplicationPlan,
   ApplicationRequest,
   ApplyApplicationRequest,
-  PartChange,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type {
   ApplicationInfo,
@@ -17,11 +22,12 @@ import type {
   PruneApplicationRequest,
   PruneApplicationResponse,
 } from "../../../proto/gen/godwit/v1/application.ts";
-import { type DeepReadonlyState, isReplicaVolume, type Scheduler } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, type Scheduler } from "../../../scheduler/mod.ts";
 import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import { demand, may } from "../access/scope.ts";
 import { claim, converge } from "../applications/converge.ts";
+import { leftoversOf } from "../applications/leftovers.ts";
 import { versionOf } from "../applications/ownership.ts";
 import { type Means, Pass } from "../applications/pass.ts";
 import { stateOf } from "../applications/view.ts";
@@ -42,9 +48,6 @@ const changedMeanwhile = (name: string): GodwitError =>
     "refused",
     `the application ${name} was just changed by somebody else: check "godwit diff" and try again`,
   );
-
-const changesAnything = ({ action, adopted, job, service }: PartChange): boolean =>
-  action !== "none" || adopted || job?.runs === true || (service?.volumes.length ?? 0) > 0;
 
 export class ApplicationService {
   readonly #options: Options;
@@ -90,17 +93,8 @@ export class ApplicationService {
     return { version, basis: createHash("sha256").update(all).digest("hex").slice(0, 32) };
   }
 
-  #leftovers(wanted: Wanted): ApplicationPart[] {
-    const isMounted = ({ kind, name }: ApplicationPart): boolean =>
-      kind === "volume" &&
-      wanted.services.some((service) =>
-        service.spec.template?.volumes.some((mount) => isReplicaVolume(name, service.name, mount.name)),
-      );
-    return partsWithout(this.#record(wanted)?.parts ?? [], partsOf(wanted)).filter((one) => !isMounted(one));
-  }
-
   async #rehearse(wanted: Wanted, versions: ReadonlyMap<string, number>): Promise<ApplicationPlan> {
-    const standing = { ...this.#standing(wanted), leftovers: this.#leftovers(wanted) };
+    const standing = { ...this.#standing(wanted), ...leftoversOf(this.#scheduler.state(), wanted) };
     const pass = new Pass(this.#scheduler.rehearse(), wanted, this.#options, versions);
     await converge(pass, "");
     const { changes, notices, refusals } = pass;
@@ -136,7 +130,7 @@ export class ApplicationService {
         await claim(pass, requestId);
       } else if (undone !== undefined)
         throw new GodwitError("not-found", `the ${partKey(undone)} has to be imported first`);
-      else if (plan.changes.some(changesAnything) || record?.down === true) await converge(pass, requestId);
+      else if (plan.changes.some(isChange) || record?.down === true) await converge(pass, requestId);
       return { ...plan, ...this.#standing(wanted) };
     });
   }
@@ -175,6 +169,8 @@ export class ApplicationService {
     try {
       if (kind === "service") {
         if (scheduler.state().services[name]?.removing === false) await this.#services.remove({ name });
+      } else if (kind === "job") {
+        if (scheduler.state().jobs[name]?.removing === false) await scheduler.jobs.remove(name);
       } else if (kind === "network") await scheduler.networks.remove(name);
       else if (kind === "volume") {
         const { keptCopy, notices } = await this.#options.volumes.remove({ name, now: false });
@@ -195,8 +191,9 @@ export class ApplicationService {
   async #partInfo(project: string, part: ApplicationPart): Promise<ApplicationPartInfo> {
     if (versionOf(this.#scheduler.state(), project, part) === undefined)
       return { ...part, state: "missing", message: "" };
-    if (part.kind !== "service") return { ...part, state: "present", message: "" };
-    const { message, state } = await this.#services.inspect(part);
+    const service = part.kind === "service" ? await this.#services.inspect(part) : undefined;
+    const job = part.kind === "job" ? this.#scheduler.jobs.view(part.name) : undefined;
+    const { message = "", state = "present" } = service ?? job ?? {};
     return { ...part, state, message };
   }
 

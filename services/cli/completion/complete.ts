@@ -17,6 +17,7 @@ const secrets = (config: boolean) => async (api: ApiClient) =>
   names((await api.call("listSecrets", { config })).secrets.map(({ secret }) => secret));
 
 const LISTS: Readonly<Record<Exclude<NameKind, "context">, (api: ApiClient) => Promise<string[]>>> = {
+  app: async (api) => names((await api.call("listApplications", {})).applications),
   container: async (api) =>
     names((await api.call("listContainers", { node: "" })).containers.map(({ spec }) => spec)),
   node: async (api) => names((await api.call("listNodes", {})).nodes),

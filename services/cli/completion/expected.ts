@@ -3,13 +3,13 @@
 import type { Command, Option } from "commander";
 
 export type NameKind =
-  | "container" | "node" | "image" | "service" | "job" | "volume" | "network" | "project" | "secret" | "config" | "token" | "context"; // prettier-ignore
+  | "app" | "container" | "node" | "image" | "service" | "job" | "volume" | "network" | "project" | "secret" | "config" | "token" | "context"; // prettier-ignore
 
 /** Either fixed words, or names that the cluster or the user's contexts know. */
 export type Expected = readonly string[] | NameKind;
 
 const KINDS: ReadonlySet<string> = new Set<NameKind>([
-  "container", "node", "image", "service", "job", "volume", "network", "project", "secret", "config", "token", "context",
+  "app", "container", "node", "image", "service", "job", "volume", "network", "project", "secret", "config", "token", "context",
 ]); // prettier-ignore
 /** The first argument of these verbs is a name that does not exist yet. */
 const MAKING = new Set(["run", "create", "import", "init", "join", "add"]);

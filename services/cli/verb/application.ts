@@ -4,9 +4,11 @@ import { existsSync } from "node:fs";
 import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { findApplication, takeDown } from "../../application/down.ts";
 import { describeFindings } from "../../application/findings.ts";
 import type { ReadOptions } from "../../application/input.ts";
+import { EMPTY_APPLICATION } from "../../application/model.ts";
 import { readApplication } from "../../application/read.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
@@ -23,6 +25,8 @@ interface Options {
 }
 interface DownOptions extends Options, RemovingOptions {
   readonly reading: ReadOptions;
+  /** The paths that were given with -f. */
+  readonly file?: readonly string[];
   readonly volumes: boolean;
   readonly dryRun: boolean;
 }
@@ -73,19 +77,13 @@ export async function inspect(name: string, options: Options): Promise<void> {
   await printList(options.output, info.parts, PART_COLUMNS, () => undefined);
 }
 
-/**
- * A single word is an application's name unless a file or folder has it. Only the files' name and project count, so
- * mistakes elsewhere in them, such as a secret's variable that is not set, do not matter.
- */
-async function find(
+/** Only the files' name and project count, so other mistakes, such as a secret's variable that is not set, do not matter. */
+async function findByFiles(
   api: ApiClient,
-  given: readonly string[],
+  paths: readonly string[],
   reading: ReadOptions,
 ): Promise<ApplicationInfo> {
-  const [name = "", second] = given;
-  if (second === undefined && isFullName(name) && !/\.(ya?ml|json)$/.test(name) && !existsSync(name))
-    return await api.call("inspectApplication", { name, project: reading.project ?? "" });
-  const { application, mistakes } = await readApplication(given, reading);
+  const { application, mistakes } = await readApplication(paths, reading);
   const isAboutName = mistakes.some(({ excerpt = "" }) => /^["']?(name|application|project)\b/.test(excerpt));
   if (mistakes.length === 0 || (application.name !== undefined && !isAboutName))
     return await findApplication(api, application);
@@ -93,11 +91,40 @@ async function find(
   throw new ExitWith(EXIT.usage, "the files do not say which application they are: give its name instead");
 }
 
+/** A single word may be an application's name, a folder, or both. It must not stand for two applications. */
+async function find(
+  api: ApiClient,
+  given: readonly string[],
+  options: DownOptions,
+): Promise<ApplicationInfo> {
+  const { file = [], reading } = options;
+  const [name = "", second] = given;
+  if (second !== undefined || file.length > 0 || !isFullName(name) || /\.(ya?ml|json)$/.test(name))
+    return await findByFiles(api, given, reading);
+  const byName = () => api.call("inspectApplication", { name, project: reading.project ?? "" });
+  if (!existsSync(name)) return await byName();
+  const { applications } = await api.call("listApplications", {});
+  if (!applications.some((one) => [one.name, applicationKey(one)].includes(name)))
+    return await findByFiles(api, given, reading);
+  const named = await byName();
+  const { application } = await readApplication(given, reading).catch((error: unknown) => {
+    // A folder without an application leaves no doubt.
+    if (error instanceof GodwitError) return { application: EMPTY_APPLICATION };
+    throw error;
+  });
+  const { name: other = named.name, project = named.project } = application;
+  if (other === named.name && project === named.project) return named;
+  throw new ExitWith(
+    EXIT.usage,
+    `${name} is an application, and a folder with another one: say ${applicationKey(named)} or ./${name}`,
+  );
+}
+
 export async function down(given: readonly string[], options: DownOptions): Promise<void> {
   if (options.volumes && options.detach)
     throw new ExitWith(EXIT.usage, "--volumes has to wait for the containers: leave out --detach");
   using api = await connectApi(options.api);
-  const info = await find(api, given, options.reading);
+  const info = await find(api, given, options);
   const isJson = options.output === "json";
   const doomed = info.parts.filter(({ kind }) => options.volumes || kind !== "volume");
   if (options.dryRun) {

@@ -1,7 +1,5 @@
 /** `apply` and `diff`: bring the cluster to what files describe, or show the differences. */
 
-import type { ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { carryOut, PlanRefused } from "../../application/carry-out.ts";
 import { planDocument, planLines } from "../../application/describe-plan.ts";
 import { prune } from "../../application/down.ts";
@@ -13,14 +11,11 @@ import { readApplication } from "../../application/read.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
-import { versionChanges } from "../manifest/compare.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
-import { containerFields } from "../settings/container.ts";
-import { serviceDetail } from "../shape/service.ts";
 import { removeParts } from "./remove-parts.ts";
-import { untilRolledOut } from "./roll-out.ts";
+import { untilApplied } from "./until-applied.ts";
 
 interface FileOptions {
   readonly api?: string;
@@ -56,46 +51,13 @@ export async function apply(paths: readonly string[], options: ApplyOptions): Pr
   ).catch((error: unknown) => {
     throw error instanceof PlanRefused ? refusal(error.plan) : error;
   });
-  const changed = plan.changes.flatMap(({ service }) => (service?.action === "none" ? [] : (service ?? [])));
-  await remarkOnLimits(api, ...changed.map(({ after }) => after?.template?.limits));
-  if (!options.detach) await untilApplied(api, changed, options);
+  const changed = plan.changes.filter(({ action }) => action !== "none");
+  await remarkOnLimits(api, ...changed.map(({ job, service }) => (service ?? job)?.after?.template?.limits));
+  if (!options.detach) await untilApplied(api, plan, options);
   else if (isJson) printJson(planDocument(plan));
   await removeParts(options, "apply --prune", (removal) => prune(api, plan, removal));
   if (!changesAnything(plan) && !isJson && !options.detach) say("nothing to change");
 }
-
-async function untilApplied(api: ApiClient, changed: ServiceChange[], options: ApplyOptions): Promise<void> {
-  const hint = (): string => `the roll-out continues in the background; check it with 'godwit service ls'`;
-  const infos = await waitInterruptibly(hint, (signal) =>
-    Promise.all(
-      changed.map(({ name, version }) =>
-        untilRolledOut(api, name, { afterVersion: version, timeoutMs: options.timeoutMs }, signal),
-      ),
-    ),
-  );
-  if (options.output === "json") printJson(infos.map(serviceDetail));
-  else for (const info of infos) say(summary(info));
-  const failed = infos.filter((info, at) => info.state === "paused" || !isAsApplied(info, changed[at]));
-  if (failed.length > 0)
-    throw new ExitWith(
-      EXIT.failed,
-      failed.map((info) => `${info.name} is ${info.state}: ${info.message}`).join("; "),
-    );
-}
-
-/**
- * Returns true when the service's containers match the file, and false after a rollback to what they were
- * before.
- */
-const isAsApplied = ({ spec }: ServiceInfo, change: ServiceChange | undefined): boolean => {
-  const written = (template: ContainerSpec | undefined): string =>
-    template === undefined ? "" : JSON.stringify([containerFields(template), template.imageDigest]);
-  const wanted = change?.after?.template;
-  return written(spec?.template) === written(wanted) && versionChanges(spec?.template, wanted).length === 0;
-};
-
-const summary = (info: ServiceInfo): string =>
-  `${info.name} is ${info.state} at revision ${info.revision}: ${info.available} of ${info.spec?.replicas ?? 0} available`;
 
 function show(plan: Plan, format: OutputFormat): void {
   if (format === "json") printJson(planDocument(plan));
@@ -106,6 +68,15 @@ function show(plan: Plan, format: OutputFormat): void {
 async function load(paths: readonly string[], options: ReadOptions): Promise<Application> {
   const { application, mistakes } = await readApplication(paths, options);
   for (const line of describeFindings(application.remarks)) remark(line);
+  if (
+    mistakes.length === 0 &&
+    application.name === undefined &&
+    (options.project ?? options.name) !== undefined
+  )
+    throw new ExitWith(
+      EXIT.usage,
+      "service files belong to no application, so they take no name or project from flags: set container.project",
+    );
   if (mistakes.length === 0) return application;
   remark(describeFindings(mistakes).join("\n"));
   const [file, other] = new Set(mistakes.map(({ place }) => place.file));

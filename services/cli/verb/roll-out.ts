@@ -46,6 +46,14 @@ const progress = (info: ServiceInfo): string => {
 const continues = (name: string): string =>
   `it continues in the background, check it with 'godwit service inspect ${name}'`;
 
+/** Sets a container's output apart from Godwit's own lines. */
+export const quotedLines = (text: string): string[] =>
+  text
+    .trimEnd()
+    .replaceAll(COLOUR, "")
+    .split("\n")
+    .map((line) => `  | ${line}`);
+
 /** Prints why a revision has failed, and the last lines of its container. */
 async function remarkFailure(
   api: ApiClient,
@@ -61,10 +69,7 @@ async function remarkFailure(
       else
         lines.push(
           `the last lines of ${failure.container} ('godwit service logs ${name} --failed ${revision}' prints them again):`,
-          ...text
-            .replaceAll(COLOUR, "")
-            .split("\n")
-            .map((line) => `  | ${line}`),
+          ...quotedLines(text),
         );
     } catch (error) {
       // The roll-out is followed to its end, also by somebody who may not read logs.

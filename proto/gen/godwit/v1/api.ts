@@ -1262,6 +1262,8 @@ export interface ApplicationPlan {
   notices: PartRemark[];
   /** The application owns these, and the request no longer has them. */
   leftovers: ApplicationPart[];
+  /** These leftover services publish a port of a new service, or write to its volume. A client that prunes removes them first. */
+  inTheWay: ApplicationPart[];
 }
 
 export interface PartChange {
@@ -15249,7 +15251,17 @@ export const ApplyApplicationRequest: MessageFns<ApplyApplicationRequest> = {
 };
 
 function createBaseApplicationPlan(): ApplicationPlan {
-  return { name: "", project: "", version: 0, basis: "", changes: [], refusals: [], notices: [], leftovers: [] };
+  return {
+    name: "",
+    project: "",
+    version: 0,
+    basis: "",
+    changes: [],
+    refusals: [],
+    notices: [],
+    leftovers: [],
+    inTheWay: [],
+  };
 }
 
 export const ApplicationPlan: MessageFns<ApplicationPlan> = {
@@ -15277,6 +15289,9 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
     }
     for (const v of message.leftovers) {
       ApplicationPart.encode(v!, writer.uint32(66).fork()).join();
+    }
+    for (const v of message.inTheWay) {
+      ApplicationPart.encode(v!, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -15358,6 +15373,14 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
             message.leftovers.push(ApplicationPart.decode(reader, reader.uint32()));
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.inTheWay.push(ApplicationPart.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15383,6 +15406,11 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
       notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => PartRemark.fromJSON(e)) : [],
       leftovers: globalThis.Array.isArray(object?.leftovers)
         ? object.leftovers.map((e: any) => ApplicationPart.fromJSON(e))
+        : [],
+      inTheWay: globalThis.Array.isArray(object?.inTheWay)
+        ? object.inTheWay.map((e: any) => ApplicationPart.fromJSON(e))
+        : globalThis.Array.isArray(object?.in_the_way)
+        ? object.in_the_way.map((e: any) => ApplicationPart.fromJSON(e))
         : [],
     };
   },
@@ -15413,6 +15441,9 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
     if (message.leftovers?.length) {
       obj.leftovers = message.leftovers.map((e) => ApplicationPart.toJSON(e));
     }
+    if (message.inTheWay?.length) {
+      obj.inTheWay = message.inTheWay.map((e) => ApplicationPart.toJSON(e));
+    }
     return obj;
   },
 
@@ -15429,6 +15460,7 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
     message.refusals = object.refusals?.map((e) => PartRemark.fromPartial(e)) || [];
     message.notices = object.notices?.map((e) => PartRemark.fromPartial(e)) || [];
     message.leftovers = object.leftovers?.map((e) => ApplicationPart.fromPartial(e)) || [];
+    message.inTheWay = object.inTheWay?.map((e) => ApplicationPart.fromPartial(e)) || [];
     return message;
   },
 };

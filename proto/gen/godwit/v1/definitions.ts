@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { ApplicationRecord } from "./application.ts";
 import { JobSpec, JobStanding } from "./job.ts";
 import { Project } from "./log.ts";
 import { Network } from "./network.ts";
@@ -104,6 +105,8 @@ export interface Definitions {
   secrets: Secret[];
   services: SavedService[];
   jobs: SavedJob[];
+  /** Only their names, projects, parts and `down` are stored. */
+  applications: ApplicationRecord[];
   /** The versions that services use instead of the present ones. They are sealed like `secrets`. */
   earlierSecrets: Secret[];
 }
@@ -176,7 +179,7 @@ export interface DefinitionsProgress {
 }
 
 export interface DefinitionOutcome {
-  /** project, network, config, secret, service or job; or definitions, if a whole backup of them cannot be read. */
+  /** project, network, config, secret, service, job or application; or definitions, if a whole backup cannot be read. */
   kind: string;
   name: string;
   result: DefinitionResult;
@@ -189,7 +192,16 @@ export interface DefinitionOutcome {
 }
 
 function createBaseDefinitions(): Definitions {
-  return { formatVersion: 0, projects: [], networks: [], secrets: [], services: [], jobs: [], earlierSecrets: [] };
+  return {
+    formatVersion: 0,
+    projects: [],
+    networks: [],
+    secrets: [],
+    services: [],
+    jobs: [],
+    applications: [],
+    earlierSecrets: [],
+  };
 }
 
 export const Definitions: MessageFns<Definitions> = {
@@ -211,6 +223,9 @@ export const Definitions: MessageFns<Definitions> = {
     }
     for (const v of message.jobs) {
       SavedJob.encode(v!, writer.uint32(14402).fork()).join();
+    }
+    for (const v of message.applications) {
+      ApplicationRecord.encode(v!, writer.uint32(13602).fork()).join();
     }
     for (const v of message.earlierSecrets) {
       Secret.encode(v!, writer.uint32(16002).fork()).join();
@@ -279,6 +294,14 @@ export const Definitions: MessageFns<Definitions> = {
             message.jobs.push(SavedJob.decode(reader, reader.uint32()));
             continue;
           }
+          case 1700: {
+            if (tag !== 13602) {
+              break;
+            }
+
+            message.applications.push(ApplicationRecord.decode(reader, reader.uint32()));
+            continue;
+          }
           case 2000: {
             if (tag !== 16002) {
               break;
@@ -313,6 +336,9 @@ export const Definitions: MessageFns<Definitions> = {
         ? object.services.map((e: any) => SavedService.fromJSON(e))
         : [],
       jobs: globalThis.Array.isArray(object?.jobs) ? object.jobs.map((e: any) => SavedJob.fromJSON(e)) : [],
+      applications: globalThis.Array.isArray(object?.applications)
+        ? object.applications.map((e: any) => ApplicationRecord.fromJSON(e))
+        : [],
       earlierSecrets: globalThis.Array.isArray(object?.earlierSecrets)
         ? object.earlierSecrets.map((e: any) => Secret.fromJSON(e))
         : globalThis.Array.isArray(object?.earlier_secrets)
@@ -341,6 +367,9 @@ export const Definitions: MessageFns<Definitions> = {
     if (message.jobs?.length) {
       obj.jobs = message.jobs.map((e) => SavedJob.toJSON(e));
     }
+    if (message.applications?.length) {
+      obj.applications = message.applications.map((e) => ApplicationRecord.toJSON(e));
+    }
     if (message.earlierSecrets?.length) {
       obj.earlierSecrets = message.earlierSecrets.map((e) => Secret.toJSON(e));
     }
@@ -358,6 +387,7 @@ export const Definitions: MessageFns<Definitions> = {
     message.secrets = object.secrets?.map((e) => Secret.fromPartial(e)) || [];
     message.services = object.services?.map((e) => SavedService.fromPartial(e)) || [];
     message.jobs = object.jobs?.map((e) => SavedJob.fromPartial(e)) || [];
+    message.applications = object.applications?.map((e) => ApplicationRecord.fromPartial(e)) || [];
     message.earlierSecrets = object.earlierSecrets?.map((e) => Secret.fromPartial(e)) || [];
     return message;
   },

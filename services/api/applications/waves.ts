@@ -1,0 +1,35 @@
+/**
+ * Orders the requests for an application's jobs and services. The scheduler judges a dependency by what the log has at
+ * that moment. So a job must be in the log before the service that waits for it, and the other way round, or the old
+ * revision would count. Pure.
+ */
+
+import { partKey } from "../../../proto/contract/applications.ts";
+import { cycleFrom, kindAwaited } from "../../../proto/contract/order.ts";
+import type { Wanted } from "./wanted.ts";
+
+/** The jobs of a wave are applied before its services. */
+type Wave = Pick<Wanted, "jobs" | "services">;
+type Workload = Wave["jobs" | "services"][number];
+
+export function wavesOf({ jobs, services }: Wave): { list: Wave[] } | { cycle: Workload[] } {
+  const byKey = new Map([...jobs, ...services].map((part) => [partKey(part), part]));
+  const awaitedBy = ({ spec }: Workload): Workload[] =>
+    spec.after.flatMap((one) => byKey.get(partKey({ kind: kindAwaited(one), name: one.name })) ?? []);
+  const cycle = cycleFrom(byKey.values(), awaitedBy);
+  if (cycle !== undefined) return { cycle };
+  const numbers = new Map<Workload, number>();
+  function numberOf(part: Workload): number {
+    const after = (other: Workload): number =>
+      numberOf(other) + Number(part.kind === "job" && other.kind === "service");
+    const number = numbers.get(part) ?? Math.max(0, ...awaitedBy(part).map(after));
+    numbers.set(part, number);
+    return number;
+  }
+  const length = Math.max(0, ...byKey.values().map(numberOf)) + 1;
+  const list = Array.from({ length }, (_, at) => ({
+    jobs: jobs.filter((part) => numberOf(part) === at),
+    services: services.filter((part) => numberOf(part) === at),
+  }));
+  return { list };
+}
