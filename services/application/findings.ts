@@ -1,10 +1,8 @@
 /** Turns the problems of a YAML file into findings, and findings into lines for people. Pure. */
 
-import type { Source } from "../cli/manifest/source.ts";
+import { MAX_SHOWN, type Source } from "../cli/manifest/source.ts";
 import type { Finding, Place } from "./model.ts";
 
-/** No more findings than this are shown. */
-const SHOWN = 100;
 /** No more characters than this are shown of a line. */
 const MAX_WIDTH = 160;
 
@@ -12,7 +10,9 @@ export const placeText = ({ file, line }: Place): string => `${file}:${line}`;
 
 export function findingsOf({ name, problems, text }: Source): Finding[] {
   const lines = problems.length === 0 ? [] : text.split("\n");
-  return problems.map(({ column, line, message }) => ({
+  // A mistake under an anchor is found once for each alias.
+  const distinct = new Map(problems.map((problem) => [`${problem.offset} ${problem.message}`, problem]));
+  return [...distinct.values()].map(({ column, line, message }) => ({
     place: { file: name, line },
     column,
     message,
@@ -38,6 +38,6 @@ function linesOf({ column, excerpt, message, place }: Finding): string[] {
 
 /** Returns each finding as "web.yaml:7:3: …", followed by the line of the file and a mark under the column. */
 export function describeFindings(findings: readonly Finding[]): string[] {
-  const shown = inOrder(findings).slice(0, SHOWN).flatMap(linesOf);
-  return findings.length > SHOWN ? [...shown, `and ${findings.length - SHOWN} more`] : shown;
+  const shown = inOrder(findings).slice(0, MAX_SHOWN).flatMap(linesOf);
+  return findings.length > MAX_SHOWN ? [...shown, `and ${findings.length - MAX_SHOWN} more`] : shown;
 }

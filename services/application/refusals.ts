@@ -6,9 +6,8 @@
 import { shortName } from "../../proto/contract/full-names.ts";
 import { JobSpec } from "../../proto/gen/godwit/v1/job.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
-import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { checkJobSpec } from "../../scheduler/model/job-check.ts";
 import { checkServiceSpec } from "../../scheduler/model/service-check.ts";
-import { checkSpec } from "../../scheduler/model/spec-check.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { serviceFields } from "../cli/manifest/document.ts";
 import { jobFields } from "../cli/manifest/job.ts";
@@ -83,7 +82,7 @@ function reportRefusals<Spec extends ServiceSpec | JobSpec>(
   given: Spec,
   map: MapReader,
 ): void {
-  if (given.template === undefined) return;
+  if (given.template === undefined || map.isSwamped) return;
   // The names have checks of their own, and the API completes them before the scheduler sees them.
   const name = /^[a-z]([a-z0-9-]{0,40}[a-z0-9])?$/.test(shortName(given.name)) ? shortName(given.name) : "it";
   const { image, volumes } = given.template;
@@ -135,7 +134,7 @@ const SERVICE: Kind<ServiceSpec> = {
 };
 const JOB: Kind<JobSpec> = {
   create: (fields) => JobSpec.fromPartial(fields),
-  check: ({ name, template }) => checkSpec(ContainerSpec.fromPartial({ ...template, name })),
+  check: checkJobSpec,
   fieldsOf: jobFields,
 };
 

@@ -6,11 +6,16 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
-import { expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
+import { ApplyServicesRequest } from "../../proto/gen/godwit/v1/api.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
+import { startSecuredApi } from "../api/testing/secured-api.ts";
+import { missingImages, pullMissingImages } from "../application/pull.ts";
+import { apiAddress } from "../client/address.ts";
+import { ApiClient } from "../client/api-client.ts";
 import { runCommand } from "./testing/run-command.ts";
 
 const DOCKER = "application/vnd.docker";
@@ -24,28 +29,77 @@ function store(mediaType: string, given: object) {
   return { mediaType, digest: digestOf(content), size: content.length };
 }
 
-test("an image that is pulled by tag and digest keeps its health check", async () => {
+let cluster: ApiCluster;
+/** The registry has the same image under every name but those with "absent". */
+let repository: string;
+let digest: string;
+
+beforeAll(async () => {
   const layer = execFileSync("tar", ["-cC", import.meta.dirname, "main.ts"]);
   const config = store(`${DOCKER}.container.image.v1+json`, {
     ...{ os: "linux", architecture: "amd64", rootfs: { type: "layers", diff_ids: [digestOf(layer)] } },
     config: { Cmd: ["serve"], Healthcheck: { Test: ["CMD", "ready"], Retries: 7 } },
   });
   const layers = [store(`${DOCKER}.image.rootfs.diff.tar.gzip`, gzipSync(layer))];
-  const { digest } = store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers });
-  await using registry = createServer(({ url = "" }, response) => {
-    const content = url === "/v2/" ? "{}" : blobs.get(url.split("/").at(-1) ?? "");
-    response.writeHead(content === undefined ? 404 : 200, { "content-type": MANIFEST }).end(content);
-  });
-  await once(registry.listen(0, "127.0.0.1"), "listening");
-  await using cluster = await ApiCluster.start(
+  ({ digest } = store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers }));
+  cluster = await ApiCluster.start(
     () => NatsServer.start(),
     (at, name) => SimulatedAgent.start(at, name),
   );
+  const registry = createServer(({ url = "" }, response) => {
+    const wanted = url.includes("/manifests/") && !url.includes("absent") ? digest : url.split("/").at(-1);
+    const content = url === "/v2/" ? "{}" : blobs.get(wanted ?? "");
+    response.writeHead(content === undefined ? 404 : 200, { "content-type": MANIFEST }).end(content);
+  });
+  await once(cluster.stack.use(registry).listen(0, "127.0.0.1"), "listening");
+  repository = `127.0.0.1:${(registry.address() as AddressInfo).port}/team`;
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
 
-  const reference = `127.0.0.1:${(registry.address() as AddressInfo).port}/team/web:1.0@${digest}`;
+test("an image that is pulled by tag and digest keeps its health check", async () => {
+  const reference = `${repository}/web:1.0@${digest}`;
   const pulled = await runCommand(["--api", cluster.unixAddress, "image", "pull", "--insecure", reference], {
     timeoutMs: 60_000,
   });
   expect(pulled).toMatchObject({ code: 0, stderr: "" });
   expect(cluster.scheduler.state().images[reference]?.config?.health).toMatchObject({ retries: 7 });
+});
+
+test("a missing image is pulled once, and every call finds it under its other spellings", async () => {
+  using api = new ApiClient([apiAddress(cluster.unixAddress, {})], {});
+  using undo = new DisposableStack();
+  undo.defer(() => vi.unstubAllEnvs());
+  const pull = async (...names: string[]): Promise<string[]> => {
+    const options = { project: "shop", signal: AbortSignal.timeout(60_000), onPull: () => undefined };
+    return (await pullMissingImages(api, names, options)).map(({ name, project }) => `${name} ${project}`);
+  };
+  const [plain, tagged] = [`${repository}/app`, `${repository}/app:latest`];
+  vi.stubEnv("GODWIT_PULL", "never");
+  expect(await pull(plain)).toEqual([]);
+  expect(await missingImages(api, [plain], "shop")).toEqual([plain]);
+  vi.stubEnv("GODWIT_PULL", "missing");
+  expect(await pull(tagged, plain, "clone/web")).toEqual([`${tagged} undefined`]);
+  expect(await pull(plain)).toEqual([]);
+  await expect(pull(`${repository}/absent`)).rejects.toThrow(/there is no image .*absent: could not pull/);
+
+  const services = [{ spec: { name: "app", replicas: 0, template: { image: plain } } }];
+  const applied = await api.call(
+    "applyServices",
+    ApplyServicesRequest.fromPartial({ services, dryRun: true }),
+  );
+  expect(applied.services[0]?.after?.template?.image).toBe(tagged);
+  await api.call("removeImage", { name: plain });
+  expect(cluster.scheduler.state().images[tagged]).toBeUndefined();
+});
+
+test("a team's `run` pulls the image into its project", async () => {
+  const secured = await startSecuredApi(cluster);
+  const env = { GODWIT_TOKEN: await secured.token("ci", "operator:shop"), GODWIT_PULL: "missing" };
+  const name = `${repository}/own`;
+  expect(await secured.cli(["run", "--detach", "own", `${name}:latest`], { env })).toMatchObject({ code: 0 });
+  expect(cluster.scheduler.state().images[`shop/${name}:latest`]?.project).toBe("shop");
+  expect(await secured.cli(["run", "--detach", "other", name], { env })).toMatchObject({
+    code: 0,
+    stderr: "",
+  });
 });

@@ -78,7 +78,7 @@ test("the manual's example is applied, updated, broken, rolled back and drained 
   const nodeOf = async (service: string): Promise<string | undefined> =>
     (await cluster.json<ContainerRow[]>("ps")).find(({ name }) => name.startsWith(`${service}-`))?.node;
 
-  expect(await godwit(4, "diff", folder)).toContain("+ service web.notes");
+  expect(await godwit(4, "diff", folder)).toContain("+ web.notes: new");
   await godwit(0, "apply", folder);
   await godwit(0, "diff", folder);
 

@@ -201,6 +201,9 @@ describe("mistakes", () => {
       `application: a\nservices:\n  ${"w".repeat(55)}: {container: {image: a}}`,
       ["is longer than 56 characters"],
     ],
+    ["application: a\nservices:\n\tweb:\n\t\tcontainer: {}", ["f:3: YAML allows no tabs"]],
+    ["```yaml\napplication: a\n```", ["f:1: this line belongs to Markdown"]],
+    ["application: a\nx-a: &a {container: {image: a, x: 1}}\njobs: {b: *a, c: *a}", ['f:2: unknown key "x"']],
     ["application: a\nx-a: &a [*a]", ["with their aliases written out"]],
     [
       withWeb("image: a"),

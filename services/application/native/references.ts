@@ -52,8 +52,9 @@ function mountFault(mount: VolumeMount, defined: Defined, kind: Workload["kind"]
 const isOutside = (name: string): boolean => name.includes(".");
 
 export function reportReferences({ kind, map, spec }: Workload, defined: Defined, project: string): void {
+  if (map.isSwamped) return;
   const need = (path: KeyPath, of: Kind, name: string, advice = `define it under "${of}s"`): void => {
-    if (!defined[of].has(name) && !map.hasProblemAt(path))
+    if (!defined[of].has(name) && !map.isSwamped && !map.hasProblemAt(path))
       map.reportAt(path, undefinedName(defined, of, name, advice));
   };
   const elsewhere = (name: string): string => `one of another application is called ${name}.PROJECT`;
@@ -73,6 +74,7 @@ export function reportReferences({ kind, map, spec }: Workload, defined: Defined
       'project: an application has one project; give it beside "application"',
     );
   for (const [at, mount] of template.volumes.entries()) {
+    if (map.isSwamped) return;
     const fault = mountFault(mount, defined, kind);
     if (fault !== undefined) map.reportAt(["container", "volumes", at], fault);
   }

@@ -10,19 +10,29 @@ export const foreignKind = (document: Pick<YAMLMap, "has">): string | undefined 
     ? "this is a file for Kubernetes; docs/services.md shows Godwit's form, in which a Deployment is a service"
     : undefined;
 
-/** Copying from a web page or a word processor brings spaces that YAML takes for letters. */
-const ODD_SPACE = /(?:^[ -]*|:)([\u00a0\u2002-\u200b\u202f\u3000])/dm;
+const codeOf = (character: string): string =>
+  character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
 
-/** Replaces all problems with that of such a space, and returns whether there is one. */
+/** Editors and web pages bring in characters that look harmless. The group of each pattern finds them. */
+const ODDITIES: readonly (readonly [RegExp, (found: string) => string])[] = [
+  [
+    /(?:^[ -]*|:)([\u00a0\u2002-\u200b\u202f\u3000])/dm,
+    (found) =>
+      `U+${codeOf(found)} looks like a space, but is none; replace it, here and wherever else it stands`,
+  ],
+  [/^(\t)[\t ]*[^\s#]/dm, () => "YAML allows no tabs for indenting; use spaces, here and in all other lines"],
+  [/^(```)/dm, () => "this line belongs to Markdown; remove it and the one that ends the block"],
+];
+
+/** Replaces all problems with that of such a character, and returns whether there is one. */
 export function blameOddCharacters(source: Source): boolean {
-  const found = ODD_SPACE.exec(source.text);
-  const offset = found?.indices?.[1]?.[0];
-  if (offset === undefined) return false;
-  const code = source.text.charCodeAt(offset).toString(16).toUpperCase().padStart(4, "0");
-  source.problems.length = 0;
-  source.report(
-    offset,
-    `U+${code} looks like a space, but is none; replace it, here and wherever else it stands`,
-  );
-  return true;
+  for (const [pattern, explain] of ODDITIES) {
+    const found = pattern.exec(source.text);
+    const offset = found?.indices?.[1]?.[0];
+    if (offset === undefined) continue;
+    source.problems.length = 0;
+    source.report(offset, explain(found?.[1] ?? ""));
+    return true;
+  }
+  return false;
 }

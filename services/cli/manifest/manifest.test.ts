@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { ServiceChange } from "../../../proto/gen/godwit/v1/api.ts";
 import { changeLines, fieldChanges } from "./compare.ts";
 import { serviceFields } from "./document.ts";
+import { describeFindings, findingsOf } from "../../application/findings.ts";
 import { readManifest } from "./service.ts";
 import { nearestWord } from "../../../shared/text/suggest.ts";
 
@@ -43,7 +44,7 @@ container:
 describe("reading a manifest", () => {
   test("converts every field to the API's service specification", () => {
     const { services, source } = readManifest("web.yaml", FULL);
-    expect(source.describe()).toEqual([]);
+    expect(describeFindings(findingsOf(source))).toEqual([]);
     expect(services).toMatchObject([
       {
         line: 2,
@@ -113,7 +114,7 @@ describe("reading a manifest", () => {
     const { services } = readManifest("web.yaml", FULL);
     const [first] = services;
     const again = readManifest("again", JSON.stringify(serviceFields(first?.spec as never)));
-    expect(again.source.describe()).toEqual([]);
+    expect(describeFindings(findingsOf(again.source))).toEqual([]);
     expect(again.services[0]?.spec).toEqual(first?.spec);
   });
 
@@ -123,7 +124,7 @@ describe("reading a manifest", () => {
   ])("takes only the word none for unlimited, also after it was written back: %s", (limits, said) => {
     const read = (text: string): unknown => {
       const { services, source } = readManifest("web.yaml", text);
-      expect(source.describe()).toEqual([]);
+      expect(describeFindings(findingsOf(source))).toEqual([]);
       return services[0]?.spec;
     };
     const spec = read(`{name: web, replicas: 1, container: {image: redis, limits: ${limits}}}`);
@@ -148,7 +149,7 @@ container: {image: redis}
 ---
 `,
     );
-    expect(source.describe()).toEqual([]);
+    expect(describeFindings(findingsOf(source))).toEqual([]);
     expect(services.map(({ line, spec }) => [line, spec.name, spec.replicas])).toEqual([
       [2, "a", 1],
       [9, "b", 0],
@@ -283,12 +284,12 @@ describe("errors in a manifest", () => {
     ],
   ])("%s", (_, text, expected) => {
     const { source } = readManifest("f", text);
-    expect(source.describe()[0]).toBe(`f:${expected}`);
+    expect(describeFindings(findingsOf(source))[0]).toBe(`f:${expected}`);
   });
 
   test("are shown with the line and a mark below the column", () => {
     const { source } = readManifest("web.yaml", body("replicas: three", "replica: 1"));
-    expect(source.describe()).toEqual([
+    expect(describeFindings(findingsOf(source))).toEqual([
       expect.stringMatching(/^web.yaml:4:11: /),
       "    4 | replicas: three",
       "      |           ^",
@@ -300,7 +301,7 @@ describe("errors in a manifest", () => {
 
   test("are shown only up to a limit, and the rest are counted", () => {
     const { source } = readManifest("f", Array.from({ length: 500 }, (_, at) => `k${at}: 1`).join("\n"));
-    expect(source.describe().at(-1)).toBe("and 482 more");
+    expect(describeFindings(findingsOf(source)).at(-1)).toBe("and 402 more");
   });
 
   const many = (count: number, line: (at: number) => string): string =>

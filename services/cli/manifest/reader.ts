@@ -5,7 +5,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { parseBytes, parseCpuMillis, parseDurationMs } from "../quantity.ts";
 import { targetOf } from "./aliases.ts";
 import { entriesOf } from "./merge-keys.ts";
-import { Source } from "./source.ts";
+import { MAX_SHOWN, Source } from "./source.ts";
 import { unknownKey } from "./unknown-key.ts";
 import { formatList } from "../../../shared/text/suggest.ts";
 import { listOf } from "../shape/words.ts";
@@ -65,7 +65,7 @@ export class MapReader {
   readonly #source: Source;
   readonly #document: Document.Parsed;
   readonly #pairs = new Map<string, { readonly key: Node; readonly value: Node | null }>();
-  readonly #known: string[] = [];
+  readonly #known = new Set<string>();
   /** Offset of the mapping's first character in the file. */
   readonly offset: number;
 
@@ -120,6 +120,11 @@ export class MapReader {
     return [begin, node?.range?.[1] ?? begin];
   }
 
+  /** Once a file has more problems than are shown, costly searches for causes and suggestions are left out. */
+  get isSwamped(): boolean {
+    return this.#source.problems.length > MAX_SHOWN;
+  }
+
   lineAt(path: KeyPath): number {
     return this.#source.lineOf(this.#spanOf(path)[0]);
   }
@@ -138,7 +143,7 @@ export class MapReader {
    * been reported.
    */
   value<T>(key: string, expected: string, convert: (node: Node) => T): T | undefined {
-    this.#known.push(key);
+    this.#known.add(key);
     const pair = this.#pairs.get(key);
     if (pair === undefined) return undefined;
     try {
@@ -272,7 +277,7 @@ export class MapReader {
     const pair = this.#pairs.get(key);
     const isEmpty = pair?.value === null || (isScalar(pair?.value) && pair.value.value === null);
     if (!isEmpty) return this.within(key, expected, read);
-    this.#known.push(key);
+    this.#known.add(key);
     return this.#mapOf(Object.assign(new YAMLMap(), { range: pair?.key.range }), read);
   }
   /** Reads either a single word or a mapping. */
@@ -310,8 +315,11 @@ export class MapReader {
   /** Reports every key that was never asked for. */
   finish(isIgnored = (_key: string): boolean => false): void {
     for (const [key, { key: node }] of this.#pairs)
-      if (!this.#known.includes(key) && !isIgnored(key))
-        this.#source.report(offsetOf(node, this.offset), unknownKey(key, this.#known));
+      if (!this.#known.has(key) && !isIgnored(key))
+        this.#source.report(
+          offsetOf(node, this.offset),
+          this.isSwamped ? `unknown key ${JSON.stringify(key)}` : unknownKey(key, [...this.#known]),
+        );
   }
 
   /** Reports the key if it is missing, at the position of the mapping. */

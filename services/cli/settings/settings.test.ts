@@ -12,7 +12,7 @@ const specOf = (...flags: string[]): ContainerSpec => {
 const specOfFile = (...lines: string[]): ContainerSpec | undefined => {
   const text = ["name: web", "container:", "  image: redis", ...lines.map((line) => `  ${line}`)].join("\n");
   const { services, source } = readManifest("web.yaml", text);
-  expect(source.describe()).toEqual([]);
+  expect(source.problems).toEqual([]);
   return services[0]?.spec.template;
 };
 
