@@ -6,7 +6,7 @@ import { Feature } from "../../proto/contract/sandbox.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { Definitions } from "../../proto/gen/godwit/v1/definitions.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { type ContainerSpec, ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeAnswer, VolumeQuestion } from "../../proto/gen/godwit/v1/volume.ts";
 import { sampleImage } from "../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
@@ -370,4 +370,16 @@ test("secrets and quotas need their own rights, also in a plan", async () => {
   await expect(planApplication(runner, { ...wanted, project: "blog" })).rejects.toThrow(
     /lacks the right "run"/,
   );
+});
+
+test("a plan points out a folder in which the image keeps data, unless a volume is there", async () => {
+  const config = ImageConfig.create({ volumes: ["/data/", "/other"] });
+  await cluster.scheduler.images.add({ ...sampleImage("store", "b"), config });
+  const services = [
+    service("db", { image: "store", volumes: [{ name: "data", path: "/data", shared: true }] }),
+  ];
+  const { notices } = await planApplication(root, app("unkept", { services, volumes: [volume("data")] }));
+  expect(notices).toEqual([
+    "db.unkept: its image keeps data in /other, which each update loses: mount a volume there",
+  ]);
 });

@@ -2,6 +2,7 @@
 
 import { partKey } from "../../../proto/contract/applications.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isWithin } from "../../../scheduler/model/volume-check.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { seesImage } from "../access/images.ts";
 import { withFullNames } from "../access/own-names.ts";
@@ -58,6 +59,18 @@ async function together<T extends Workload, C>(
   }
 }
 
+/** Docker gives each VOLUME of an image a volume that outlasts updates, and people rely on that without knowing. */
+function noteUnkeptData(pass: Pass, part: WantedPart, template: ContainerSpec | undefined): void {
+  if (template === undefined) return;
+  const mounts = [...template.volumes, ...(template.sandbox?.tmpfs ?? [])];
+  for (const path of pass.target.state().images[template.image]?.config?.volumes ?? [])
+    if (!mounts.some((mount) => isWithin(path, mount.path) || isWithin(mount.path, path)))
+      pass.notice(
+        part,
+        `${part.name}: its image keeps data in ${path}, which each update loses: mount a volume there`,
+      );
+}
+
 export async function convergeWorkloads(pass: Pass): Promise<void> {
   const { means, rehearsal, target, wanted } = pass;
   const waves = wavesOf(wanted);
@@ -81,6 +94,7 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
       (part, service) => {
         pass.change(part, service.action, { service });
         for (const notice of service.notices) pass.notice(part, notice);
+        if (service.action !== "none") noteUnkeptData(pass, part, service.after?.template);
       },
     );
   }

@@ -109,8 +109,8 @@ export class Neighbourhood {
         if (meant.symmetricDifference(reached).size === 0 || (meant.size === 0 && !alias.includes(".")))
           continue;
         const bearers = Array.from(reached, ({ name }) => name).join(" and ");
-        const { value } = names.findLast((one) => one.value.key !== "") ?? (names[0] as Name);
-        value.lose(
+        const blamed = names.findLast((one) => one.value.key !== "") ?? names[0];
+        blamed?.value.lose(
           `an alias holds in the whole project, so ${alias} would lead ${client.name} to ${bearers}`,
           "it does",
         );

@@ -42,7 +42,11 @@ function applicationOf(
   top.refuse(["models"], "Godwit runs no models");
   const name = plainName(loaded.name ?? "");
   if (!isName(name))
-    top.get("name").mistake("the application needs a name of 1 to 63 letters, digits and dashes");
+    top
+      .get("name")
+      .mistake(
+        "the application needs a name of 1 to 63 letters, digits and dashes; give it one here, or with -p",
+      );
   top.ignore("name");
   const declarations = new Declarations(top, files);
   const profiles =

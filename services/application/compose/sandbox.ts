@@ -86,6 +86,8 @@ export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boole
   const sandbox = Sandbox.fromPartial({
     init: service.get("init").flag() ?? false,
     readOnly: service.get("read_only").flag() ?? false,
+    tty: service.get("tty").flag() || undefined,
+    interactive: service.get("stdin_open").flag() || undefined,
     tmpfs,
     capAdd,
     capDrop: [...new Set(each(service.get("cap_drop"), capabilityOf)).difference(new Set(capAdd))],

@@ -14,7 +14,8 @@ const EXTERNAL = { external: true };
 const byName = <T extends { readonly name: string }>(list: readonly T[], fieldsOf: (one: T) => Fields) =>
   compact(Object.fromEntries(list.map((one) => [one.name, fieldsOf(one)])));
 
-function workloadFields({ name: _, ...fields }: Fields): Fields {
+function workloadFields(all: Fields): Fields {
+  const { name: _, ...fields } = all;
   const container = fields["container"] as Fields;
   const { policy, ...delays } = (container["restart"] ?? {}) as Fields;
   return compact(delays) === undefined ? { ...fields, container: { ...container, restart: policy } } : fields;
