@@ -22,6 +22,12 @@ export interface Members {
   readonly leaving: readonly Container[];
 }
 
+/** Whether a restart separates an earlier revision from the present one. */
+const isRestartBetween = ({ history, revision }: Service, earlier: number): boolean => {
+  const [from, to] = [earlier, revision].map((wanted) => history.find((one) => one.revision === wanted));
+  return from?.restartRevision !== to?.restartRevision;
+};
+
 export const membersOf = ({ index, state }: Cluster, name: string, service: Service): Members => {
   const all = [...(index.ofService.get(name) ?? [])].flatMap((id) => state.containers[id] ?? []);
   const active: Container[] = [];
@@ -43,9 +49,7 @@ export const membersOf = ({ index, state }: Cluster, name: string, service: Serv
         current.push(container);
         continue;
       }
-      const restart = service.restartRevision ?? 0;
-      let change =
-        serviceRevision < restart === service.revision < restart ? changes.get(serviceRevision) : "rolling";
+      let change = isRestartBetween(service, serviceRevision) ? "rolling" : changes.get(serviceRevision);
       if (change === undefined && spec !== undefined && template !== undefined)
         changes.set(serviceRevision, (change = templateChange(asMadeOfTemplate(service, spec), template)));
       (change === "rolling" ? old : amendable).push(container);

@@ -62,9 +62,16 @@ const change = (cluster: Cluster, service: Service, how: () => void): void => {
   for (const digest of new Set(digests)) dropUnusedReplaced(cluster, digest);
 };
 
-const remember = (service: Service, template: ContainerSpec, atMs: number, restarts: boolean): void => {
-  service.history.push({ revision: service.revision, template, atMs, ...(restarts && { restarts }) });
-  if (restarts) service.restartRevision = service.revision;
+const addRevision = (service: Service, template: ContainerSpec, atMs: number, restarts: boolean): void => {
+  const before = service.history.find(({ revision }) => revision === service.revision);
+  service.revision = service.lastRevision += 1;
+  const restartRevision = restarts ? service.revision : before?.restartRevision;
+  service.history.push({
+    revision: service.revision,
+    template,
+    atMs,
+    ...(restartRevision && { restartRevision }),
+  });
   while (service.history.length > MAX_HISTORY) {
     const oldest = service.history.findIndex(
       ({ revision }) => revision !== service.revision && revision !== service.stableRevision,
@@ -118,11 +125,7 @@ const update = (
       service.clearedRevision = service.lastRevision + 1;
     service.spec = spec;
     service.version += 1;
-    if (isNew) {
-      service.lastRevision += 1;
-      service.revision = service.lastRevision;
-      remember(service, template, atMs, restarts);
-    }
+    if (isNew) addRevision(service, template, atMs, restarts);
     // Applying a service restarts its paused roll-out: somebody has looked at it and wants it to continue.
     if (isNew || isStuck) service.rollout = rollout(RolloutState.RUNNING, atMs);
   });

@@ -179,6 +179,23 @@ test.each([undefined, "new"])("a restart replaces every container, with the conf
   expect(await world.deploy("a")).toEqual([]);
 });
 
+test("a restart that was rolled back does not make a later change replace the containers", async () => {
+  const world = await steady();
+  await world.on.services.restart("web");
+  await world.on.services.rollBack("web", 1);
+  world.settle();
+  await world.on.services.apply([
+    { spec: webSpec("a", { replicas: 2, template: { secrets: [CONFIG], labels: { a: "b" } } }) },
+  ]);
+  world.settle();
+  expect(world.trace.map((line) => line.replace(/^\d+: /, ""))).toEqual([
+    "r1 is out",
+    "amend web-1",
+    "amend web-2",
+    "r3 is out",
+  ]);
+});
+
 describe("without a monitor", () => {
   test("the first new container has to last five seconds, and the others count at once", async () => {
     const world = await steady();

@@ -57,7 +57,7 @@ export class SecretService {
     // A new version would replace the containers of services at their next apply.
     const present = secretOf(this.#scheduler.state(), ref);
     if (present !== undefined && valueOf(this.#sealKey, present)?.equals(value) === true)
-      return infoOf(present);
+      return { ...infoOf(present), unchanged: true };
     const sealed = seal(this.#sealKey, ref, value);
     await this.#scheduler.secrets.set(Secret.create({ ...ref, version: 0, sealed, sizeBytes: value.length }));
     return infoOf(this.#find(ref));

@@ -68,8 +68,11 @@ export const serviceMessage = (
   return "";
 };
 
-/** Names the settings in which a revision differs from the one before it. */
-function changesOf({ restarts, template: after }: Revision, earlier: Revision | undefined): string[] {
+/** Names the settings in which a revision differs from an earlier one. */
+function changesOf(
+  { restartRevision, revision, template: after }: Revision,
+  earlier: Revision | undefined,
+): string[] {
   const before = earlier?.template;
   if (before === undefined || after === undefined) return [];
   const otherFiles = (of: typeof after, than: typeof after): string[] =>
@@ -83,7 +86,7 @@ function changesOf({ restarts, template: after }: Revision, earlier: Revision | 
     .map((field) => (field === "imageDigest" ? "image" : field));
   return [
     ...new Set([
-      ...(restarts ? ["restart"] : []),
+      ...(restartRevision === revision ? ["restart"] : []),
       ...fields,
       ...otherFiles(after, before),
       ...otherFiles(before, after),
@@ -126,7 +129,13 @@ export function serviceInfo(
     updated: sorted.filter(({ info, isLeaving }) => !isLeaving && info.serviceRevision === service.revision)
       .length,
     containers: sorted.map(({ info }) => info),
-    revisions: service.history.map((one, at) => revisionInfo(one, service.history[at - 1])),
+    revisions: service.history.map((one, at) =>
+      revisionInfo(
+        one,
+        service.history.slice(0, at).findLast(({ failure }) => failure === undefined) ??
+          service.history[at - 1],
+      ),
+    ),
     disruptionsAllowed,
     createdAtMs: service.createdAtMs,
   };

@@ -38,6 +38,7 @@ export async function setSecret(secret: SecretRef, file: string, options: Option
   using api = await connectApi(options.api);
   const info = await api.call("setSecret", { secret, value });
   if (options.output === "json") printJson(row(info));
+  else if (info.unchanged === true) say(`${kindOf(secret)} ${secret.name} has this value already`);
   else if (info.version === 1) say(`${kindOf(secret)} ${secret.name} created in ${info.secret?.project}`);
   else
     say(

@@ -1025,7 +1025,7 @@ export interface ServiceRevisionInfo {
   /** Its secrets and configuration files, with their versions. */
   secrets: SecretMount[];
   /**
-   * Names the settings in which it differs from the revision before it, such as "image", "env" or "config app.conf".
+   * Names the settings in which it differs from the last good revision before it, such as "image", "env" or "config app.conf".
    * A revision that RestartService has made has "restart".
    */
   changes: string[];

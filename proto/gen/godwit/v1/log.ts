@@ -1795,11 +1795,7 @@ export interface Service {
     | undefined;
   /** Absent: it has never had a template with `networking`. */
   address?: string | undefined;
-  restored?:
-    | RestoredReplicas
-    | undefined;
-  /** The last revision that was made by a restart. No container passes from one side of it to the other. */
-  restartRevision?: number | undefined;
+  restored?: RestoredReplicas | undefined;
 }
 
 export interface ServiceRevision {
@@ -1815,8 +1811,11 @@ export interface ServiceRevision {
   output?:
     | FailureOutput
     | undefined;
-  /** See ServiceApplied.restarts. */
-  restarts?: boolean | undefined;
+  /**
+   * The last restart among the revisions from which this one was made, itself included. A container is replaced to
+   * get from one value to another. Absent: there was none.
+   */
+  restartRevision?: number | undefined;
 }
 
 export interface Rollout {
@@ -20071,7 +20070,6 @@ function createBaseService(): Service {
     releasedZone: undefined,
     address: undefined,
     restored: undefined,
-    restartRevision: undefined,
   };
 }
 
@@ -20115,9 +20113,6 @@ export const Service: MessageFns<Service> = {
     }
     if (message.restored !== undefined) {
       RestoredReplicas.encode(message.restored, writer.uint32(4642).fork()).join();
-    }
-    if (message.restartRevision !== undefined) {
-      writer.uint32(16000).uint32(message.restartRevision);
     }
     return writer;
   },
@@ -20239,14 +20234,6 @@ export const Service: MessageFns<Service> = {
             message.restored = RestoredReplicas.decode(reader, reader.uint32());
             continue;
           }
-          case 2000: {
-            if (tag !== 16000) {
-              break;
-            }
-
-            message.restartRevision = reader.uint32();
-            continue;
-          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20296,11 +20283,6 @@ export const Service: MessageFns<Service> = {
         : undefined,
       address: isSet(object.address) ? globalThis.String(object.address) : undefined,
       restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
-      restartRevision: isSet(object.restartRevision)
-        ? globalThis.Number(object.restartRevision)
-        : isSet(object.restart_revision)
-        ? globalThis.Number(object.restart_revision)
-        : undefined,
     };
   },
 
@@ -20345,9 +20327,6 @@ export const Service: MessageFns<Service> = {
     if (message.restored !== undefined) {
       obj.restored = RestoredReplicas.toJSON(message.restored);
     }
-    if (message.restartRevision !== undefined) {
-      obj.restartRevision = Math.round(message.restartRevision);
-    }
     return obj;
   },
 
@@ -20375,7 +20354,6 @@ export const Service: MessageFns<Service> = {
     message.restored = (object.restored !== undefined && object.restored !== null)
       ? RestoredReplicas.fromPartial(object.restored)
       : undefined;
-    message.restartRevision = object.restartRevision ?? undefined;
     return message;
   },
 };
@@ -20388,7 +20366,7 @@ function createBaseServiceRevision(): ServiceRevision {
     failure: undefined,
     awaitedContainer: undefined,
     output: undefined,
-    restarts: undefined,
+    restartRevision: undefined,
   };
 }
 
@@ -20412,8 +20390,8 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     if (message.output !== undefined) {
       FailureOutput.encode(message.output, writer.uint32(16018).fork()).join();
     }
-    if (message.restarts !== undefined) {
-      writer.uint32(16024).bool(message.restarts);
+    if (message.restartRevision !== undefined) {
+      writer.uint32(16024).uint32(message.restartRevision);
     }
     return writer;
   },
@@ -20484,7 +20462,7 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
               break;
             }
 
-            message.restarts = reader.bool();
+            message.restartRevision = reader.uint32();
             continue;
           }
         }
@@ -20515,7 +20493,11 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
         ? globalThis.String(object.awaited_container)
         : undefined,
       output: isSet(object.output) ? FailureOutput.fromJSON(object.output) : undefined,
-      restarts: isSet(object.restarts) ? globalThis.Boolean(object.restarts) : undefined,
+      restartRevision: isSet(object.restartRevision)
+        ? globalThis.Number(object.restartRevision)
+        : isSet(object.restart_revision)
+        ? globalThis.Number(object.restart_revision)
+        : undefined,
     };
   },
 
@@ -20539,8 +20521,8 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     if (message.output !== undefined) {
       obj.output = FailureOutput.toJSON(message.output);
     }
-    if (message.restarts !== undefined) {
-      obj.restarts = message.restarts;
+    if (message.restartRevision !== undefined) {
+      obj.restartRevision = Math.round(message.restartRevision);
     }
     return obj;
   },
@@ -20562,7 +20544,7 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     message.output = (object.output !== undefined && object.output !== null)
       ? FailureOutput.fromPartial(object.output)
       : undefined;
-    message.restarts = object.restarts ?? undefined;
+    message.restartRevision = object.restartRevision ?? undefined;
     return message;
   },
 };

@@ -71,6 +71,8 @@ export interface SecretInfo {
   sizeBytes: number;
   version: number;
   setAtMs: number;
+  /** SetSecret was given the value that it had already. */
+  unchanged?: boolean | undefined;
 }
 
 export interface ListSecretsRequest {
@@ -815,7 +817,7 @@ export const SetSecretRequest: MessageFns<SetSecretRequest> = {
 };
 
 function createBaseSecretInfo(): SecretInfo {
-  return { secret: undefined, sizeBytes: 0, version: 0, setAtMs: 0 };
+  return { secret: undefined, sizeBytes: 0, version: 0, setAtMs: 0, unchanged: undefined };
 }
 
 export const SecretInfo: MessageFns<SecretInfo> = {
@@ -831,6 +833,9 @@ export const SecretInfo: MessageFns<SecretInfo> = {
     }
     if (message.setAtMs !== 0) {
       writer.uint32(32).int64(message.setAtMs);
+    }
+    if (message.unchanged !== undefined) {
+      writer.uint32(16000).bool(message.unchanged);
     }
     return writer;
   },
@@ -880,6 +885,14 @@ export const SecretInfo: MessageFns<SecretInfo> = {
             message.setAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 2000: {
+            if (tag !== 16000) {
+              break;
+            }
+
+            message.unchanged = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -906,6 +919,7 @@ export const SecretInfo: MessageFns<SecretInfo> = {
         : isSet(object.set_at_ms)
         ? globalThis.Number(object.set_at_ms)
         : 0,
+      unchanged: isSet(object.unchanged) ? globalThis.Boolean(object.unchanged) : undefined,
     };
   },
 
@@ -923,6 +937,9 @@ export const SecretInfo: MessageFns<SecretInfo> = {
     if (message.setAtMs !== 0) {
       obj.setAtMs = Math.round(message.setAtMs);
     }
+    if (message.unchanged !== undefined) {
+      obj.unchanged = message.unchanged;
+    }
     return obj;
   },
 
@@ -937,6 +954,7 @@ export const SecretInfo: MessageFns<SecretInfo> = {
     message.sizeBytes = object.sizeBytes ?? 0;
     message.version = object.version ?? 0;
     message.setAtMs = object.setAtMs ?? 0;
+    message.unchanged = object.unchanged ?? undefined;
     return message;
   },
 };
