@@ -47,7 +47,7 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   fence.changed = reporter.wake;
   const node = new Node(host, reporter.wake);
   exec = stack.use(await serveCommands(host, node, stop.signal));
-  host.volumes.whileStill = (volume, work) => node.whileStill(volume, work);
+  host.volumes.whileStill = (volumes, work, except) => node.whileStill(volumes, work, except);
   await serveQuestions(host, node, stop.signal, stack);
   stack.use(returnMemoryAfterMoves(() => host.blackouts.isAnyUnderWay || node.migrationReports().length > 0));
   stack.use(new Replication(host));

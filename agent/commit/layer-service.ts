@@ -6,6 +6,7 @@ import type { Msg } from "@nats-io/transport-node";
 
 import { GodwitError } from "../../shared/error.ts";
 import { layerSubject } from "../../proto/contract/subjects.ts";
+import { hasSharedVolume } from "../../proto/contract/volumes.ts";
 import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "../volumes/volume-host.ts";
@@ -46,9 +47,15 @@ export function serveLayers(
         await volume.files.sync();
         snapshots.push(prepared.use(await prepareSnapshot(volume)));
       }
-      const whileFrozen = async (): Promise<void> => {
+      const takeAll = async (): Promise<void> => {
         for (const one of snapshots) await one.take("user", snapshot);
       };
+      // Other containers may write to its volumes. That does no harm to a single snapshot that the kernel takes.
+      const needsOthers = volumes.length > 1 || volumes.some(({ files }) => !files.isAtomic);
+      const names =
+        needsOthers && hasSharedVolume(container.record.spec) ? volumes.map(({ order }) => order.name) : [];
+      const whileFrozen = (): Promise<void> =>
+        names.length === 0 ? takeAll() : host.volumes.whileStill(names, takeAll, containerId);
       // In a container snapshot, a layer that is in a volume is saved with that volume, and the image gets an empty one.
       await using lent = snapshot === "" ? await lendLayer(host, container.record.spec) : undefined;
       const { upper } = lent ?? container;

@@ -1,8 +1,7 @@
 /** Mounts volumes at the host paths from which they are bind-mounted into a container. */
 
-import { mkdirSync } from "node:fs";
+import { mkdirSync, opendirSync } from "node:fs";
 
-import { GodwitError } from "../../shared/error.ts";
 import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
@@ -15,6 +14,7 @@ import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts
 import { reachablePath, stage } from "../runtime/guest/staging.ts";
 import { statEntry } from "../runtime/layer/scan.ts";
 import { bind } from "./bind.ts";
+import { claim, isTaken } from "./claim.ts";
 import type { LocalVolume } from "./local-volume.ts";
 
 const COPY_MS = 3_600_000;
@@ -37,18 +37,8 @@ export async function prepareVolumeFolders(host: VolumeHost, { paths, spec }: Co
     const volume = host.volumes.all.find(
       ({ order }) => order.name === wanted.name && order.role === VolumeRole.ARRIVING,
     );
-    await volume?.change(() => volume.isInUse(target) || claim(volume, target));
+    await volume?.change(() => isTaken(volume, target, wanted) || claim(volume, target, wanted));
   }
-}
-
-/** Notes that the volume is mounted at `target` from now on. Throws if another container still has it. */
-export function claim(volume: LocalVolume, target: string): void {
-  if (volume.isInUse(target))
-    throw new GodwitError(
-      "unavailable",
-      `the volume ${volume.order.name} is still mounted in a container that is being removed`,
-    );
-  if (volume.notes?.mountedAt !== target) volume.note({ mountedAt: target });
 }
 
 /** The container's root file system must be mounted, and none of its processes may be running. */
@@ -61,12 +51,20 @@ export async function mountVolumes(host: VolumeHost, container: Container): Prom
     mkdirSync(target, { recursive: true });
     const volume = host.volumes.find(wanted, VolumeRole.HOME, VolumeRole.ARRIVING);
     await volume.change(async () => {
-      claim(volume, target);
+      claim(volume, target, wanted);
       bind(volume.files.live, { target, paths: container.paths, isGuest: isGuest(container.spec) });
-      if (volume.notes?.isUnused === true) await fillFromImage(volume, wanted, target, container);
+      if (volume.notes?.isUnused === true || (wanted.shared && isStillEmpty(volume)))
+        await fillFromImage(volume, wanted, target, container);
       if (volume.order.role === VolumeRole.HOME) await volume.enforce();
     });
   }
+}
+
+/** The first container of a shared volume may have had no files for it. A move must leave it as it is. */
+function isStillEmpty({ files, order }: LocalVolume): boolean {
+  if (order.migrationId !== "") return false;
+  using folder = opendirSync(files.live);
+  return folder.readSync() === null;
 }
 
 /** Copies the image's folder into a new volume, with its owner and mode. Docker does so, and images rely on it. */

@@ -30,8 +30,12 @@ export interface VolumeHost {
   readonly byId: (id: string) => LocalVolume | undefined;
   /** Renames the folder of a kept copy to this one, if there is such a copy. */
   readonly giveBack: (keptCopy: string, folder: string) => Promise<void>;
-  /** Runs `work` while the container that uses the volume of this name cannot write. */
-  readonly whileStill: (volume: string, work: () => Promise<void>) => Promise<void>;
+  /** Runs `work` while no container can write to the volumes of these names. `except` is the id of a frozen one. */
+  readonly whileStill: (
+    volumes: readonly string[],
+    work: () => Promise<void>,
+    except?: string,
+  ) => Promise<void>;
 }
 
 export class LocalVolume {
@@ -126,8 +130,8 @@ export class LocalVolume {
 
   /** Whether a container has the volume mounted at a path other than `own`. */
   isInUse(own = ""): boolean {
-    const { mountedAt = own } = this.notes ?? {};
-    return mountedAt !== own && hasOwnFileSystem(mountedAt);
+    const { mountedAt = own, sharedAt = [] } = this.notes ?? {};
+    return [mountedAt, ...sharedAt].some((place) => place !== own && hasOwnFileSystem(place));
   }
 
   get notes(): VolumeNotes | undefined {
@@ -335,9 +339,10 @@ export class LocalVolume {
     return role === VolumeRole.ARRIVING && this.notes?.arrival === migrationId && this.files.hasLive;
   }
 
-  /** Runs `work` while the volume's container, if it has one, cannot write. */
-  whileStill(work: () => Promise<void>): Promise<void> {
-    return this.#host.whileStill(this.#order.name, work);
+  /** Runs `work` while no container can write to this volume, or to the others. */
+  whileStill(work: () => Promise<void>, others: readonly LocalVolume[] = []): Promise<void> {
+    const names = [this, ...others].map(({ order }) => order.name);
+    return this.#host.whileStill(names, work);
   }
 
   async makeRoom(): Promise<void> {

@@ -3,10 +3,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 import { isVolume } from "../../proto/contract/volumes.ts";
+import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "./volume-host.ts";
 import type { ImageSender } from "../stream/sender.ts";
+import type { Gathering, Stage } from "./gathering.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { ofKind } from "./snapshot-names.ts";
 import { type PreparedSnapshot, prepareSnapshot, takeSnapshot } from "./taking.ts";
@@ -25,12 +27,35 @@ export const volumesOf = (
   ...roles: VolumeRole[]
 ): LocalVolume[] => spec.volumes.filter(isVolume).map(({ name }) => host.volumes.find({ name }, ...roles));
 
-export async function receiveVolumes(
-  host: VolumeHost,
-  spec: ContainerSpec,
-  signal: AbortSignal,
-): Promise<VolumeReceiver> {
-  return await VolumeReceiver.forMove(volumesOf(host, spec, VolumeRole.ARRIVING), signal);
+type Order = Pick<MigrationOrder, "group" | "id" | "peerNode" | "verify">;
+
+interface Move {
+  readonly host: VolumeHost;
+  readonly record: { readonly spec: ContainerSpec };
+  readonly order: Order;
+}
+
+/** Whether the volumes travel in the stream of this move. In a group, the first one's has them all. */
+export const carriesVolumes = ({ group, id }: Order): boolean => (group?.migrationIds[0] ?? id) === id;
+
+function carriedBy({ host, order, record }: Move, role: VolumeRole): LocalVolume[] {
+  if (order.group === undefined) return volumesOf(host, record.spec, role);
+  return carriesVolumes(order) ? order.group.volumes.map((name) => host.volumes.find({ name }, role)) : [];
+}
+
+/** The receiver is complete when the volumes are, also if they travel with another container. */
+export async function receiveVolumes(move: Move, signal: AbortSignal): Promise<VolumeReceiver> {
+  const { host, order } = move;
+  const receiver = await VolumeReceiver.forMove(carriedBy(move, VolumeRole.ARRIVING), signal);
+  const gathering = host.volumes.gatheringOf(order);
+  if (gathering === undefined) return receiver;
+  const reach = (): void => gathering.reach(order.id, order.verify ? "arrived" : "verified");
+  if (!carriesVolumes(order)) reach();
+  receiver.whenComplete = () => {
+    reach();
+    return gathering.meet(order.id, "arrived", signal);
+  };
+  return receiver;
 }
 
 async function giveUp({ logger }: LocalVolume, prepared: PreparedSnapshot): Promise<void> {
@@ -46,12 +71,6 @@ export interface LastVolumeRound extends AsyncDisposable {
   send(): Promise<void>;
 }
 
-interface Move {
-  readonly host: VolumeHost;
-  readonly record: { readonly spec: ContainerSpec };
-  readonly order: { readonly peerNode: string };
-}
-
 /**
  * Sends a container's volumes to the target of its move, while their replication continues. If the replica is on the
  * target, the replication stream keeps updating it until shortly before the freeze.
@@ -59,6 +78,8 @@ interface Move {
 export class OutgoingVolumes implements Disposable {
   /** Bytes sent so far, before compression. */
   bytes = 0;
+  /** Undefined unless the container moves in a group. */
+  readonly gathering: Gathering | undefined;
   readonly #move: Move;
   readonly #stream: ImageSender;
   readonly #volumes: readonly LocalVolume[];
@@ -71,7 +92,8 @@ export class OutgoingVolumes implements Disposable {
   private constructor(move: Move, stream: ImageSender, transfers: DisposableStack, signal: AbortSignal) {
     this.#move = move;
     this.#stream = stream;
-    this.#volumes = volumesOf(move.host, move.record.spec, VolumeRole.HOME);
+    this.#volumes = carriedBy(move, VolumeRole.HOME);
+    this.gathering = move.host.volumes.gatheringOf(move.order);
     this.#transfers = transfers;
     this.#signal = signal;
   }
@@ -79,9 +101,41 @@ export class OutgoingVolumes implements Disposable {
   static async open(move: Move, stream: ImageSender, given: AbortSignal): Promise<OutgoingVolumes> {
     using transfers = new DisposableStack();
     const signals = [given];
-    for (const volume of volumesOf(move.host, move.record.spec, VolumeRole.HOME))
+    for (const volume of carriedBy(move, VolumeRole.HOME))
       signals.push(transfers.use(await volume.beginTransfer(given, { lane: "move" })).signal);
     return new OutgoingVolumes(move, stream, transfers.move(), AbortSignal.any(signals));
+  }
+
+  /** Waits until the containers that move with this one have all reached this stage. */
+  async meet(stage: Stage): Promise<void> {
+    await this.gathering?.meet(this.#move.order.id, stage, this.#signal);
+  }
+
+  /**
+   * Call this after the dump. Returns whether the volumes have to be sent again, because CRIU has linked a removed
+   * file under a new name. Call `hasSent` afterwards.
+   */
+  async haveNewLinks(hasOwn: boolean): Promise<boolean> {
+    const { gathering } = this;
+    if (gathering === undefined) return hasOwn;
+    gathering.hasNewLinks ||= hasOwn;
+    if (!carriesVolumes(this.#move.order)) return false;
+    await this.meet("dumped");
+    return gathering.hasNewLinks;
+  }
+
+  /** CRIU removes its links when the container's move goes on, so that waits until they have been sent. */
+  async hasSent(hasNewLinks = false): Promise<void> {
+    if (hasNewLinks) await this.meet("sent");
+    else this.gathering?.reach(this.#move.order.id, "sent");
+  }
+
+  /** Sends the last round in a cold move. The container must have stopped. */
+  async sendAfterStop(): Promise<void> {
+    await this.haveNewLinks(false);
+    await using round = await this.beginLast();
+    await round.send();
+    await this.hasSent();
   }
 
   /** Sends the bulk of the volumes while the container runs. */
@@ -182,7 +236,7 @@ export class OutgoingVolumes implements Disposable {
     return bytes;
   }
 
-  /** Call this when the container is frozen or stopped. Nothing is written to the stream until `send`. */
+  /** Call this when all users of the volumes are frozen or stopped. Nothing is written to the stream until `send`. */
   async beginLast(): Promise<LastVolumeRound> {
     await using undo = new AsyncDisposableStack();
     const rounds: (readonly [VolumeSender, Round])[] = [];

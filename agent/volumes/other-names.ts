@@ -78,7 +78,7 @@ async function removedFiles(
 }
 
 /** Yields the /proc links to a process's files, each with its target. */
-function* linksOf(pid: number): Generator<readonly [place: string, link: string]> {
+export function* linksOf(pid: number): Generator<readonly [place: string, link: string]> {
   for (const descriptor of namesIn(`/proc/${pid}/fd`)) {
     const place = `/proc/${pid}/fd/${descriptor}`;
     yield [place, readLink(place)];

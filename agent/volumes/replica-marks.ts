@@ -55,7 +55,7 @@ export class ReplicaMarks {
             await volume.change(() => volume.enforce());
           }),
         );
-      });
+      }, this.#volumes);
       return true;
     });
   }

@@ -17,7 +17,7 @@ import { isReadOnly } from "../../shared/linux/read-only.ts";
 import { mount, MountFlag } from "../../shared/linux/process.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
-import { claim } from "./container-mounts.ts";
+import { claim } from "./claim.ts";
 import { lendCopy } from "./taking.ts";
 
 const NEARLY_FULL_BYTES = 8 * 2 ** 20;

@@ -23,6 +23,8 @@ export interface VolumeNotes {
   readonly isUnused?: boolean;
   /** The place where it was last mounted for a container. */
   readonly mountedAt?: string;
+  /** The places where it was mounted for containers that share it. */
+  readonly sharedAt?: readonly string[];
   /** Since when the orders no longer name the volume. */
   readonly unlistedAtMs?: number | undefined;
   /** How long agents have seen the volume unlisted. Unlike the wall clock, this cannot jump. */

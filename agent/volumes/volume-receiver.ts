@@ -40,6 +40,8 @@ export class VolumeReceiver implements Disposable {
    * `take` stops waiting for the disk, so that it does not delay the dump's records; `complete` waits instead.
    */
   isFrozen = false;
+  /** `complete` ends with this. */
+  whenComplete: (() => Promise<void>) | undefined;
 
   private constructor(volumes: readonly LocalVolume[], kind: "move" | "replica", signal: AbortSignal) {
     this.#volumes = volumes;
@@ -175,6 +177,7 @@ export class VolumeReceiver implements Disposable {
     if (this.#stepsBehind > 0) await this.#behind;
     this.signal.throwIfAborted();
     for (const volume of this.#volumes) await this.#makeLive(volume);
+    await this.whenComplete?.();
   }
 
   async #makeLive(volume: LocalVolume): Promise<void> {

@@ -5,9 +5,10 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
-import type { Report, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
+import type { MigrationOrder, Report, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { type ReplicaReport, type VolumeOrders, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { Gathering } from "./gathering.ts";
 import { KeptVolumes } from "./kept-volumes.ts";
 import { LocalVolume, type VolumeHost } from "./local-volume.ts";
 import { commonMoment } from "./snapshot-names.ts";
@@ -33,6 +34,7 @@ export class VolumeStore implements Disposable {
   readonly #volumes = new Map<string, LocalVolume>();
   /** Folders that are being closed, renamed or deleted. Nothing else may touch them meanwhile. */
   readonly #leaving = new Map<string, Promise<void>>();
+  readonly #gatherings = new Map<string, Gathering>();
   readonly #tidying = new Set<LocalVolume>();
   readonly #faults = new WeakMap<object, string>();
   readonly #shouldChoresWait: () => boolean;
@@ -53,7 +55,7 @@ export class VolumeStore implements Disposable {
       logger,
       byId: (id) => this.#volumes.get(id),
       giveBack: (keptCopy, to) => this.kept.giveBack(keptCopy, to),
-      whileStill: (name, work) => this.whileStill(name, work),
+      whileStill: (names, work) => this.whileStill(names, work),
     };
     makeFolder(folder);
     this.#timer = setInterval(() => this.#tidy(), TIDY_MS);
@@ -82,8 +84,19 @@ export class VolumeStore implements Disposable {
           new LocalVolume(`${this.#folder}/${id}`, order, this.#host, this.#leaving.get(id)),
         );
     }
+    for (const id of this.#gatherings.keys())
+      if (!orders.list.some(({ migrationId }) => migrationId === id)) this.#gatherings.delete(id);
     this.#tidy();
     this.changed();
+  }
+
+  /** Returns the place where this move meets the others of its group; undefined if the container moves alone. */
+  gatheringOf({ group }: Pick<MigrationOrder, "group">): Gathering | undefined {
+    const [id] = group?.migrationIds ?? [];
+    if (group === undefined || id === undefined) return undefined;
+    const gathering = this.#gatherings.get(id) ?? new Gathering(group.migrationIds);
+    this.#gatherings.set(id, gathering);
+    return gathering;
   }
 
   /** @throws GodwitError `unavailable` unless this host has the volume in one of these roles */

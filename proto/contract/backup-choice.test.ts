@@ -37,6 +37,14 @@ test("restore --all says what it leaves out", () => {
   });
 });
 
+test("containers that share a volume all come back, the one with its newest files first", () => {
+  const backups = listOf("a|c.1+v.0|data", "b|d.1+v.0|data", "renamed|d.1+v.0|data").map((backup) => ({
+    ...backup,
+    sharedVolumes: ["data"],
+  }));
+  expect(planRestores(backups, []).names).toEqual(["renamed", "a"]);
+});
+
 test("a name stands for its newest good backup, and the others are mentioned", () => {
   const backups = listOf("db|c.1", "db|c.1", "db|empty.1", "db|empty.1||bad");
   const chosen = newestNamed(backups, "db");

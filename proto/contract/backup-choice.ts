@@ -28,6 +28,16 @@ export const newestOfEachIdentity = (backups: readonly BackupInfo[]): BackupInfo
 const idsOf = ({ identity }: BackupInfo): string[] =>
   identity === "" ? [] : identity.split("+").map((one) => one.replace(/\..*/, ""));
 
+/** Containers that share a volume exist side by side, so one does not succeed the other by having it. */
+const isSuccessor = (other: BackupInfo, backup: BackupInfo): boolean => {
+  const common = other.volumes.filter((name) => backup.volumes.includes(name));
+  const shared = common.filter(
+    (name) => other.sharedVolumes.includes(name) && backup.sharedVolumes.includes(name),
+  );
+  const commonIds = idsOf(other).filter((id) => idsOf(backup).includes(id));
+  return common.length > shared.length || commonIds.length > shared.length;
+};
+
 /** Returns the newest backup under another name that has later data of this one's container or of one of its volumes. */
 const successorOf = (backup: BackupInfo, backups: readonly BackupInfo[]): BackupInfo | undefined =>
   backups.findLast(
@@ -35,8 +45,7 @@ const successorOf = (backup: BackupInfo, backups: readonly BackupInfo[]): Backup
       other.container !== backup.container &&
       other.takenAtMs > backup.takenAtMs &&
       other.damage === "" &&
-      (other.volumes.some((name) => backup.volumes.includes(name)) ||
-        idsOf(other).some((id) => idsOf(backup).includes(id))),
+      isSuccessor(other, backup),
   );
 
 /** Returns the warnings for a user who asked for a container by name and gets this backup. */
@@ -71,7 +80,12 @@ export function planRestores(
   const plan = { names: [] as string[], leftOut: [] as string[] };
   const missing = new Set(backups.map(({ container }) => container));
   for (const { name } of present) missing.delete(name);
-  for (const backup of [...missing].flatMap((name) => newestNamed(backups, name) ?? [])) {
+  const newest = [...missing].flatMap((name) => newestNamed(backups, name) ?? []);
+  // The first backup that has a shared volume fills it, so that must be the newest.
+  const sharing = newest
+    .filter(({ sharedVolumes }) => sharedVolumes.length > 0)
+    .sort((a, b) => b.takenAtMs - a.takenAtMs);
+  for (const backup of new Set([...sharing, ...newest])) {
     const ids = idsOf(backup);
     const [renamed, successor] = [present.find(({ id }) => ids.includes(id)), successorOf(backup, backups)];
     if (renamed !== undefined)

@@ -16,6 +16,8 @@ export const Feature = {
   rootVolumes: "root-volumes",
   /** The host has volumes, also with XFS. */
   xfsVolumes: "xfs-volumes",
+  /** The agent mounts a volume in several containers, and follows MigrationOrder.group. */
+  sharedVolumes: "shared-volumes",
   secrets: "secrets",
   /** The agent follows SecretMount.bound, with the mode and the owner. */
   secretFiles: "secret-files",

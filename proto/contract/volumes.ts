@@ -72,9 +72,11 @@ export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[
   mounts.map((mount) =>
     isRootVolume(mount)
       ? Feature.rootVolumes
-      : isVolume(mount)
-        ? Feature.volumes
-        : storageFeature(mount.name),
+      : mount.shared
+        ? Feature.sharedVolumes
+        : isVolume(mount)
+          ? Feature.volumes
+          : storageFeature(mount.name),
   );
 
 interface User {

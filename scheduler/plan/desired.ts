@@ -32,6 +32,7 @@ import type { Cluster } from "../state/cluster.ts";
 import { specWithDefaults } from "../resources/limits/commands.ts";
 import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
+import { movesWith } from "../state/sharing.ts";
 
 /**
  * Key for streams to and from a node. Empty when the node has none or its host is marked as stolen; no stream is
@@ -62,6 +63,10 @@ const orderOf = (
     verify: migration.verify === true,
     ...(migration.direct === true && peerAddress !== "" && { peerAddress }),
     ...(migration.stoppedWith === undefined ? {} : { stoppedWith: migration.stoppedWith }),
+    ...(migration.group && {
+      group: migration.group,
+      groupHasRun: movesWith({ state }, migration).some(({ state: one }) => one === MigrationState.FINISHED),
+    }),
   };
 };
 
@@ -187,6 +192,13 @@ const ownedAllocation = (
     : allocationFor(cluster, container, Role.OWNER, epoch);
 };
 
+/** A stopped container arrives at once. Its source keeps it for as long as the running ones may be given back. */
+const mayReturnWithGroup = (cluster: Cluster, migration: Migration): boolean =>
+  migration.stoppedWith !== undefined &&
+  movesWith(cluster, migration).some(
+    ({ state, stoppedWith }) => stoppedWith === undefined && state === MigrationState.SWITCHED,
+  );
+
 const NOBODY = NodeInfo.fromPartial({});
 
 /** Describes a node to the other nodes. A peer without an address is no longer a member of the cluster. */
@@ -239,7 +251,8 @@ export const desiredAllocation = (
   const epoch = role === Role.TARGET ? migration.epoch : migration.epoch - 1;
   // The source keeps its frozen copy unchanged until the container runs at its target with all of its memory.
   const pageSession = observed.migrations.get(migration.id)?.target?.pageSession;
-  const held = role === Role.RELEASED && !mayBeReleased(observed, migration) ? Role.SOURCE : role;
+  const isNeeded = !mayBeReleased(observed, migration) || mayReturnWithGroup(cluster, migration);
+  const held = role === Role.RELEASED && isNeeded ? Role.SOURCE : role;
   const order = orderOf(cluster, migration, held, false, pageSession);
   return allocationFor(cluster, container, held, epoch, order);
 };

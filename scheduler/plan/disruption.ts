@@ -4,10 +4,11 @@
  */
 
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { budgetOf } from "../model/service-policy.ts";
 import { isAvailable } from "../state/availability.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
+import { companionsOf } from "../state/group-move.ts";
 import { reject, type Outcome } from "../state/rejection.ts";
 
 /**
@@ -77,6 +78,26 @@ export const disruptionCheck = (
     "refused",
     `${nameOf(container)} has to stay for now: ${planned.availableOf(service).size} of ${spec.replicas} containers of its service ${service} are available, and at most ${budgetOf(spec)} may be missing${isGettingOne ? "; a drain starts a replacement first" : ""}`,
   );
+};
+
+/** Like `disruptionCheck`, for all containers that a move of this one stops at once because they share volumes. */
+export const groupDisruptionCheck = (
+  cluster: Cluster,
+  planned: PlannedDisruptions,
+  container: Container,
+  mode: MigrationMode,
+): Outcome => {
+  const disrupted = [{ container, mode }, ...companionsOf(cluster, container, mode)]
+    .filter((one) => one.mode === MigrationMode.COLD)
+    .map((one) => one.container)
+    .filter(({ id, service }) => service !== "" && planned.availableOf(service).has(id));
+  for (const [service, { length }] of Map.groupBy(disrupted, (one) => one.service))
+    if (length > disruptionsAllowed(cluster, planned, service))
+      return reject(
+        "refused",
+        `${nameOf(container)} has to stay for now: it shares a volume, and the move would stop ${length} of the containers of ${service} at once, which that service does not allow`,
+      );
+  return undefined;
 };
 
 /**

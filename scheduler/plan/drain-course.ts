@@ -14,6 +14,7 @@ import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.t
 import { isOver } from "../model/allocation-state.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isResting } from "../state/failover.ts";
+import { companionsCheck } from "../state/group-move.ts";
 import { leaveCheck, staysStopped } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { disruptionCheck, type PlannedDisruptions } from "./disruption.ts";
@@ -164,6 +165,7 @@ const copyOf = ({ attempts, cluster, force, planned, seen }: CourseOptions, cont
   const last = tried.at(-1);
   const why =
     leaveCheck(cluster, container, force, true)?.message ??
+    companionsCheck(cluster, container, MigrationMode.COLD, force)?.message ??
     (last?.cancelRequested ? "its move was cancelled" : tooOften(tried)?.why);
   if (why !== undefined) return { kind: "failed", why, ...(last && { last }) };
   const { failure, node } = chooseStoppedTarget(cluster, seen, container, {

@@ -6,7 +6,7 @@ import { someOf } from "../model/quantity.ts";
 import { volumeTargetCheck } from "../resources/volumes/move.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { userOf } from "../state/volumes.ts";
+import { migrationOf, userOf, usersBeside } from "../state/sharing.ts";
 import { MOVE_ATTEMPTS } from "./drain-course.ts";
 
 export interface VolumeCourse {
@@ -17,11 +17,17 @@ export interface VolumeCourse {
   readonly why: string;
 }
 
+/** A volume without a container also goes along with those of a volume that it is tied to. */
+const movesWithContainers = (cluster: Cluster, volume: Volume): boolean =>
+  userOf(cluster, volume) !== undefined ||
+  migrationOf(cluster, volume) !== undefined ||
+  usersBeside(cluster, volume).some(({ allocation }) => allocation?.node === volume.node);
+
 export const unusedVolumesOn = (cluster: Cluster, node: string): Volume[] =>
   [...(cluster.index.volumes.onNode.get(node) ?? [])]
     .toSorted()
     .flatMap((name) => cluster.state.volumes[name] ?? [])
-    .filter((volume) => volume.node === node && userOf(cluster, volume) === undefined);
+    .filter((volume) => volume.node === node && !movesWithContainers(cluster, volume));
 
 /** Prefers a node to which no move has failed, then the replica's, then the one with the most room. */
 function courseOf(cluster: Cluster, volume: Volume, tried: readonly string[]): Omit<VolumeCourse, "name"> {

@@ -17,7 +17,8 @@ import { someOf } from "../model/quantity.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
-import { courseOf, type Course } from "./drain-course.ts";
+import type { Course } from "./drain-course.ts";
+import { courseDecider } from "./drain-groups.ts";
 import { type VolumeCourse, volumeCoursesOf } from "./drain-volumes.ts";
 import type { MoveLimits } from "./move-limits.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
@@ -48,6 +49,8 @@ export interface Departure {
   readonly why: string;
   /** The container is stopped, and only its files move. */
   readonly stopped?: true;
+  /** It shares a volume with another container, whose move takes it along. */
+  readonly goesAlong?: true;
 }
 
 export interface DrainView {
@@ -163,6 +166,15 @@ const viewAt = (
   const disruptions = terms.disruptions ?? new PlannedDisruptions(cluster);
   const preferred = new Map(drain?.plan?.moves.map(({ containerId, to }) => [containerId, to]));
   const here = [...(index.onNode.get(node) ?? [])].flatMap((id) => state.containers[id] ?? []);
+  const decide = courseDecider(({ id }) => ({
+    ...{ cluster, seen, planned, disruptions, isLate, force: drain?.force === true },
+    all: drain?.all !== undefined,
+    hasDeadline: (drain?.deadlineMs ?? 0) > 0,
+    hasLadder: drain !== undefined && (drain.deadlineMs > 0 || drain.force),
+    isYoung: drain === undefined || terms.nowMs < drain.startedAtMs + PASSING_MS,
+    attempts: aborted.get(id) ?? [],
+    preferred: preferred.get(id),
+  }));
   for (const container of here.sort(byName)) {
     const name = nameOf(container);
     const migration = state.migrations[container.migrationId];
@@ -179,32 +191,35 @@ const viewAt = (
       );
       continue;
     }
-    const course = courseOf(
-      {
-        ...{ cluster, seen, planned, disruptions, isLate, force: drain?.force === true },
-        all: drain?.all !== undefined,
-        hasDeadline: (drain?.deadlineMs ?? 0) > 0,
-        hasLadder: drain !== undefined && (drain.deadlineMs > 0 || drain.force),
-        isYoung: drain === undefined || terms.nowMs < drain.startedAtMs + PASSING_MS,
-        attempts: aborted.get(container.id) ?? [],
-        preferred: preferred.get(container.id),
-      },
-      container,
-    );
+    const { course, goesAlong } = decide(container);
+    const along = goesAlong && { goesAlong };
     view.courses.push({ container, course });
     switch (course.kind) {
       case "live":
         planned.add(course.to, container);
-        view.departures.push({ container, to: course.to, mode: MigrationMode.AUTO, why: "" });
+        view.departures.push({ container, to: course.to, mode: MigrationMode.AUTO, why: "", ...along });
         break;
       case "cold":
         planned.add(course.to, container);
         disruptions.add(container);
-        view.departures.push({ container, to: course.to, mode: MigrationMode.COLD, why: course.why });
+        view.departures.push({
+          container,
+          to: course.to,
+          mode: MigrationMode.COLD,
+          why: course.why,
+          ...along,
+        });
         break;
       case "copy":
         planned.add(course.to, container);
-        view.departures.push({ container, to: course.to, mode: MigrationMode.COLD, why: "", stopped: true });
+        view.departures.push({
+          container,
+          to: course.to,
+          mode: MigrationMode.COLD,
+          why: "",
+          stopped: true,
+          ...along,
+        });
         break;
       case "stop":
         disruptions.add(container);
@@ -332,7 +347,7 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
     );
     let free = drain.parallel - view.moving.length;
-    for (const { container, to, mode, stopped } of view.departures) {
+    for (const { container, to, mode, stopped } of view.departures.filter(({ goesAlong }) => !goesAlong)) {
       if (free <= 0) break;
       if (!round.limits.allows(node, to, drain.perLink ?? 0)) continue;
       round.limits.add(node, to);

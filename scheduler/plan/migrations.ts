@@ -19,6 +19,7 @@ import { isWhole, memoryLost } from "./arrived.ts";
 import { command, LONGEST_REASON } from "./command.ts";
 import { traceOf } from "./blackout-trace.ts";
 import { observedOn, type MigrationSeen, type ObservedCluster } from "./observed-cluster.ts";
+import { movesWith } from "../state/sharing.ts";
 
 /** A target that is not ready after this time is given up, unless it still receives image data. */
 export const READY_LIMIT_MS = 60_000;
@@ -105,8 +106,11 @@ const abortReason = (
   const readySinceMs = isFetching ? Math.max(sinceMs, seen.progressAtMs) : sinceMs;
   if (seen?.copy !== true && nowMs - readySinceMs > READY_LIMIT_MS)
     return { reason: `the target ${migration.to} was not ready within ${formatSeconds(READY_LIMIT_MS)}` };
-  const idleMs = nowMs - Math.max(sinceMs, seen?.progressAtMs ?? 0);
-  return idleMs > PROGRESS_LIMIT_MS + stoppingMs(cluster, migration)
+  // The moves of a group wait for each other.
+  const moves = movesWith(cluster, migration);
+  const idleMs =
+    nowMs - Math.max(sinceMs, ...moves.map(({ id }) => observed.migrations.get(id)?.progressAtMs ?? 0));
+  return idleMs > PROGRESS_LIMIT_MS + Math.max(...moves.map((one) => stoppingMs(cluster, one)))
     ? { reason: `no progress for ${formatSeconds(idleMs)}` }
     : undefined;
 };
@@ -250,23 +254,6 @@ const isGoneAtTarget = (
   );
 };
 
-/**
- * Returns a container that is gone at the target to its source. If it was known to run at the target, nothing
- * is left of it.
- */
-const planGone = (
-  cluster: Cluster,
-  observed: ObservedCluster,
-  migration: Migration,
-  nowMs: number,
-): Command | undefined => {
-  const { from, id, to } = migration;
-  const reason = `the container is gone from ${to}`;
-  if (!isHeldBySource(cluster, migration)) return lose(observed, migration, reason, nowMs);
-  // Only a source that reports is known to still have its copy.
-  return lost(cluster, from) === undefined ? command("migrationReturned", { id, reason }) : undefined;
-};
-
 const lose = (observed: ObservedCluster, migration: Migration, reason: string, nowMs: number): Command => {
   const { id } = migration;
   const seen = observed.migrations.get(id);
@@ -278,6 +265,54 @@ const lose = (observed: ObservedCluster, migration: Migration, reason: string, n
   });
 };
 
+/** Plans one command for a whole group: it is aborted if any of its moves fails, and switched when all are restored. */
+const planRunning = (
+  cluster: Cluster,
+  observed: ObservedCluster,
+  migration: Migration,
+  nowMs: number,
+): Command | undefined => {
+  const moves = movesWith(cluster, migration);
+  if (moves[0] !== migration) return undefined;
+  for (const one of moves) {
+    const abort = abortReason(cluster, observed, one, nowMs);
+    if (abort === undefined) continue;
+    const { reason, ...code } = abort;
+    return command("migrationAborted", {
+      id: one.id,
+      reason: reason.slice(0, LONGEST_REASON),
+      ...code,
+      ...predictedOf(one, observed.migrations.get(one.id)),
+    });
+  }
+  return moves.every(({ id }) => observed.migrations.get(id)?.target?.phase === MigrationPhase.RESTORED)
+    ? command("migrationSwitched", { id: migration.id })
+    : undefined;
+};
+
+/**
+ * Returns a container that will not run on the target to its source, if that reports. A group returns only if none of
+ * it will run there. Once any of it has, the source's copy is out of date, and there is no way back.
+ */
+const planLeftBehind = (
+  cluster: Cluster,
+  observed: ObservedCluster,
+  migration: Migration,
+  reason: string,
+  nowMs: number,
+): Command | undefined => {
+  const hasFailedThere = (one: Migration): boolean =>
+    observed.migrations.get(one.id)?.target?.phase === MigrationPhase.GIVEN_UP ||
+    isGoneAtTarget(cluster, observed, one);
+  if (!isHeldBySource(cluster, migration)) return lose(observed, migration, reason, nowMs);
+  const moves = movesWith(cluster, migration);
+  const running = moves.filter(({ stoppedWith }) => stoppedWith === undefined);
+  const isFirst = moves.find(hasFailedThere) === migration;
+  return isFirst && running.every(hasFailedThere) && lost(cluster, migration.from) === undefined
+    ? command("migrationReturned", { id: migration.id, reason: reason.slice(0, LONGEST_REASON) })
+    : undefined;
+};
+
 const planMigration = (
   cluster: Cluster,
   observed: ObservedCluster,
@@ -286,21 +321,12 @@ const planMigration = (
 ): Command | undefined => {
   const { id } = migration;
   const seen = observed.migrations.get(id);
-  if (migration.state === MigrationState.RUNNING) {
-    const abort = abortReason(cluster, observed, migration, nowMs);
-    if (abort !== undefined) {
-      const { reason, ...code } = abort;
-      return command("migrationAborted", {
-        id,
-        reason: reason.slice(0, LONGEST_REASON),
-        ...code,
-        ...predictedOf(migration, seen),
-      });
-    }
-    return seen?.target?.phase === MigrationPhase.RESTORED ? command("migrationSwitched", { id }) : undefined;
-  }
+  if (migration.state === MigrationState.RUNNING) return planRunning(cluster, observed, migration, nowMs);
   if (migration.state !== MigrationState.SWITCHED) return undefined;
-  if (isGoneAtTarget(cluster, observed, migration)) return planGone(cluster, observed, migration, nowMs);
+  if (isGoneAtTarget(cluster, observed, migration))
+    return planLeftBehind(cluster, observed, migration, `the container is gone from ${migration.to}`, nowMs);
+  if (seen?.target?.phase === MigrationPhase.GIVEN_UP && migration.group !== undefined)
+    return planLeftBehind(cluster, observed, migration, givenUp(migration, seen.target), nowMs);
   // Only a source that reports is known to still have its copy.
   if (seen?.target?.phase === MigrationPhase.GIVEN_UP && lost(cluster, migration.from) === undefined)
     return command("migrationReturned", {

@@ -7,8 +7,9 @@ import { FOUND_BY_TRYING, SILENT_STORAGE } from "../../proto/contract/blockers.t
 import { MigrationState, type Container, type Migration } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, PlacementStrategy, type Blocker } from "../../proto/gen/godwit/v1/spec.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { demandOf } from "../state/fit/demand.ts";
 import { obstaclesOf, spotOf } from "../state/fit/fit.ts";
+import { groupDemandOf } from "../state/fit/group-demand.ts";
+import { companionsCheck, companionsOf, heldBy } from "../state/group-move.ts";
 import {
   leaveCheck,
   modeCheck,
@@ -18,7 +19,7 @@ import {
   targetReasons,
 } from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
-import { volumesOf } from "../state/volumes.ts";
+import { volumesOf } from "../state/sharing.ts";
 import { ReasonTally, type ReasonCount } from "./placement/explain.ts";
 import { describeScore } from "./placement/score.ts";
 import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement/choose-node.ts";
@@ -58,10 +59,34 @@ const asRejection = (name: string, blockers: readonly Blocker[]): Outcome => {
  * Kernel features that the container uses and that a live move's target must have. Empty for a cold move,
  * after which the program starts again and detects them itself.
  */
-const needsOf = (seen: ObservedMoves, container: Container, mode: MigrationMode): readonly string[] => {
+const ownNeedsOf = (seen: ObservedMoves, container: Container, mode: MigrationMode): readonly string[] => {
   if (mode === MigrationMode.COLD) return [];
   const { mostCpus, needs = [] } = observedNow(seen, container) ?? {};
   return mostCpus === undefined ? needs : [...needs, atMostCpus(mostCpus)];
+};
+
+const needsOf = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  container: Container,
+  mode: MigrationMode,
+): readonly string[] =>
+  [{ container, mode }, ...companionsOf(cluster, container, mode)].flatMap((one) =>
+    ownNeedsOf(seen, one.container, one.mode),
+  );
+
+/** Why a container that shares volumes with this one cannot go along. */
+const groupCheck = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  container: Container,
+  force: boolean,
+  mode: MigrationMode,
+): Outcome => {
+  const blocked = companionsOf(cluster, container, mode)
+    .map((one) => asRejection(nameOf(one.container), blockersOf(seen, one.container, one.mode)))
+    .find(Boolean);
+  return companionsCheck(cluster, container, mode, force) ?? (blocked && heldBy(container, blocked));
 };
 
 /** Mode of a move that leaves it to the container's policy. */
@@ -87,7 +112,7 @@ export const stayCheck = (
   const blockers = blockersOf(seen, container, mode).filter(
     ({ kind }) => !isTried || kind !== FOUND_BY_TRYING,
   );
-  return asRejection(nameOf(container), blockers);
+  return asRejection(nameOf(container), blockers) ?? groupCheck(cluster, seen, container, force, mode);
 };
 
 /** Lists everything that keeps the node from taking the container. */
@@ -97,12 +122,13 @@ export const targetRefusals = (
   container: Container,
   to: string,
   mode = usualMode(container),
-): Rejection[] => targetReasons(cluster, container, to, mode, needsOf(seen, container, mode));
+): Rejection[] => targetReasons(cluster, container, to, mode, needsOf(cluster, seen, container, mode));
 
 type TargetOptions = Pick<PlacementOptions, "planned" | "avoid" | "only" | "among"> & {
   readonly mode?: MigrationMode;
 };
 const targetOptions = (
+  cluster: Cluster,
   seen: ObservedMoves,
   container: Container,
   options: TargetOptions,
@@ -112,7 +138,7 @@ const targetOptions = (
     ...rest,
     mode,
     except: container.allocation?.node ?? "",
-    needs: needsOf(seen, container, mode),
+    needs: needsOf(cluster, seen, container, mode),
     seen,
   };
 };
@@ -126,7 +152,7 @@ export const chooseTarget = (
 ): Placement => {
   const node = replicaTarget(cluster, seen, container, options);
   return node === undefined
-    ? choosePlacement(cluster, container, targetOptions(seen, container, options))
+    ? choosePlacement(cluster, container, targetOptions(cluster, seen, container, options))
     : { node };
 };
 
@@ -139,7 +165,7 @@ const replicaTarget = (
 ): string | undefined => {
   const only = volumesOf(cluster, container)[0]?.replicaNode;
   if (!only) return undefined;
-  const usual = targetOptions(seen, container, options);
+  const usual = targetOptions(cluster, seen, container, options);
   return usual.avoid?.has(only) === true || (usual.only ?? usual.among) !== undefined
     ? undefined
     : placeOne(cluster, container, { ...usual, only });
@@ -169,7 +195,7 @@ export const findTarget = (
   options: TargetOptions = {},
 ): string | undefined =>
   replicaTarget(cluster, seen, container, options) ??
-  placeOne(cluster, container, targetOptions(seen, container, options));
+  placeOne(cluster, container, targetOptions(cluster, seen, container, options));
 
 export interface WhyView {
   /** Sorted by time, oldest first. */
@@ -211,7 +237,16 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
   );
   // A container without a node need not leave one: what counts is which nodes would take it.
   const isUnplaced = cluster.index.unplaced.has(container.id);
-  const leave = isUnplaced ? undefined : leaveCheck(cluster, container, false, staysStopped(container));
+  const leave = isUnplaced
+    ? undefined
+    : (leaveCheck(cluster, container, false, staysStopped(container)) ??
+      groupCheck(
+        cluster,
+        seen,
+        container,
+        false,
+        staysStopped(container) ? MigrationMode.COLD : usualMode(container),
+      ));
   const running = migrations[container.migrationId];
   const standstill = running === undefined ? undefined : stalledReason(cluster, seen, running);
   const stranding = strandingOf(cluster, container);
@@ -221,12 +256,12 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
     ...(leave === undefined ? [] : [leave.message]),
     ...blockersOf(seen, container, usualMode(container)).map(({ reason }) => reason),
   ];
-  const demand = demandOf(
+  const demand = groupDemandOf(
     cluster,
     container,
     staysStopped(container)
       ? { mode: MigrationMode.COLD }
-      : { needs: needsOf(seen, container, MigrationMode.PRECOPY) },
+      : { needs: needsOf(cluster, seen, container, MigrationMode.PRECOPY) },
   );
   const tally = new ReasonTally();
   const others = Object.entries(nodes)

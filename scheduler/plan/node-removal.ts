@@ -6,7 +6,7 @@ import { replicaFitCheck } from "../resources/volumes/commands.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { needsItsFiles } from "../state/failover.ts";
-import { userOf, volumesOf } from "../state/volumes.ts";
+import { userOf, volumesOf } from "../state/sharing.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
 import { choosePlacement } from "./placement/choose-node.ts";
 import { allCopiedAtMs } from "./volume-health.ts";

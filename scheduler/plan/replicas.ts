@@ -8,7 +8,8 @@ import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nextEpoch } from "../state/cluster.ts";
 import { isFenced, isGivenUp, unfencedStorage } from "../state/failover.ts";
 import { targetCheck } from "../state/move-check.ts";
-import { groupOf, userOf, volumesOf } from "../state/volumes.ts";
+import { userOf, usersBeside, volumesNeededBy } from "../state/sharing.ts";
+import { groupOf } from "../state/volumes.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
 import { allCopiedAtMs, faultOf } from "./volume-health.ts";
@@ -22,10 +23,12 @@ export const replicated = ({ index, state }: Cluster): Volume[] =>
   [...index.volumes.replicated].flatMap((name) => state.volumes[name] ?? []).filter(({ made }) => made);
 
 const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volume): Command | undefined => {
-  const container = userOf(cluster, volume);
-  if (container?.migrationId !== "" || !cluster.index.unplaced.has(container.id)) return undefined;
+  const homeless = usersBeside(cluster, volume).filter(({ id }) => cluster.index.unplaced.has(id));
+  // It takes the containers along that share its volumes.
+  const container = homeless.find(isGivenUp) ?? homeless.find(({ allocation }) => allocation) ?? homeless[0];
+  if (container?.migrationId !== "") return undefined;
   if (unfencedStorage(cluster.state.nodes, container) !== undefined) return undefined;
-  if (volumesOf(cluster, container)[0] !== volume) return undefined;
+  if (volumesNeededBy(cluster, container)[0] !== volume) return undefined;
   // A container that was removed while its node was lost may still write there.
   const home = cluster.state.nodes[volume.node];
   if (home !== undefined && !isFenced(home)) return undefined;

@@ -9,17 +9,23 @@ import { nameOf, type Cluster } from "../state/cluster.ts";
 import { evacuatedFrom } from "../state/evacuation.ts";
 import { nodeStateObstacle } from "../state/fit/node-state.ts";
 import { command } from "./command.ts";
-import { disruptionCheck, PlannedDisruptions } from "./disruption.ts";
+import { disruptionCheck, groupDisruptionCheck, PlannedDisruptions } from "./disruption.ts";
 import { attemptsOf, drainItem, movedItem, type DrainRound } from "./drain.ts";
 import { idleness, MOVE_ATTEMPTS } from "./drain-course.ts";
 import { stayCheck, targetRefusals, usualMode } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
+import { sharersOf } from "../state/sharing.ts";
 
 export interface ReturnView {
   readonly moved: DrainItem[];
   readonly failed: DrainItem[];
   readonly moving: DrainItem[];
-  readonly arrivals: { readonly container: Container; readonly mode: MigrationMode }[];
+  /** `goesAlong`: the container shares a volume with an earlier one, whose move takes it along. */
+  readonly arrivals: {
+    readonly container: Container;
+    readonly mode: MigrationMode;
+    readonly goesAlong?: true;
+  }[];
   readonly waiting: DrainItem[];
   /** Containers that stay where they are and do not keep the return from ending. */
   readonly staying: DrainItem[];
@@ -99,15 +105,22 @@ export const viewReturn = (
       put(view.failed, refused.message);
       continue;
     }
-    if (mode === MigrationMode.COLD) {
-      const disrupts = disruptionCheck(cluster, disruptions, container);
-      if (disrupts !== undefined) {
-        put(view.waiting, disrupts.message);
-        continue;
-      }
-      disruptions.add(container);
+    const sharers = sharersOf(cluster, container);
+    const goesAlong = view.arrivals.some((one) => sharers.includes(one.container));
+    const disrupts = goesAlong
+      ? undefined
+      : ((mode === MigrationMode.COLD ? disruptionCheck(cluster, disruptions, container) : undefined) ??
+        groupDisruptionCheck(cluster, disruptions, container, mode));
+    if (disrupts !== undefined) {
+      put(view.waiting, disrupts.message);
+      continue;
     }
-    view.arrivals.push({ container, mode: mode === MigrationMode.COLD ? mode : MigrationMode.AUTO });
+    if (mode === MigrationMode.COLD) disruptions.add(container);
+    view.arrivals.push({
+      container,
+      mode: mode === MigrationMode.COLD ? mode : MigrationMode.AUTO,
+      ...(goesAlong && { goesAlong }),
+    });
   }
   return view;
 };
@@ -128,7 +141,7 @@ export const planReturns = (cluster: Cluster, seen: ObservedMoves, round: DrainR
     if (outcome !== undefined) return command("returnEnded", { node, returnId: back.id, outcome });
     const commands: Command[] = [];
     let free = back.parallel - view.moving.length;
-    for (const { container, mode } of view.arrivals) {
+    for (const { container, mode } of view.arrivals.filter(({ goesAlong }) => !goesAlong)) {
       const { node: from = "", epoch = 0 } = container.allocation ?? {};
       if (free <= 0) break;
       if (!round.limits.allows(from, node, back.perLink)) continue;

@@ -4,10 +4,11 @@ import { derivedName } from "../../proto/contract/full-names.ts";
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { fileSystemOf, isVolume } from "../../proto/contract/volumes.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
+import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume, VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../model/quantity.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { userOf } from "../state/volumes.ts";
+import { userOf } from "../state/sharing.ts";
 
 export interface VolumePlan {
   readonly volumes: VolumeChanged[];
@@ -16,21 +17,23 @@ export interface VolumePlan {
 }
 
 /** The volumes of replicas that were scaled away count too, because those get them back. */
-const volumesFor = (cluster: Cluster, { name, template }: ServiceSpec, mount: string): Volume[] =>
+const volumesFor = (cluster: Cluster, { name, template }: ServiceSpec, mount: VolumeMount): Volume[] =>
   Object.values(cluster.state.volumes)
-    .filter(
-      (volume) =>
-        volume.name
-          .match(/\d+/g)
-          ?.some((number) => derivedName(derivedName(name, number), mount) === volume.name) &&
-        volume.project === (template?.project || DEFAULT_PROJECT) &&
-        (userOf(cluster, volume)?.service ?? name) === name,
+    .filter((volume) =>
+      mount.shared
+        ? volume.name === mount.name && mount.sizeBytes > 0
+        : volume.name
+            .match(/\d+/g)
+            ?.some((number) => derivedName(derivedName(name, number), mount.name) === volume.name) &&
+          (userOf(cluster, volume)?.service ?? name) === name,
     )
+    .filter((volume) => volume.project === (template?.project || DEFAULT_PROJECT))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 
 /**
  * A volume gets at least the size and the copies of its mount. It shrinks only if it has the size that the service
- * asked for before, since an operator may have made it larger on purpose. It never loses its replica.
+ * asked for before, since an operator may have made it larger on purpose. It never loses its replica. A shared
+ * volume never shrinks, because other containers may ask for its size.
  */
 export function planVolumes(
   cluster: Cluster,
@@ -39,8 +42,10 @@ export function planVolumes(
 ): VolumePlan {
   const plan: VolumePlan = { volumes: [], notices: [] };
   for (const mount of after.template?.volumes.filter(isVolume) ?? []) {
-    const earlier = before?.template?.volumes.find((one) => isVolume(one) && one.name === mount.name);
-    for (const volume of volumesFor(cluster, after, mount.name)) {
+    const earlier = mount.shared
+      ? undefined
+      : before?.template?.volumes.find((one) => isVolume(one) && one.name === mount.name);
+    for (const volume of volumesFor(cluster, after, mount)) {
       const { copies, name, sizeBytes } = volume;
       if (mount.fileSystem !== undefined && mount.fileSystem !== fileSystemOf(volume))
         plan.notices.push(

@@ -2,7 +2,7 @@
 
 import { derivedName } from "../../proto/contract/full-names.ts";
 import { stopGraceMs } from "../../proto/contract/stop-grace.ts";
-import { isVolume } from "../../proto/contract/volumes.ts";
+import { isOwnVolume } from "../../proto/contract/volumes.ts";
 import { type Container, NodeState, RolloutState, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { updateRules } from "../model/service-policy.ts";
@@ -22,8 +22,8 @@ export interface HoldUp {
 export const isOnLostNode = ({ state }: Cluster, { allocation }: Container): boolean =>
   allocation !== undefined && state.nodes[allocation.node]?.state === NodeState.LOST;
 
-/** A volume goes with its container's name, so such a service must keep the names from 1 up. */
-export const hasVolumes = ({ spec }: Service): boolean => spec?.template?.volumes.some(isVolume) === true;
+/** A replica's own volume goes with its name, so such a service must keep the names from 1 up. */
+export const hasVolumes = ({ spec }: Service): boolean => spec?.template?.volumes.some(isOwnVolume) === true;
 
 export const isRollingOut = ({ rollout }: Service): boolean =>
   rollout?.state === RolloutState.RUNNING || rollout?.state === RolloutState.ROLLING_BACK;

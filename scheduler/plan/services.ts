@@ -30,6 +30,7 @@ import {
   isOverdue,
   isRollingOut,
 } from "./service-waits.ts";
+import { isVolume } from "../../proto/contract/volumes.ts";
 
 /** Number of containers created in one round. Keeps a log entry well below the maximum message size. */
 const CREATED_A_ROUND = 200;
@@ -309,8 +310,9 @@ const planService = (look: Look): Command[] => {
  * its containers has to be stopped to leave a node that is being drained.
  */
 const standIns = (cluster: Cluster, service: Service, { active }: Members, nowMs: number): number => {
-  if (service.removing || service.spec === undefined || budgetOf(service.spec) > 0 || hasVolumes(service))
-    return 0;
+  if (service.removing || service.spec === undefined || budgetOf(service.spec) > 0) return 0;
+  // A stand-in would need the volumes on another node.
+  if (service.spec.template?.volumes.some(isVolume) === true) return 0;
   return active.some((container) => needsStandIn(cluster, container, nowMs)) ? 1 : 0;
 };
 

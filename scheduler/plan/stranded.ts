@@ -10,7 +10,7 @@ import { isStolen } from "../state/removed-hosts.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts";
-import { volumesOf } from "../state/volumes.ts";
+import { volumesNeededBy, volumesOf } from "../state/sharing.ts";
 import { heldBackReason } from "./held-back.ts";
 import { formatTime } from "../model/quantity.ts";
 
@@ -60,8 +60,9 @@ export const strandingOf = (cluster: Cluster, container: Container): Stranding |
     return { node: allocation.node, reason: storageReason(container, allocation.node, storage) };
   const heldBack = heldBackReason(cluster, container);
   if (heldBack !== undefined) return { node: allocation.node, reason: heldBack };
-  const volumes = volumesOf(cluster, container);
-  const volume = volumes.find(({ replicaNode }) => replicaNode === "") ?? volumes[0];
+  const volumes = [...volumesNeededBy(cluster, container), ...volumesOf(cluster, container)];
+  const volume =
+    volumesNeededBy(cluster, container).find(({ replicaNode }) => replicaNode === "") ?? volumes[0];
   if (volume !== undefined)
     return { node: allocation.node, reason: volumeReason(cluster, container, volume) };
   if (!keepsItsFiles(cluster, container)) return undefined;

@@ -3,7 +3,8 @@
 import { type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume, VolumeFates, VolumeFault } from "../../proto/gen/godwit/v1/volume.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { groupIdsOf, volumesOf } from "../state/volumes.ts";
+import { volumesNeededBy } from "../state/sharing.ts";
+import { groupIdsOf } from "../state/volumes.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
 
 /** Returns the time whose files the volume's replica has; 0 means that no complete one is known. */
@@ -16,8 +17,10 @@ export function copiedAtMs(cluster: Cluster, { nodes }: ObservedNodes, volume: V
 }
 
 /** Returns the time whose files the replicas of all of the container's volumes have; 0 means that one is missing. */
-export const allCopiedAtMs = (cluster: Cluster, seen: ObservedNodes, container: Container): number =>
-  Math.min(...volumesOf(cluster, container).map((volume) => copiedAtMs(cluster, seen, volume)));
+export const allCopiedAtMs = (cluster: Cluster, seen: ObservedNodes, container: Container): number => {
+  const times = volumesNeededBy(cluster, container).map((volume) => copiedAtMs(cluster, seen, volume));
+  return times.length === 0 ? 0 : Math.min(...times);
+};
 
 export const faultOf = (
   { nodes }: ObservedNodes,

@@ -9,12 +9,13 @@ import {
   VolumeRole,
 } from "../../proto/gen/godwit/v1/volume.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { groupIdsOf, knowsGroups, userOf, volumesOf } from "../state/volumes.ts";
+import { migrationOf, moveIdOf, volumesOf } from "../state/sharing.ts";
+import { groupIdsOf, knowsGroups } from "../state/volumes.ts";
 import { keyOf } from "./desired.ts";
 
 const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder => {
   const { copies, generation, id, made, name, project, replicaNode, sizeBytes } = volume;
-  const migration = cluster.state.migrations[userOf(cluster, volume)?.migrationId ?? ""];
+  const migration = migrationOf(cluster, volume);
   const isHome = volume.node === node;
   let role: VolumeRole = isHome ? VolumeRole.HOME : VolumeRole.REPLICA;
   if (migration?.state === MigrationState.RUNNING && migration.to === node) role = VolumeRole.ARRIVING;
@@ -41,7 +42,7 @@ const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder =
     project,
     fileSystem: volume.fileSystem,
     keptCopy: isHome ? (volume.keptCopy ?? "") : "",
-    migrationId: migration?.id ?? "",
+    migrationId: moveIdOf(migration),
     isSwitched: migration?.state === MigrationState.SWITCHED,
     group: groupIdsOf(cluster, volume),
     moveId: isHome ? (volume.move?.id ?? "") : "",
@@ -57,7 +58,12 @@ export const volumeOrdersOf = (cluster: Cluster, node: string): VolumeOrders | u
     ...[...(index.volumes.onNode.get(node) ?? [])].flatMap((name) => state.volumes[name] ?? []),
     ...moving
       .flatMap((id) => state.containers[id] ?? [])
-      .flatMap((container) => volumesOf(cluster, container)),
+      .flatMap(
+        (container) =>
+          state.migrations[container.migrationId]?.group?.volumes.flatMap(
+            (name) => state.volumes[name] ?? [],
+          ) ?? volumesOf(cluster, container),
+      ),
   ]);
   const sorted = [...volumes].toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return { list: sorted.map((volume) => orderFor(cluster, volume, node)) };

@@ -4,7 +4,7 @@ import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { formatSeconds, someOf, formatTime } from "../model/quantity.ts";
 import { replicaFitCheck } from "../resources/volumes/commands.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
-import { userOf, volumesOf } from "../state/volumes.ts";
+import { userOf, usersBeside, usersOf, volumesNeededBy } from "../state/sharing.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
 import { replicated } from "./replicas.ts";
 import { allCopiedAtMs, copiedAtMs, faultOf } from "./volume-health.ts";
@@ -15,7 +15,7 @@ export const STALE_MS = 10_000;
 
 /** Says what an operator can do about a volume whose files are out of reach. */
 export function wayOut(cluster: Cluster, seen: ObservedNodes, volume: Volume): string {
-  const user = userOf(cluster, volume);
+  const [user] = usersBeside(cluster, volume);
   const atMs = user === undefined ? copiedAtMs(cluster, seen, volume) : allCopiedAtMs(cluster, seen, user);
   if (atMs === 0)
     return 'there is no complete replica; "godwit kept ls" and "godwit backup ls" list other copies';
@@ -24,13 +24,19 @@ export function wayOut(cluster: Cluster, seen: ObservedNodes, volume: Volume): s
   return `"godwit ${how}" continues with the replica on ${volume.replicaNode}, which has the files of ${formatTime(atMs)}`;
 }
 
+/** A volume is mounted again only when no container has it. */
+const restartAdvice = (names: readonly string[]): string =>
+  names.length === 1
+    ? `run "godwit restart ${names[0]}"`
+    : `stop all of ${someOf(names)} before you start them again`;
+
 function filesWarning(cluster: Cluster, seen: ObservedNodes, volume: Volume): string | undefined {
   const { id, name, node } = volume;
   const fault = faultOf(seen, volume)?.files;
   if (fault) return `${node} cannot open the volume ${name} (${fault}): ${wayOut(cluster, seen, volume)}`;
   const user = userOf(cluster, volume);
   return user !== undefined && seen.nodes.get(node)?.report.readOnlyVolumes?.includes(id) === true
-    ? `the volume ${name} is read-only or has lost writes, because the disk of ${node} was full or has failed: make room there, and run "godwit restart ${nameOf(user)}"`
+    ? `the volume ${name} is read-only or has lost writes, because the disk of ${node} was full or has failed: make room there, and ${restartAdvice(usersOf(cluster, volume).map(nameOf))}`
     : undefined;
 }
 
@@ -52,7 +58,7 @@ function replicaWarning(
     return `the age of ${replica} is not known, because the clock of ${node} is ahead`;
   const user = userOf(cluster, volume);
   if (user?.migrationId !== "") return undefined;
-  const single = volumesOf(cluster, user).find(({ copies }) => copies < 2);
+  const single = volumesNeededBy(cluster, user).find(({ copies }) => copies < 2);
   const obstacle =
     single === undefined
       ? replicaFitCheck(cluster, user, replicaNode)?.message

@@ -27,6 +27,7 @@ import {
   nothingRelisted,
   type Relisted,
   touchCheckpoint,
+  touchGroup,
   touchMigration,
   touchNode,
   touchVolume,
@@ -42,6 +43,7 @@ import {
   type PlacementNews,
 } from "./placement-index.ts";
 import { indexSpelling, type Spellings } from "./spellings.ts";
+import { countContainerTies, countTemplateTies, type Ties, touchTied } from "./volume-ties.ts";
 
 /** Resources that are promised to the containers on a node, on their way to it, or not yet gone from it. */
 export interface NodeUse {
@@ -110,8 +112,9 @@ interface ClusterIndex {
 interface VolumeIndex {
   /** Names of the volumes that each node has, or has the replica of. */
   readonly onNode: Map<string, Set<string>>;
-  /** Id of the container that uses each volume, by the volume's name. */
-  readonly users: Map<string, string>;
+  /** Ids of the containers that use each volume, by the volume's name. */
+  readonly users: Map<string, Set<string>>;
+  readonly ties: Ties;
   /** Names of the volumes that are to have a replica. */
   readonly replicated: Set<string>;
   /** Ids of the containers that write to each storage of the hosts, by its name. */
@@ -211,6 +214,7 @@ export const indexVolume = (cluster: Cluster, volume: Volume, sign: 1 | -1): voi
     if (sign === -1) cluster.news.freed.add(one);
   }
   touchVolume(cluster, volume);
+  touchTied(cluster, volume.project, name);
 };
 
 /** Notes which volumes and storage the container uses. A move changes the orders for them on all nodes concerned. */
@@ -222,10 +226,10 @@ const indexMounts = (cluster: Cluster, container: Container, sign: 1 | -1): void
       continue;
     }
     const name = volumeNameOf(container, mount);
-    if (sign === 1) index.volumes.users.set(name, container.id);
-    else index.volumes.users.delete(name);
+    (sign === 1 ? add : remove)(index.volumes.users, name, container.id);
     const [volume, migration] = [state.volumes[name], state.migrations[container.migrationId]];
     if (volume !== undefined) touchVolume(cluster, volume);
+    if (volume !== undefined) touchTied(cluster, volume.project, name);
     for (const node of migration === undefined ? [] : [migration.from, migration.to])
       touchNode(cluster, node, { volumes: true });
   }
@@ -243,6 +247,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     countUser(index.imageUsers, spec.imageDigest, sign);
     index.templates.count(spec, sign);
     indexMounts(cluster, container, sign);
+    countContainerTies(cluster, container, sign);
     if (spec.ports.length > 0) countClaims(index.ports, publisherOf(container), spec, sign);
   }
   cluster.relisted.containers.add(id);
@@ -288,6 +293,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     reserve(cluster, migration.from, container, sign);
   }
   touchMigration(cluster, migration);
+  if (migration.group !== undefined) touchGroup(cluster, migration.group);
 };
 
 export const enter = (cluster: Cluster, container: Container): void => indexContainer(cluster, container, 1);
@@ -356,6 +362,7 @@ const countTemplates = (cluster: Cluster, name: string, sign: 1 | -1): void => {
   for (const template of service === undefined ? [] : templatesOf(service)) {
     countUser(cluster.index.imageUsers, template.imageDigest, sign);
     countClaims(cluster.index.ports, { kind: "service", id: name }, template, sign);
+    countTemplateTies(cluster, template, sign);
   }
   cluster.unsettled.add(name);
   cluster.relisted.services.add(name);
@@ -368,9 +375,11 @@ export const reindexService = (cluster: Cluster, name: string, change: () => voi
   countTemplates(cluster, name, 1);
 };
 
-const countJob = ({ index, state }: Cluster, name: string, sign: 1 | -1): void => {
-  const template = state.jobs[name]?.spec?.template;
-  if (template !== undefined) countUser(index.imageUsers, template.imageDigest, sign);
+const countJob = (cluster: Cluster, name: string, sign: 1 | -1): void => {
+  const template = cluster.state.jobs[name]?.spec?.template;
+  if (template === undefined) return;
+  countUser(cluster.index.imageUsers, template.imageDigest, sign);
+  countTemplateTies(cluster, template, sign);
 };
 
 /** Runs a change that creates or deletes a job, or replaces its template, and updates the indexes. */
@@ -486,7 +495,13 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       backedUp: new Set(),
       requests: new Set(given.recentRequests),
       placement: emptyPlacementIndex(),
-      volumes: { onNode: new Map(), users: new Map(), replicated: new Set(), writers: new Map() },
+      volumes: {
+        onNode: new Map(),
+        users: new Map(),
+        ties: new Map(),
+        replicated: new Set(),
+        writers: new Map(),
+      },
       addresses: new Map(),
       spellings: new Map(),
       ports: { claims: new Map(), examined: undefined },

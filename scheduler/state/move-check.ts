@@ -6,7 +6,7 @@ import { MigrationMode, MigrationPolicy, RestartPolicy } from "../../proto/gen/g
 import { isOver } from "../model/allocation-state.ts";
 import { nameOf, type Cluster } from "./cluster.ts";
 import { isResting } from "./failover.ts";
-import { demandOf } from "./fit/demand.ts";
+import { groupDemandOf } from "./fit/group-demand.ts";
 import { obstaclesOf, spotOf } from "./fit/fit.ts";
 import { noSuchNode, reject, type Outcome, type Rejection } from "./rejection.ts";
 
@@ -116,7 +116,7 @@ export const targetReasons = (
   if (node === undefined) return [noSuchNode(to)];
   if (container.allocation?.node === to)
     return [reject("refused", `${nameOf(container)} is already on ${to}`)];
-  return obstaclesOf(demandOf(cluster, container, { mode, needs }), spotOf(cluster, to, node)).map(
+  return obstaclesOf(groupDemandOf(cluster, container, { mode, needs }), spotOf(cluster, to, node)).map(
     ({ code, message }) => reject(code, message),
   );
 };

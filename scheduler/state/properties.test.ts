@@ -16,7 +16,7 @@ import { decodeCluster, decodeFirstFormat } from "./decode.ts";
 import { canonicalPieces, firstFormatPieces } from "./hash.ts";
 import { portKeys } from "./placement-index.ts";
 import { portsToWithhold } from "./port-owners.ts";
-import { userOf } from "./volumes.ts";
+import { userOf } from "./sharing.ts";
 
 /** Returns everything in the index as text, in a fixed order. */
 const indexAsText = (cluster: Cluster): string => {
@@ -58,7 +58,8 @@ const indexAsText = (cluster: Cluster): string => {
     backedUp: [...index.backedUp].toSorted(),
     requests: [...index.requests],
     volumesOnNode: sets(index.volumes.onNode),
-    volumeUsers: [...index.volumes.users].map((pair) => pair.join()).toSorted(),
+    volumeUsers: sets(index.volumes.users),
+    ties: counts(index.volumes.ties),
     replicated: [...index.volumes.replicated].toSorted(),
     labelled: counts(index.placement.labelled),
     repelling: counts(index.placement.repelling),
@@ -159,7 +160,7 @@ class Walk {
   constructor() {
     const volumes = [VolumeMount.fromPartial({ name: "v", path: "/data", sizeBytes: 64 * MIB, copies: 2 })];
     for (const [at, name] of ["a", "b", "c"].entries()) {
-      const info = sampleNode(`n${at + 1}`, { features: [Feature.volumes] });
+      const info = sampleNode(`n${at + 1}`, { features: [Feature.volumes, Feature.sharedVolumes] });
       this.drive.must(command("nodeJoined", { info, incarnation: `i-${info.name}` }));
       this.drive.run(at + 1, name, info.name, { ...memoryLimit(300), volumes: at === 0 ? volumes : [] });
     }

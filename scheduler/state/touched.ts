@@ -5,7 +5,7 @@
 
 import type { Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Container, Migration, State } from "../../proto/gen/godwit/v1/log.ts";
-import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import type { MigrationGroup, Volume } from "../../proto/gen/godwit/v1/volume.ts";
 
 export interface TouchedPeers {
   /** Increases with every change. */
@@ -79,6 +79,13 @@ export const touchVolume = (cluster: Pick<Marked, "touched">, { node, replicaNod
 export const touchMigration = (cluster: Marked, { containerId, from, to }: Migration): void => {
   touchNode(cluster, from, { container: containerId });
   touchNode(cluster, to, { container: containerId });
+};
+
+/** Marks the orders for all containers and volumes that move together. */
+export const touchGroup = (cluster: Marked, { migrationIds, volumes }: MigrationGroup): void => {
+  const { state } = cluster;
+  for (const one of migrationIds.flatMap((id) => state.migrations[id] ?? [])) touchMigration(cluster, one);
+  for (const one of volumes.flatMap((name) => state.volumes[name] ?? [])) touchVolume(cluster, one);
 };
 
 /** Marks the orders of all nodes that have any for the container. */

@@ -2,28 +2,18 @@
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
+import { hasSharedVolume, isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { isWithin } from "../model/volume-check.ts";
 import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";
+import { migrationOf, moveIdOf, type User, userOf, usersOf, volumesBeside, volumesOf } from "./sharing.ts";
 import { touchVolume } from "./touched.ts";
 
 const MAX_FORMER_NODES = 4;
-const NONE: readonly Volume[] = [];
-
-type User = Pick<Container, "service" | "spec">;
-
-export const volumesOf = ({ state }: Pick<Cluster, "state">, user: User): readonly Volume[] =>
-  user.spec?.volumes[0] === undefined
-    ? NONE
-    : user.spec.volumes.filter(isVolume).flatMap((mount) => state.volumes[volumeNameOf(user, mount)] ?? []);
-
-export const userOf = ({ index, state }: Cluster, { name }: Volume): Container | undefined =>
-  state.containers[index.volumes.users.get(name) ?? ""];
 
 /** Changes a volume, updates the indexes, and remembers the nodes that it leaves. */
 export const changeVolume = (cluster: Cluster, volume: Volume, fields: Partial<Volume>): void => {
@@ -41,10 +31,18 @@ export const changeVolume = (cluster: Cluster, volume: Volume, fields: Partial<V
   for (const other of user === undefined ? [] : volumesOf(cluster, user)) touchVolume(cluster, other);
 };
 
-/** Call this when a container has another node. If that had the replica, the two nodes change roles. */
-export const carryVolumes = (cluster: Cluster, container: Container): void => {
+/**
+ * Call this when a container has another node. If that had the replica, the two nodes change roles.
+ * @param others names of further volumes that have gone with it
+ */
+export const carryVolumes = (
+  cluster: Cluster,
+  container: Container,
+  others: readonly string[] = [],
+): void => {
   const node = container.allocation?.node ?? "";
-  for (const volume of volumesOf(cluster, container))
+  const carried = others.flatMap((name) => cluster.state.volumes[name] ?? []);
+  for (const volume of [...volumesOf(cluster, container), ...carried])
     if (volume.node !== node)
       changeVolume(cluster, volume, {
         node,
@@ -74,12 +72,14 @@ export const knowsGroups = ({ state }: Pick<Cluster, "state">, node: string): bo
 
 /** Returns the volumes that are replicated together with this one, and itself, in the order of their ids. */
 export const groupOf = (cluster: Cluster, volume: Volume): readonly Volume[] => {
-  const user = volume.copies > 1 ? userOf(cluster, volume) : undefined;
-  return user === undefined
-    ? [volume]
-    : volumesOf(cluster, user)
-        .filter(({ copies }) => copies > 1)
-        .sort((a, b) => (a.id < b.id ? -1 : 1));
+  if (volume.copies < 2) return [volume];
+  const user = userOf(cluster, volume);
+  // Where volumes are shared, one may stay unused for long. It must not hold up the replicas of the others.
+  const isOwn = user !== undefined && !hasSharedVolume(user.spec);
+  if (!isOwn && (!volume.made || volume.move !== undefined)) return [volume];
+  return volumesBeside(cluster, volume)
+    .filter(({ copies, made, move }) => copies > 1 && (isOwn || (made && move === undefined)))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
 };
 
 /** Returns the value of VolumeOrder.group. */
@@ -109,13 +109,28 @@ export const movingCheck = ({ move, name }: Volume): Outcome =>
     ? undefined
     : reject("refused", `the volume ${name} is being moved: try again after the move`);
 
-const useCheck = (cluster: Cluster, volume: Volume, { project }: ContainerSpec): Outcome => {
+/** Refuses while a container's move takes the volume along. */
+export const carriedCheck = (cluster: Cluster, volume: Pick<Volume, "name">): Outcome => {
+  const migration = migrationOf(cluster, volume);
+  return (
+    migration && reject("refused", `${migration.containerName} is being moved: try again after the move`)
+  );
+};
+
+const useCheck = (
+  cluster: Cluster,
+  volume: Volume,
+  { project }: ContainerSpec,
+  { shared }: VolumeMount,
+): Outcome => {
   const { name } = volume;
-  const user = userOf(cluster, volume);
+  const isShared = (user: Container): boolean =>
+    user.spec?.volumes.some((mount) => mount.shared && mount.name === name) === true;
+  const user = usersOf(cluster, volume).find((one) => !shared || !isShared(one));
   if (user !== undefined)
     return reject(
       "refused",
-      `the volume ${name} is used by ${nameOf(user)}, and can have only one container`,
+      `the volume ${name} is used by ${nameOf(user)}, and can have only one container, unless all of them mount it with ":shared"`,
     );
   if (volume.importing) return reject("refused", `the import of the volume ${name} has not finished`);
   if (volume.project !== (project || DEFAULT_PROJECT))
@@ -155,7 +170,7 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
         "not-found",
         `there is no volume ${mount.name}: create it with "godwit volume create", or add ":size=10g"`,
       );
-    const refused = volume === undefined ? undefined : useCheck(cluster, volume, spec);
+    const refused = volume === undefined ? undefined : useCheck(cluster, volume, spec, mount);
     if (refused !== undefined) return refused;
   }
   const [existing, created] = [volumesOf(cluster, user), volumesToCreate(cluster, user)];
@@ -165,6 +180,11 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
       "refused",
       `its volumes are on different nodes: ${placed.map(({ name, node }) => `${name} on ${node}`).join(", ")}`,
     );
+  // A move that takes only some of them along would leave them on different nodes.
+  const targets = new Set(placed.map((volume) => moveIdOf(migrationOf(cluster, volume))));
+  const parting =
+    targets.size > 1 ? placed.map((volume) => carriedCheck(cluster, volume)).find(Boolean) : undefined;
+  if (parting !== undefined) return parting;
   const bytes = created.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const more = { bytes, volumes: created.length, diskBytes: spec.limits?.diskBytes };
   return (

@@ -104,7 +104,9 @@ const plainCommand = fc.oneof(
     weight: 2,
     arbitrary: fc
       .record({
-        info: node.map((name) => sampleVoter(name, { features: [Feature.volumes, Feature.verify] })),
+        info: node.map((name) =>
+          sampleVoter(name, { features: [Feature.volumes, Feature.sharedVolumes, Feature.verify] }),
+        ),
         incarnation: fc.constantFrom("a", "b"),
       })
       .map(make("nodeJoined")),

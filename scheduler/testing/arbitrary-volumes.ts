@@ -51,6 +51,14 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
       spec: sampleSpec(mount.name, { imageDigest: digestOf("a"), volumes }),
     });
   }),
+  fc.tuple(containerId, fc.subarray(["v", "w"], { minLength: 1 }), copies).map(([id, names, count]) => {
+    const settings = { sizeBytes: 64 * MIB, copies: count, shared: true };
+    const volumes = names.map((one) => VolumeMount.fromPartial({ ...settings, name: one, path: `/${one}` }));
+    return command("containerCreated", {
+      id,
+      spec: sampleSpec(`s${id.at(-1)}`, { imageDigest: digestOf("a"), volumes }),
+    });
+  }),
   fc
     .record({ containerId, image: fc.constantFrom("redis", "web"), epoch })
     .map((value) => command("containerReverted", value)),

@@ -76,7 +76,13 @@ export const infoOf = (machine: Machine): NodeInfo =>
       ? {}
       : {
           diskBytes: 2 ** 30,
-          features: [Feature.stoppedMoves, Feature.sandbox, Feature.volumes, Feature.keptVolumes],
+          features: [
+            Feature.stoppedMoves,
+            Feature.sandbox,
+            Feature.volumes,
+            Feature.keptVolumes,
+            Feature.sharedVolumes,
+          ],
         }),
   });
 
@@ -160,7 +166,7 @@ const hostOf = (
 const serveStorage = (host: AgentContext, node: CheckedNode): void => {
   const { config, connection, logger } = host;
   const services = new DisposableStack();
-  host.volumes.whileStill = (volume, work) => node.whileStill(volume, work);
+  host.volumes.whileStill = (volumes, work, except) => node.whileStill(volumes, work, except);
   services.use(new Replication(host));
   services.use(serveVolumes(host));
   services.use(serveKept({ connection, logger, node: config.node, kept: keptCopiesOf(host) }));

@@ -10,7 +10,7 @@ import type { SimCluster } from "./cluster.ts";
 import type { Random } from "./random.ts";
 import { DRAWS, image, silent, type Call, type Draw, type Promised } from "./requests.ts";
 import { MISSED_TOO_MUCH, type SimScheduler } from "./scheduler-process.ts";
-import { STORAGE_DRAWS } from "./storage/requests.ts";
+import { storageDrawsOf } from "./storage/requests.ts";
 
 /** How often a request without an answer is repeated with the same id. */
 const REPEATS = 4;
@@ -38,13 +38,13 @@ export class Operator {
   constructor(cluster: SimCluster) {
     this.cluster = cluster;
     this.random = cluster.world.random.fork("operator");
-    this.#weights = Object.entries(cluster.storage === undefined ? DRAWS : STORAGE_DRAWS).map(
-      ([name, [weight, draw]]) => [
-        name,
-        name === "run" ? weight : weight * (this.random.chance(0.25) ? 0 : this.random.between(0.2, 2)),
-        draw,
-      ],
-    );
+    this.#weights = Object.entries(
+      cluster.storage === undefined ? DRAWS : storageDrawsOf(cluster.world.seed),
+    ).map(([name, [weight, draw]]) => [
+      name,
+      name === "run" ? weight : weight * (this.random.chance(0.25) ? 0 : this.random.between(0.2, 2)),
+      draw,
+    ]);
     this.#everyMs = this.random.pick(cluster.storage === undefined ? [200, 600, 2_000] : [600, 2_000]);
   }
 

@@ -19,6 +19,7 @@ import { isAvailable } from "../../scheduler/state/availability.ts";
 import { beginsAnew } from "../../scheduler/state/failover.ts";
 import { Replica, stateHash } from "../../scheduler/log/replica.ts";
 import type { StoredEntry } from "../../scheduler/log/log-store.ts";
+import { movesWith } from "../../scheduler/state/sharing.ts";
 import type { Kernel, Ruling } from "./kernel.ts";
 import { Refusals } from "./refusals.ts";
 import { isClosed, neighbourFault, stateFault } from "./state-rules.ts";
@@ -162,12 +163,12 @@ export class Referee implements Ruling {
     this.onLogged(entry.commands.filter((_, at) => outcomes[at] === undefined));
     for (const { command } of entry.commands)
       if (command?.$case === "migrationStarted" || command?.$case === "migrationSwitched") {
-        const { containerId, from, id, state, to } = this.state.migrations[command.value.id] ?? {};
-        if (id === undefined || from === undefined || to === undefined) continue;
-        const isSwitched = state === MigrationState.SWITCHED;
-        if (isSwitched && !this.#moved.has(id))
-          this.#moved.set(id, this.#kernel.newestLife(containerId ?? ""));
-        this.onMove(from, to, isSwitched);
+        const migration = this.state.migrations[command.value.id];
+        if (migration === undefined) continue;
+        const isSwitched = migration.state === MigrationState.SWITCHED;
+        for (const { containerId, id } of movesWith(this, migration))
+          if (isSwitched && !this.#moved.has(id)) this.#moved.set(id, this.#kernel.newestLife(containerId));
+        this.onMove(migration.from, migration.to, isSwitched);
       }
   }
 

@@ -64,6 +64,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     await volumes.sendAll();
     layerBytes = await files.sendAll(await findWriters(runtime.cgroup.processes()), signal);
     const { endOffset: logSent } = await sendLog(writer, runtime.paths.log, 0);
+    await volumes.meet("copied");
     await volumes.catchUp();
     await sender.drain();
     tell();
@@ -88,7 +89,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     if (running !== undefined) progress.figures({ freezeMs: stoppedAt - haltedAt });
     // Nobody waits for a container that was stopped before.
     if (running !== undefined) sender.hurry();
-    await undo.use(await volumes.beginLast()).send();
+    await volumes.sendAfterStop();
     layerBytes += await files.sendChange(await findWriters([]), signal);
     const log = await sendLog(writer, runtime.paths.log, logSent);
     const description = CheckpointDescription.fromPartial({

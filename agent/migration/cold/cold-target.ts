@@ -35,7 +35,7 @@ export async function receiveStopped(
     using _telling = tellOfImages(progress, host.images);
     await host.images.ensure(record.image, signal);
   }
-  using volumes = await receiveVolumes(host, record.spec, signal);
+  using volumes = await receiveVolumes({ host, record, order }, signal);
   await using receiver = await openReceiver({
     streams: host.streams,
     ends: streamEnds(host, "target", order),

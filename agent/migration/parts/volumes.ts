@@ -6,9 +6,11 @@ import { GodwitError } from "../../../shared/error.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
 import type { Amounts } from "../../model/forecast.ts";
+import type { Stage } from "../../volumes/gathering.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { lockOnStorage } from "../../volumes/shared-storage.ts";
+import { refuseSharedState } from "../preflight/shared-state.ts";
 import type { Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
@@ -48,6 +50,20 @@ export class Volumes implements Part {
     return this.#volumes.prepareLast();
   }
 
+  /** Waits until the containers that move with this one have all reached this stage. */
+  meet(stage: Stage): Promise<void> {
+    return this.#volumes.meet(stage);
+  }
+
+  /** CRIU notes the sizes of open files, so it must not begin while another container can still write. */
+  async awaitAllFrozen(): Promise<void> {
+    const { gathering } = this.#volumes;
+    if (gathering === undefined) return;
+    const { record, running, runtime } = this.#copy;
+    await refuseSharedState(gathering, record.spec, running.init.pid, runtime.cgroup.processes());
+    await this.meet("frozen");
+  }
+
   async finish(freeze: Freeze): Promise<Described> {
     const { record, running, runtime, signal } = this.#copy;
     const { volumes } = record.spec;
@@ -62,7 +78,9 @@ export class Volumes implements Part {
     await this.#sendLast(freeze);
     await freeze.dumped;
     // CRIU may have linked a deleted open file under a new name since then. It records that in this file.
-    if (this.bytes > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`)) await this.#sendLast(freeze);
+    const hasLinks = volumes.length > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`);
+    if ((await this.#volumes.haveNewLinks(hasLinks)) && this.bytes > 0) await this.#sendLast(freeze);
+    await this.#volumes.hasSent(hasLinks);
     await runtime.storage.flush(record.spec, signal);
     return {};
   }

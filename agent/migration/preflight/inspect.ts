@@ -22,6 +22,7 @@ import { fieldsOfStat, linesOf, namesIn, readLink, readText } from "../../../sha
 import { queuesInside } from "../../native/read-inside.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { isForbiddenPolicy } from "../admission/tasks.ts";
+import { connectionBlocker } from "./shared-state.ts";
 import { SocketLook } from "./sockets.ts";
 import { isOnStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
 import { readSockets } from "./backlog.ts";
@@ -102,6 +103,10 @@ export async function inspect(
   if (obstacle !== undefined)
     look.add(blocker("storage-deleted", obstacle, "it can be moved once that is closed"));
   look.sockets.finish(initPid);
+  const connection = volumes.some(({ shared }) => shared)
+    ? await connectionBlocker(initPid, pids)
+    : undefined;
+  if (connection !== undefined) look.ifLasting.set(connection.kind, connection);
   for (const [key, one] of look.ifLasting) if (before?.backlog.has(key) === true) look.add(one);
   if (look.watches.length > 0) {
     const { missing } = await watchedPaths.find(initPid, look.watches);

@@ -119,7 +119,7 @@ export class SocketLook {
 
 const isSet = (value: Buffer): boolean => value.some((byte) => byte !== 0);
 
-function listLocal(initPid: number): LocalSocket[] {
+export function listLocal(initPid: number): LocalSocket[] {
   let opened: SocketQueues;
   try {
     opened = SocketQueues.openIn(`/proc/${initPid}/ns/net`);

@@ -69,6 +69,7 @@ export class FrozenCopy implements AsyncDisposable {
   async begin(): Promise<void> {
     this.#chooseArchive();
     await this.#criu.until("begun");
+    await this.#parts.volumes.meet("settled");
     // From here on this host changes things that a thaw reverts, and an agent that finds this status thaws the container.
     this.#record("no");
     await this.#parts.sockets.hold();
@@ -97,6 +98,7 @@ export class FrozenCopy implements AsyncDisposable {
     if (purpose.kind === "move") sockets.stragglers.hearTunnel();
     await writer.write(RecordKind.STANDSTILL, new Uint8Array(0));
     await sender.flush();
+    await this.#parts.volumes.awaitAllFrozen();
     this.#at.frozen = performance.now();
   }
 

@@ -3,6 +3,7 @@
 import { type MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MAX_ROUNDS } from "../../model/freeze-rule.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { carriesVolumes } from "../../volumes/moving-volumes.ts";
 import { PART_NAMES, type Parts } from "../parts/all.ts";
 import type { Part } from "../parts/part.ts";
 import type { Copy } from "./copy-job.ts";
@@ -51,15 +52,20 @@ export class RunningCopy {
 
   /** Files and volumes catch up with what was written while the memory was copied, and the memory then does the same. */
   async catchUp(): Promise<void> {
+    await this.#parts.volumes.meet("copied");
     await this.copyFiles();
     await this.#roundIfDue();
   }
 
-  /** A host freezes one container at a time. */
+  /** A host freezes one container at a time, or one group of containers that share volumes. */
   async takeTurn(): Promise<Disposable> {
     const { host, order, signal } = this.#copy;
     using taken = new DisposableStack();
-    const { waitedMs } = taken.use(await host.limits.freezes.take(signal));
+    const beganAt = performance.now();
+    await this.#parts.volumes.meet("caught up");
+    if (carriesVolumes(order)) taken.use(await host.limits.freezes.take(signal));
+    await this.#parts.volumes.meet("has its turn");
+    const waitedMs = performance.now() - beganAt;
     if (waitedMs > WORTH_A_ROUND_MS) {
       host.logger.info({ migration: order.id, waitedMs }, "waited while other containers were frozen");
       await this.#roundIfDue();

@@ -15,6 +15,7 @@ import { linkRateOf } from "../offer.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
+import { carriesVolumes } from "../../volumes/moving-volumes.ts";
 
 /**
  * Smallest container whose pages are recorded for the page cache. A smaller one is sent again in less time
@@ -63,8 +64,9 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   });
   undo.use(sender);
   // This may take long, but the target waits as long as the stream shows signs of life.
-  using turn = await host.limits.copies.take(signal);
-  if (turn.waitedMs > LOGGED_WAIT_MS)
+  // A group takes one turn, because its moves wait for each other.
+  using turn = carriesVolumes(inputs.order) ? await host.limits.copies.take(signal) : undefined;
+  if (turn !== undefined && turn.waitedMs > LOGGED_WAIT_MS)
     host.logger.info(
       { migration: inputs.order.id, waitedMs: turn.waitedMs },
       "waited while other containers were copied",

@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
-import { hasRootVolume } from "../../../proto/contract/volumes.ts";
+import { hasRootVolume, hasSharedVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
@@ -46,6 +46,8 @@ export interface RestoreOptions {
   readonly segments?: IncomingSegments | undefined;
   /** Whether the root file system has been mounted. */
   readonly isMounted?: boolean;
+  /** Waits until the containers that move with this one have verified their files, which a restore may change. */
+  readonly meetGroup?: () => Promise<void> | undefined;
   /** Packets that were sent to the container while it was frozen. */
   readonly hold?: PacketHold;
   /** Resolves when the pager is ready. */
@@ -113,6 +115,7 @@ export class Restoration implements AsyncDisposable {
     this.#plug = await runtime.plug(record);
     restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
     await this.#options.filling;
+    await this.#options.meetGroup?.();
   }
 
   /** Resolves when everything is restored and nothing runs yet. */
@@ -172,7 +175,9 @@ export class Restoration implements AsyncDisposable {
     this.#takeOver();
     // CRIU finishes its work concurrently with the next steps. Only the crowd library can pause it after that.
     if (this.#hasCrowd || this.#inputs.host.crowdTools === undefined) return;
-    if (this.#options.check !== undefined) return await this.#criu?.until("ready");
+    // A container that shares a volume must have its file locks back before any other of its group runs.
+    if (this.#options.check !== undefined || hasSharedVolume(this.#inputs.record.spec))
+      return await this.#criu?.until("ready");
     this.#criu?.goOn();
     await setImmediate();
   }

@@ -83,7 +83,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
   using hold = await (await runtime.plug(record)).openHold(record.address);
-  using volumes = await receiveVolumes(host, record.spec, signal);
+  using volumes = await receiveVolumes({ host, record, order }, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
   using segments = segmentsOf(inputs, place);
@@ -139,6 +139,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     hold,
     isMounted,
     segments,
+    meetGroup: () => host.volumes.gatheringOf(order)?.meet(order.id, "verified", signal),
   });
 }
 
@@ -164,7 +165,7 @@ export async function restoreReceived(
   place: RestorePlace,
   lazyPages: LazyPages,
   { description, digests, lazy, processes, receivedAt, synced }: Received,
-  options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted" | "segments"> & {
+  options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted" | "meetGroup" | "segments"> & {
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
   },

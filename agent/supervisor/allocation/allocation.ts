@@ -41,6 +41,7 @@ import { RecordedContainer } from "./container.ts";
 import { OutgoingMigration } from "./outgoing-migration.ts";
 import { Errands } from "./errands.ts";
 import { FenceRecovery } from "./fence-recovery.ts";
+import { GroupArrival } from "./group-arrival.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { KillWatch } from "./memory-kills.ts";
 import { MigrationAccount } from "./migration-account.ts";
@@ -63,6 +64,7 @@ export class Allocation {
   readonly #health: HealthMonitor;
   readonly #kills: KillWatch;
   readonly #arrival: IncomingMigration;
+  readonly #group: GroupArrival;
   readonly #departure: OutgoingMigration;
   readonly #checkpointing: Checkpointing;
   readonly #rehearsing: Rehearsing;
@@ -97,6 +99,7 @@ export class Allocation {
     this.#kills = new KillWatch(id);
     this.#lifecycle = new Lifecycle(this.#container, this.#kills);
     this.#arrival = new IncomingMigration(this.#container);
+    this.#group = new GroupArrival(this.#container);
     this.#departure = new OutgoingMigration(this.#container);
     this.#checkpointing = new Checkpointing(this.#container);
     this.#rehearsing = new Rehearsing(this.#container);
@@ -313,6 +316,7 @@ export class Allocation {
         while (this.#briefFreeze.over !== undefined) await this.#briefFreeze.over;
         this.#fenceRecovery.thawIfHeld();
         const step = this.#nextStep();
+        this.#group.follow(this.#desired, step);
         if (step.kind !== "rehearse") this.#rehearsing.putOff("another step is in progress");
         if (step.kind === "none") {
           await this.#wake.promise;
@@ -390,6 +394,7 @@ export class Allocation {
         // After a move or a restore from a checkpoint, the container may run already although its record does
         // not say so.
         if (await this.#arrival.adopt()) return;
+        await this.#group.awaitOthers(this.#currentStep.signal);
         await this.#lifecycle.start(this.#wanted(), this.#currentStep.signal);
         return this.#account.startedAfterSwitch(this.#desired);
       case "stop":
@@ -426,7 +431,10 @@ export class Allocation {
           this.#arrivalOrder(step.migrationId, MigrationPhase.PREPARING),
         );
       case "resume":
-        return await this.#arrival.resume(this.#arrivalOrder(step.migrationId, MigrationPhase.RECEIVING));
+        return await this.#arrival.resume(
+          this.#arrivalOrder(step.migrationId, MigrationPhase.RECEIVING),
+          this.#group,
+        );
       case "give-up":
         return await this.#lifecycle.giveUp(this.#health.output, this.#currentStep.signal);
       case "amend":
@@ -502,6 +510,7 @@ export class Allocation {
     if (order === undefined) return;
     const progress = this.#account.begin(migrationId, Role.SOURCE, MigrationPhase.COPYING);
     try {
+      await this.#departure.recordIfMissing(this.#wanted());
       if (order.stoppedWith !== undefined && !staysStopped(this.#wanted(), this.record))
         throw new GodwitError(
           "refused",

@@ -27,6 +27,7 @@ import {
 } from "../../migration/target/target.ts";
 import { type InitProcess, lacksMemory } from "../../model/record.ts";
 import type { RecordedContainer } from "./container.ts";
+import { type GroupArrival, OVERTAKEN } from "./group-arrival.ts";
 
 /** A migration as a step on the target: what was ordered, and how it learns of the switch. */
 export interface IncomingOrder {
@@ -127,14 +128,15 @@ export class IncomingMigration {
       await (hasFiles ? runtime.tearDown() : runtime.remove());
       this.#container.begin(desired, past);
       await runtime.makeFolders();
-      this.#container.found({
-        kind: "stopped",
-        exitCode: 127,
-        failed: true,
-        message: `restarted ${hasFiles ? "with the files of its checkpoint, without its memory" : "from its image"}: checkpoint ${checkpointId} could not be restored: ${failure.message}`,
-        startAtMs: Date.now() + ANEW_AFTER_MS,
-      });
+      this.#startsAnew(
+        `restarted ${hasFiles ? "with the files of its checkpoint, without its memory" : "from its image"}: checkpoint ${checkpointId} could not be restored: ${failure.message}`,
+      );
     }
+  }
+
+  #startsAnew(message: string): void {
+    const startAtMs = Date.now() + ANEW_AFTER_MS;
+    this.#container.found({ kind: "stopped", exitCode: 127, failed: true, message, startAtMs });
   }
 
   #followingOf(order: MigrationOrder, session: number): PageFetcher {
@@ -204,7 +206,7 @@ export class IncomingMigration {
   }
 
   /** Restores the container again after a crash or failure that came after the switch, from the complete dump. */
-  async resume(order: IncomingOrder): Promise<void> {
+  async resume(order: IncomingOrder, group: GroupArrival): Promise<void> {
     const { status } = this.#container;
     if (status?.kind !== "restoring" || status.description === undefined) return;
     // The container may be running already, if only the steps after the restore failed.
@@ -220,8 +222,18 @@ export class IncomingMigration {
       );
       return;
     }
+    if (group.isOvertaken) {
+      await this.#container.runtime.discardHalfRestored();
+      await this.#container.runtime.tearDown();
+      await dropImage(this.#container.runtime);
+      return this.#startsAnew(`restarted with its files, without its memory: ${OVERTAKEN}`);
+    }
     try {
-      this.#runs(await restoreAgain(this.#inputs(order), status.description), order.progress);
+      const switched = (): Promise<void> => order.switched().then(() => group.mayResume(order.signal));
+      this.#runs(
+        await restoreAgain(this.#inputs({ ...order, switched }), status.description),
+        order.progress,
+      );
     } catch (error) {
       if (await this.adopt()) {
         this.#tell(order.progress);
@@ -229,7 +241,7 @@ export class IncomingMigration {
       }
       this.#failures += 1;
       const failure = GodwitError.from(error);
-      if (order.signal.aborted || this.#failures < RESTORE_TRIES) throw error;
+      if (order.signal.aborted || this.#failures < RESTORE_TRIES || group.isOvertaken) throw error;
       await this.#giveUp(order, failure.message);
     }
   }

@@ -1,7 +1,7 @@
 /** Moves a container from this host to another one. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
+import type { DesiredAllocation, MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { SubjectSampler } from "../../migration/forecast/subject-sampler.ts";
 import { copyStopped } from "../../migration/cold/cold-source.ts";
@@ -140,6 +140,25 @@ export class OutgoingMigration implements Disposable {
   }
 
   async copy(order: MigrationOrder, progress: MigrationProgress, signal: AbortSignal): Promise<void> {
+    const { host, record } = this.#container;
+    try {
+      await this.#copy(order, progress, signal);
+    } catch (error) {
+      host.volumes.gatheringOf(order)?.fail(record?.spec.name ?? "", error);
+      throw error;
+    }
+  }
+
+  /** Records a stopped container that has never been on this host, so that it can go along with its group. */
+  async recordIfMissing(desired: DesiredAllocation): Promise<void> {
+    const { group, stoppedWith: exitCode } = desired.migration ?? {};
+    if (this.#container.record !== undefined || group === undefined || exitCode === undefined) return;
+    this.#container.begin(desired, { restarts: 0, health: desired.health });
+    this.#container.found({ kind: "stopped", exitCode, failed: false, message: "", startAtMs: 0 });
+    await this.#container.runtime.makeFolders();
+  }
+
+  async #copy(order: MigrationOrder, progress: MigrationProgress, signal: AbortSignal): Promise<void> {
     const { host, runtime, record } = this.#container;
     if (record === undefined) return;
     this.stayed();

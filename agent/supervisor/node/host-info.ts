@@ -84,6 +84,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,
     [Feature.rootVolumes]: limits[Feature.diskQuota] === true,
+    [Feature.sharedVolumes]: limits[Feature.diskQuota] === true,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
     [Feature.keptVolumes]: true,
     ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),

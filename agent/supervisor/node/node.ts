@@ -11,11 +11,12 @@ import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.t
 import { Allocation } from "../allocation/allocation.ts";
 import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import { listContainers } from "../../runtime/container/record-store.ts";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { hasSharedVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { tellable } from "../../model/tellable.ts";
 import { Inspector } from "../../migration/preflight/inspector.ts";
 import { type RehearsableContainer, Rehearser } from "../../migration/rehearsal/rehearser.ts";
+import { GodwitError } from "../../../shared/error.ts";
 
 /** Interval for checking that the containers that should run still do, in addition to the shim's reports. */
 const CHECK_MS = 1_000;
@@ -212,12 +213,19 @@ export class Node implements AsyncDisposable {
     this.#changed();
   }
 
-  /** Runs `work` while the container that uses this volume cannot write. */
-  async whileStill(volume: string, work: () => Promise<void>): Promise<void> {
-    const user = this.#allocations
-      .values()
-      .find(({ record }) => record?.spec.volumes.some((mount) => isVolume(mount) && mount.name === volume));
-    await (user?.whileStill(work) ?? work());
+  /** Runs `work` while the containers that use these volumes cannot write. `except` is the id of a frozen one. */
+  async whileStill(volumes: readonly string[], work: () => Promise<void>, except = ""): Promise<void> {
+    const usersNow = (): Allocation[] =>
+      [...this.#allocations.values()].filter(
+        ({ id, record }) =>
+          id !== except &&
+          record?.spec.volumes.some((mount) => isVolume(mount) && volumes.includes(mount.name)),
+      );
+    // All callers freeze them in the same order, so that two never wait for each other.
+    const users = usersNow().sort((a, b) => (a.id < b.id ? -1 : 1));
+    await users.reduce((inner, user) => () => user.whileStill(inner), work)();
+    if (usersNow().some((user) => !users.includes(user) && hasSharedVolume(user.record?.spec)))
+      throw new GodwitError("unavailable", "another container began to use the volume meanwhile");
   }
 
   /**

@@ -14,6 +14,7 @@ import { findTarget, stayCheck, usualMode } from "../movable.ts";
 import { MoveLimits } from "../move-limits.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { PlannedUse } from "../placement/choose-node.ts";
+import { movesAsGroup } from "../../state/group-move.ts";
 
 const APART = "spread";
 
@@ -128,7 +129,8 @@ const moveApart = (
   if (rank === undefined || crowdOn(from) <= rank.least()) return undefined;
   if (usualMode(container) === MigrationMode.COLD || failuresOf(cluster, container) >= ATTEMPTS)
     return undefined;
-  if (stayCheck(cluster, seen, container, false) !== undefined) return undefined;
+  if (movesAsGroup(cluster, container) || stayCheck(cluster, seen, container, false) !== undefined)
+    return undefined;
   const to = findTarget(cluster, seen, container, { planned });
   if (to === undefined || crowdOn(to) >= crowdOn(from) || !limits.allows(from, to, 0)) return undefined;
   limits.add(from, to);

@@ -16,6 +16,7 @@ import { coreSecondsOf, MoveHistory, type MoveCost } from "./cost.ts";
 import type { HostForecasts } from "./forecasts.ts";
 import { loadOf, strainOf, type ContainerLoad, type LoadBook, type NodeLoad } from "./load.ts";
 import type { Effect, Simulation } from "./simulate.ts";
+import { movesAsGroup } from "../../state/group-move.ts";
 
 /** Number of the coldest nodes that are considered as targets. */
 const TARGETS_LOOKED_AT = 8;
@@ -306,6 +307,7 @@ class Chooser {
   /** Why the placement filters refuse the move. They cost more than all earlier checks, so they come last. */
   #refusal({ container, to }: Option): string | undefined {
     const { cluster, seen } = this.#inputs;
+    if (movesAsGroup(cluster, container)) return "tied to others by a shared volume";
     if (stayCheck(cluster, seen, container, false) !== undefined) return "not movable now";
     if (targetRefusals(cluster, seen, container, to.node).length > 0) return "refused by cooler nodes";
     const node = cluster.state.nodes[to.node];

@@ -6,7 +6,8 @@
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { MigrationMode, PlacementStrategy, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../../state/cluster.ts";
-import { demandOf, NO_CONTAINERS, type Demand, type Spot } from "../../state/fit/demand.ts";
+import { NO_CONTAINERS, type Demand, type Spot } from "../../state/fit/demand.ts";
+import { groupDemandOf } from "../../state/fit/group-demand.ts";
 import type { Filter } from "../../state/fit/filter.ts";
 import { filtersFor, firstBlocking } from "../../state/fit/fit.ts";
 import type { Rank } from "./keep-apart.ts";
@@ -52,7 +53,7 @@ const demandFor = (
   container: Container,
   { mode, needs = [], planned }: PlacementOptions,
 ): Demand =>
-  demandOf(cluster, container, {
+  groupDemandOf(cluster, container, {
     needs,
     planned: planned?.containers ?? NO_CONTAINERS,
     ...(mode === undefined ? {} : { mode }),

@@ -18,6 +18,7 @@ import { findTarget, stayCheck, usualMode } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import type { PlannedUse } from "./planned-use.ts";
 import { pinOf } from "./waiting-room.ts";
+import { movesAsGroup } from "../../state/group-move.ts";
 
 export interface RoomPlan {
   readonly node: string;
@@ -216,6 +217,7 @@ class Attempt {
 
   #depart(victim: Container): boolean {
     if (this.#failed.has(victim.id) || this.#sought >= VICTIMS_TRIED) return false;
+    if (movesAsGroup(this.#cluster, victim)) return false;
     if (stayCheck(this.#cluster, this.#seen, victim, false) !== undefined) return false;
     this.#sought += 1;
     const to = findTarget(this.#cluster, this.#seen, victim, { planned: this.#planned });

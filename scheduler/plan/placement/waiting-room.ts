@@ -62,7 +62,7 @@ const keyOf = (cluster: Cluster, container: Container, withLabels: boolean): str
     spec?.networking === undefined,
     container.addresses?.lan?.external,
     container.addresses?.links.some(({ address6 }) => address6 !== ""),
-    // No two containers have the same volumes.
+    // Its volumes decide where a container can go.
     spec?.volumes[0] === undefined ? undefined : container.id,
     ownZone(cluster, container),
     // The service may have rules about where its containers run.

@@ -26,6 +26,7 @@ import { abortMigrationOf, endMigration } from "../migrations/commands.ts";
 import { forgetCheckpointsOf, restoreCheck } from "../checkpoints/commands.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import { takeOverCheck, takeOverReplicas } from "../volumes/commands.ts";
+import { relocate } from "../volumes/sharers.ts";
 import { isWell } from "../../state/availability.ts";
 import { hasRun, isFenced, isHomeless, observeState } from "../../state/failover.ts";
 import { noteAttempt } from "../../state/jobs.ts";
@@ -46,13 +47,8 @@ import { targetCheck } from "../../state/move-check.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
-import {
-  carryVolumes,
-  createVolumesOf,
-  mountsCheck,
-  noteVolumesMade,
-  volumesOf,
-} from "../../state/volumes.ts";
+import { sharersOf, volumesWith } from "../../state/sharing.ts";
+import { carryVolumes, createVolumesOf, mountsCheck, noteVolumesMade } from "../../state/volumes.ts";
 import { rememberZone } from "../../state/zones.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
@@ -271,6 +267,9 @@ export const allocationPlaced = (
   const unfit =
     checkpointId === "" ? undefined : restoreCheck(cluster, placed.containerId, checkpointId, placed.node);
   if (unfit !== undefined) return unfit;
+  const [volumes, sharers] = isTakenOver
+    ? [volumesWith(cluster, container), sharersOf(cluster, container)]
+    : [[], []];
   reindex(cluster, container, () => {
     endBackupSeries(container);
     container.allocation = {
@@ -289,8 +288,9 @@ export const allocationPlaced = (
     settleLimits(cluster, container);
     endWaiting(cluster, container, atMs);
   });
-  if (isTakenOver) takeOverReplicas(cluster, volumesOf(cluster, container));
-  else carryVolumes(cluster, container);
+  takeOverReplicas(cluster, volumes, placed.node);
+  relocate(cluster, sharers, placed.node, atMs);
+  carryVolumes(cluster, container);
   return undefined;
 };
 

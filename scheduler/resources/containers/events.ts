@@ -6,6 +6,7 @@ import { formatTime } from "../../model/quantity.ts";
 import { changedSettings } from "../../model/spec-update.ts";
 import { containerName, event, type Events } from "../event.ts";
 import { abortedFor } from "../migrations/events.ts";
+import { sharersOf } from "../../state/sharing.ts";
 
 const HEALTHS: Partial<Record<HealthState, string>> = {
   [HealthState.HEALTHY]: "container.healthy",
@@ -54,11 +55,21 @@ export const events: Events = {
     const volume =
       replicaAtMs === undefined ? "" : `, with its volume as it was at ${formatTime(replicaAtMs)}`;
     const before = containers[containerId]?.allocation?.node;
-    if (before === undefined) return event("container.placed", name, `on ${node}${volume}`);
+    const container = replicaAtMs === undefined ? undefined : containers[containerId];
+    const along = (container === undefined ? [] : sharersOf(cluster, container))
+      .filter(({ removing }) => !removing)
+      .map((one) =>
+        event(
+          "container.failed-over",
+          containerName(cluster, one.id),
+          `${one.allocation?.node} → ${node}: together with ${name}${volume}`,
+        ),
+      );
+    if (before === undefined) return [event("container.placed", name, `on ${node}${volume}`), ...along];
     const at = formatTime(checkpoints[checkpointId]?.startedAtMs ?? 0);
     const how =
       checkpointId === "" ? "restarted from its image" : `restored from checkpoint ${checkpointId} of ${at}`;
-    return event("container.failed-over", name, `${before} → ${node}: ${how}${volume}`);
+    return [event("container.failed-over", name, `${before} → ${node}: ${how}${volume}`), ...along];
   },
   allocationObserved({ containerId, exitCode, health, message, node, state }, cluster) {
     const name = containerName(cluster, containerId);

@@ -7,6 +7,7 @@ import {
   type Container,
   type DataGivenUp,
   type FailoverSet,
+  type Migration,
   type NodeFenced,
   type NodeFenceSet,
 } from "../../../proto/gen/godwit/v1/log.ts";
@@ -15,6 +16,7 @@ import { unfencedStorage, whyItWaits } from "../../state/failover.ts";
 import { endMigration, isHeldBySource, isLostWithSource, returnToSource } from "../migrations/commands.ts";
 import { nameOf, reindex, reindexNode, type Cluster } from "../../state/cluster.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+import { movesWith } from "../../state/sharing.ts";
 
 export const nodeFenceSet = (cluster: Cluster, { node: name, fenceMs, fault }: NodeFenceSet): Outcome => {
   const node = cluster.state.nodes[name];
@@ -30,6 +32,23 @@ export const nodeFenceSet = (cluster: Cluster, { node: name, fenceMs, fault }: N
   node.fenceMs = fenceMs;
   node.fenceFault = fenceMs > 0 ? "" : fault;
   return undefined;
+};
+
+/**
+ * Whether a switched move stays open while its target is lost. A group returns to its source only if all of it may, and
+ * otherwise fails over if any of it may.
+ */
+export const waitsForTarget = (
+  cluster: Cluster,
+  migration: Migration,
+  goesOn: (container: Container) => boolean,
+): boolean => {
+  const moves = movesWith(cluster, migration);
+  const running = moves.filter(({ stoppedWith }) => stoppedWith === undefined);
+  const waits = (running.length > 0 ? running : moves)
+    .flatMap(({ containerId }) => cluster.state.containers[containerId] ?? [])
+    .map((container) => !goesOn(container));
+  return waits.includes(true) && (isHeldBySource(cluster, migration) || !waits.includes(false));
 };
 
 /**
@@ -56,10 +75,9 @@ export const endMovesOf = (
   for (const id of index.moving) {
     const migration = state.migrations[id];
     if (migration === undefined || (migration.from !== name && migration.to !== name)) continue;
-    const container = state.containers[migration.containerId];
     const isSwitched = migration.state === MigrationState.SWITCHED;
     // The container waits for the node that it belongs to, and so does its move.
-    if (isSwitched && migration.to === name && container !== undefined && !goesOn(container)) continue;
+    if (isSwitched && migration.to === name && waitsForTarget(cluster, migration, goesOn)) continue;
     const isReturned =
       migration.to === name &&
       isHeldBySource(cluster, migration) &&

@@ -10,7 +10,7 @@ import { whyItWaits } from "../../state/failover.ts";
 import { containerName, event, type EventDraft, type Events } from "../event.ts";
 import { isHeldBySource } from "../migrations/commands.ts";
 import { aborted, switchedTo } from "../migrations/events.ts";
-import { leavesFencedNode } from "./commands.ts";
+import { leavesFencedNode, waitsForTarget } from "./commands.ts";
 
 const notStartedElsewhere = (cluster: Cluster, node: string): EventDraft[] =>
   [...(cluster.index.onNode.get(node) ?? [])].flatMap((id) => {
@@ -30,14 +30,11 @@ export const events: Events = {
     return event("node.fence", node, fenceMs > 0 ? armed : fault || "open");
   },
   nodeFenced({ holdsWriters, node }, cluster) {
-    const undone = switchedTo(cluster, node).filter((migration) => {
-      const container = cluster.state.containers[migration.containerId];
-      return (
+    const undone = switchedTo(cluster, node).filter(
+      (migration) =>
         isHeldBySource(cluster, migration) &&
-        container !== undefined &&
-        leavesFencedNode(cluster, container, holdsWriters === true)
-      );
-    });
+        !waitsForTarget(cluster, migration, (one) => leavesFencedNode(cluster, one, holdsWriters === true)),
+    );
     return [
       event("node.fenced", node, "its containers are frozen; those that may run elsewhere are started there"),
       ...undone.map((migration) => aborted(migration, "the node was lost")),

@@ -9,7 +9,7 @@ import { allCopiedAtMs, whyOutOfReach } from "../../plan/volume-health.ts";
 import { wayOut } from "../../plan/volume-warnings.ts";
 import { nameOf, nextEpoch } from "../../state/cluster.ts";
 import { startHeldBack } from "../../state/held-back.ts";
-import { volumesOf } from "../../state/volumes.ts";
+import { sharersOf, volumesNeededBy } from "../../state/sharing.ts";
 import { replaceCheck } from "../checkpoints/commands.ts";
 import { Operations } from "../operations.ts";
 import { replicaFitCheck } from "../volumes/commands.ts";
@@ -36,7 +36,7 @@ export class FailoverOperations extends Operations {
     const { cluster } = this;
     if (this.isRequestDone) return;
     const container = cluster.state.containers[containerId];
-    const volumes = container === undefined ? [] : volumesOf(cluster, container);
+    const volumes = container === undefined ? [] : volumesNeededBy(cluster, container);
     const volume = volumes.find((one) => whyOutOfReach(cluster, this.seen, one) !== undefined);
     if (container !== undefined && volume !== undefined) {
       this.#checkReplicas(container, volume);
@@ -66,6 +66,12 @@ export class FailoverOperations extends Operations {
     const { cluster } = this;
     const { generation, name, node } = volume;
     const { id, restartGeneration } = container;
+    const sharer = sharersOf(cluster, container).find(({ desired }) => desired === DesiredState.RUNNING);
+    if (sharer !== undefined)
+      throw new GodwitError(
+        "refused",
+        `${nameOf(sharer)} shares a volume with ${nameOf(container)}: run "godwit stop ${nameOf(sharer)}" first`,
+      );
     await this.record(
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
     );
@@ -84,6 +90,11 @@ export class FailoverOperations extends Operations {
     const replicaAtMs = allCopiedAtMs(cluster, this.seen, container);
     const epoch = nextEpoch(container);
     await this.propose(command("volumeTakenOver", { name, generation, replicaAtMs, epoch }));
+    // Containers that share volumes arrive stopped.
+    if (container.desired !== DesiredState.RUNNING)
+      await this.record(
+        command("containerDesiredSet", { id, desired: DesiredState.RUNNING, restartGeneration }),
+      );
   }
 
   /** Sets whether containers of lost nodes are started elsewhere, for the whole cluster. */

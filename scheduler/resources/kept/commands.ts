@@ -9,7 +9,7 @@ import type { Cluster } from "../../state/cluster.ts";
 import { targetCheck } from "../../state/move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";
-import { volumesOf } from "../../state/volumes.ts";
+import { volumesOf } from "../../state/sharing.ts";
 
 const DEFAULT_SECONDS = 7 * 86_400;
 const LONGEST_SECONDS = 3_650 * 86_400;

@@ -1,8 +1,9 @@
-/** Commands of migrations: start, switch, end, and the return of a container to its source. */
+/** Commands of migrations that have started: switch, end, and the return of a container to its source. */
 
 import {
   AllocationState,
   MigrationState,
+  type Container,
   type DirectMovesSet,
   type Migration,
   type MigrationAborted,
@@ -10,20 +11,16 @@ import {
   type MigrationFinished,
   type MigrationLost,
   type MigrationReturned,
-  type MigrationStarted,
   type MigrationSwitched,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isId } from "../../../proto/contract/ids.ts";
-import { balanceCheck } from "../balancing/commands.ts";
-import { yieldCheck } from "../placement/commands.ts";
 import { isStolen } from "../../state/removed-hosts.ts";
-import { insertEnded, keptName, nameOf, reindex, type Cluster } from "../../state/cluster.ts";
+import { insertEnded, keptName, reindex, type Cluster } from "../../state/cluster.ts";
 import { followOrigin } from "../../state/evacuation.ts";
-import { leaveCheck, modeCheck, resolveMode, stoppedMoveCheck, targetCheck } from "../../state/move-check.ts";
+import { staysStopped } from "../../state/move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
-import { verificationOf, verifyCheck } from "../../state/verification.ts";
 import { carryVolumes } from "../../state/volumes.ts";
+import { movesWith } from "../../state/sharing.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
 const ENDED_MIGRATIONS_KEPT = 500;
@@ -55,8 +52,30 @@ const forgetOldest = (cluster: Cluster): void => {
   }
 };
 
-/** Ends a running or switched migration, which leaves the container free for the next one. */
+/** Returns why a move is aborted that goes along with one which is aborted for this reason. */
+export const abortedWith = ({ cancelRequested, containerName }: Migration, reason: string): string =>
+  cancelRequested ? reason : `${reason} (in the move of ${containerName}, which shares a volume with it)`;
+
+/**
+ * Ends a running or switched migration, which leaves the container free for the next one. Before the switch, that ends
+ * the moves of its whole group.
+ */
 export const endMigration = (
+  cluster: Cluster,
+  migration: Migration,
+  outcome: MigrationState,
+  error: string,
+  atMs: number,
+): void => {
+  for (const one of migration.state === MigrationState.RUNNING
+    ? movesWith(cluster, migration)
+    : [migration]) {
+    if (migration.errorCode !== undefined) one.errorCode = migration.errorCode;
+    endOne(cluster, one, outcome, one === migration ? error : abortedWith(migration, error), atMs);
+  }
+};
+
+const endOne = (
   cluster: Cluster,
   migration: Migration,
   outcome: MigrationState,
@@ -106,77 +125,6 @@ export const directMovesSet = ({ state }: Cluster, { enabled }: DirectMovesSet):
   return undefined;
 };
 
-export const migrationStarted = (
-  cluster: Cluster,
-  start: MigrationStarted,
-  { atMs }: ApplyContext,
-): Outcome => {
-  const { state, index } = cluster;
-  if (!isId(start.id)) return reject("invalid", `${start.id} is not a valid migration id`);
-  if (state.migrations[start.id] !== undefined)
-    return reject("exists", `there is a migration ${start.id} already`);
-  const container = state.containers[start.containerId];
-  if (container === undefined) return reject("not-found", `there is no container ${start.containerId}`);
-  const drain = state.nodes[start.from]?.drain;
-  const force = start.drainId !== "" && drain?.id === start.drainId && drain.force;
-  const mode = start.stopped ? MigrationMode.COLD : resolveMode(start.mode, container.spec?.migration);
-  if (mode === undefined)
-    return reject("refused", "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold");
-  const terms = { nodes: [start.from, start.to], mode, asked: start.verify };
-  const refused =
-    leaveCheck(cluster, container, force, start.stopped) ??
-    modeCheck(container, mode, force) ??
-    targetCheck(cluster, container, start.to, mode) ??
-    (start.stopped ? stoppedMoveCheck(cluster, start.to) : undefined) ??
-    verifyCheck(state, terms) ??
-    balanceCheck(cluster, start);
-  if (refused !== undefined) return refused;
-  const { forContainerId } = start;
-  const waiting = forContainerId === undefined ? undefined : state.containers[forContainerId];
-  if (forContainerId !== undefined) {
-    const stays = yieldCheck(container, waiting);
-    if (stays !== undefined) return stays;
-    if (!index.unplaced.has(forContainerId))
-      return reject("refused", `${forContainerId} has a node already and needs no room`);
-  }
-  const allocation = container.allocation;
-  if (allocation?.node !== start.from || start.epoch !== allocation.epoch + 1)
-    return reject("refused", `${nameOf(container)} has moved since this move was planned: try again`);
-  reindex(cluster, container, () => {
-    state.migrations[start.id] = {
-      id: start.id,
-      containerId: start.containerId,
-      containerName: nameOf(container),
-      from: start.from,
-      to: start.to,
-      epoch: start.epoch,
-      mode,
-      blackoutBudgetMs: start.blackoutBudgetMs,
-      state: MigrationState.RUNNING,
-      reason: start.reason,
-      error: "",
-      cancelRequested: false,
-      drainId: start.drainId,
-      startedAtMs: atMs,
-      switchedAtMs: 0,
-      endedAtMs: 0,
-      figures: undefined,
-      bandwidthBytesPerSecond: start.bandwidthBytesPerSecond,
-      ...(forContainerId === undefined ? {} : { forContainerId }),
-      ...(start.predicted === undefined ? {} : { predicted: start.predicted }),
-      ...(start.balance === undefined ? {} : { balance: start.balance }),
-      ...(start.returnId === undefined ? {} : { returnId: start.returnId }),
-      ...(start.stopped ? { stoppedWith: allocation.exitCode } : {}),
-      ...verificationOf(state, container.spec, terms),
-      ...(state.directMoves === true && { direct: true }),
-    };
-    container.migrationId = start.id;
-  });
-  index.moving.add(start.id);
-  if (waiting !== undefined) waiting.nominatedNode = start.from;
-  return undefined;
-};
-
 /**
  * Refuses to hand a container to a host that an operator has marked as stolen since the step was planned. A host that
  * is merely lost needs no such check, because the same planning rounds decide that, one after the other.
@@ -186,7 +134,21 @@ const stolenCheck = ({ state }: Cluster, node: string): Outcome =>
     ? reject("refused", `node ${node} is marked as stolen and cannot run containers`)
     : undefined;
 
-/** The switch: gives the container to the target. No other command does this. */
+/** Returns the container of a move, if it is where the move has put it or found it. */
+const containerOn = (
+  { state }: Cluster,
+  { containerId, id }: Migration,
+  node: string,
+  epoch: number,
+): Container | undefined => {
+  const container = state.containers[containerId];
+  const { allocation, migrationId } = container ?? {};
+  return migrationId === id && allocation?.node === node && allocation.epoch === epoch
+    ? container
+    : undefined;
+};
+
+/** The switch: gives the container, and its whole group, to the target. No other command does this. */
 export const migrationSwitched = (
   cluster: Cluster,
   { id }: MigrationSwitched,
@@ -198,14 +160,17 @@ export const migrationSwitched = (
   if (migration.cancelRequested) return reject("refused", `migration ${id} is being cancelled`);
   const stolen = stolenCheck(cluster, migration.to);
   if (stolen !== undefined) return stolen;
+  const moves = movesWith(cluster, migration);
+  if (moves.some((one) => containerOn(cluster, one, one.from, one.epoch - 1) === undefined))
+    return reject("refused", `migration ${id} no longer fits its container`);
+  for (const one of moves) switchOne(cluster, one, atMs);
+  return undefined;
+};
+
+const switchOne = (cluster: Cluster, migration: Migration, atMs: number): void => {
   const container = cluster.state.containers[migration.containerId];
   const allocation = container?.allocation;
-  if (
-    container?.migrationId !== id ||
-    allocation?.node !== migration.from ||
-    allocation.epoch + 1 !== migration.epoch
-  )
-    return reject("refused", `migration ${id} no longer fits its container`);
+  if (container === undefined || allocation === undefined) return;
   reindex(cluster, container, () => {
     container.allocation = {
       node: keptName(cluster, migration.to),
@@ -224,8 +189,7 @@ export const migrationSwitched = (
     migration.switchedAtMs = atMs;
   });
   followOrigin(cluster, container, migration);
-  carryVolumes(cluster, container);
-  return undefined;
+  carryVolumes(cluster, container, migration.group?.volumes);
 };
 
 export const migrationAborted = (
@@ -242,18 +206,27 @@ export const migrationAborted = (
   return undefined;
 };
 
-/** Whether the source of a switched migration still has its frozen copy, as far as the log shows. */
-export const isHeldBySource = ({ state }: Cluster, migration: Migration): boolean =>
-  migration.state === MigrationState.SWITCHED &&
-  state.nodes[migration.from] !== undefined &&
-  state.containers[migration.containerId]?.allocation?.state === AllocationState.STARTING;
+/**
+ * Whether the source of a switched migration still has its frozen copy, as far as the log shows. In a group, that must
+ * hold for all: once one has run on the target, only that has the volumes' files.
+ */
+export const isHeldBySource = (cluster: Cluster, migration: Migration): boolean =>
+  cluster.state.nodes[migration.from] !== undefined &&
+  movesWith(cluster, migration).every(({ containerId, group, state, stoppedWith }) => {
+    const container = cluster.state.containers[containerId];
+    const isIdle = group !== undefined && stoppedWith !== undefined;
+    if (container === undefined) return isIdle;
+    const hasNotRun =
+      container.allocation?.state === AllocationState.STARTING || (isIdle && staysStopped(container));
+    return state === MigrationState.SWITCHED && hasNotRun;
+  });
 
 /** Whether the container still needs memory that only its source has. */
 export const isLostWithSource = ({ mode, state }: Migration): boolean =>
   mode === MigrationMode.POSTCOPY && state === MigrationState.SWITCHED;
 
 /**
- * Gives a switched container back to its source; this is the only way back after the switch. The new epoch is
+ * Gives a switched container and its group back to the source; this is the only way back after the switch. The new epoch is
  * above the target's, so the target can never run the container.
  */
 export const returnToSource = (
@@ -262,16 +235,23 @@ export const returnToSource = (
   reason: string,
   atMs: number,
 ): Outcome => {
-  const { epoch, from, id, to } = migration;
-  const container = cluster.state.containers[migration.containerId];
-  const allocation = container?.allocation;
+  const { from, group, id } = migration;
+  const moves = movesWith(cluster, migration).filter(({ state }) => state === MigrationState.SWITCHED);
   if (
-    container?.migrationId !== id ||
-    allocation?.node !== to ||
-    allocation.epoch !== epoch ||
-    cluster.state.nodes[from] === undefined
+    moves.some((one) => containerOn(cluster, one, one.to, one.epoch) === undefined) ||
+    cluster.state.nodes[from] === undefined ||
+    (group !== undefined && !isHeldBySource(cluster, migration))
   )
     return reject("refused", `migration ${id} no longer fits its container`);
+  for (const one of moves) returnOne(cluster, one, reason, atMs);
+  return undefined;
+};
+
+const returnOne = (cluster: Cluster, migration: Migration, reason: string, atMs: number): void => {
+  const { epoch, from } = migration;
+  const container = cluster.state.containers[migration.containerId];
+  const allocation = container?.allocation;
+  if (container === undefined || allocation === undefined) return;
   reindex(cluster, container, () => {
     container.allocation = {
       ...allocation,
@@ -283,9 +263,8 @@ export const returnToSource = (
     };
   });
   followOrigin(cluster, container, migration);
-  carryVolumes(cluster, container);
+  carryVolumes(cluster, container, migration.group?.volumes);
   endMigration(cluster, migration, MigrationState.ABORTED, reason, atMs);
-  return undefined;
 };
 
 export const migrationReturned = (
@@ -335,6 +314,6 @@ export const migrationCancelRequested = (cluster: Cluster, { id }: MigrationCanc
   const migration = find(cluster, id);
   if (migration === undefined) return missing(id);
   if (migration.state !== MigrationState.RUNNING) return tooLate(migration);
-  migration.cancelRequested = true;
+  for (const one of movesWith(cluster, migration)) one.cancelRequested = true;
   return undefined;
 };

@@ -5,7 +5,9 @@ import { MigrationState, type Migration } from "../../../proto/gen/godwit/v1/log
 import type { Cluster } from "../../state/cluster.ts";
 import { forecastText } from "../balancing/events.ts";
 import { type Describe, containerName, event, type EventDraft, type Events } from "../event.ts";
-import { isLostWithSource } from "./commands.ts";
+import { abortedWith, isLostWithSource } from "./commands.ts";
+import { startsAlong } from "./start.ts";
+import { movesWith } from "../../state/sharing.ts";
 
 export const aborted = ({ containerName, from, id, to }: Migration, reason: string): EventDraft =>
   event("migration.aborted", containerName, `${id} ${from} → ${to}: ${reason}; it stays on ${from}`);
@@ -13,10 +15,16 @@ export const aborted = ({ containerName, from, id, to }: Migration, reason: stri
 export const lost = ({ containerName, from, id, to }: Migration, reason: string): EventDraft =>
   event("migration.lost", containerName, `${id} ${from} → ${to}: ${reason}; it cannot continue on ${to}`);
 
-/** Returns the event of a command that aborts the container's move, if one is running. */
-export const abortedFor = ({ state }: Cluster, containerId: string, reason: string): EventDraft[] => {
+const allAborted = (cluster: Cluster, migration: Migration, reason: string): EventDraft[] =>
+  movesWith(cluster, migration)
+    .filter(({ state }) => state === migration.state)
+    .map((one) => aborted(one, one === migration ? reason : abortedWith(migration, reason)));
+
+/** Returns the events of a command that aborts the container's move, if one is running. */
+export const abortedFor = (cluster: Cluster, containerId: string, reason: string): EventDraft[] => {
+  const { state } = cluster;
   const migration = state.migrations[state.containers[containerId]?.migrationId ?? ""];
-  return migration?.state === MigrationState.RUNNING ? [aborted(migration, reason)] : [];
+  return migration?.state === MigrationState.RUNNING ? allAborted(cluster, migration, reason) : [];
 };
 
 /** The reason may be the target's error or the source's report of it, so the words can stand anywhere. */
@@ -42,26 +50,33 @@ export const switchedTo = (cluster: Cluster, node: string): Migration[] =>
 
 const ofMigration =
   <V extends { readonly id: string }>(
-    describe: (migration: Migration, value: V) => EventDraft | EventDraft[],
+    describe: (migration: Migration, value: V, cluster: Cluster) => EventDraft | EventDraft[],
   ): Describe<V> =>
-  (value, { state }) => {
-    const migration = state.migrations[value.id];
-    return migration === undefined ? [] : describe(migration, value);
+  (value, cluster) => {
+    const migration = cluster.state.migrations[value.id];
+    return migration === undefined ? [] : describe(migration, value, cluster);
   };
 
 export const events: Events = {
-  migrationStarted({ balance, containerId, from, id, reason, to }, cluster) {
+  migrationStarted(start, cluster) {
+    const { balance, from, reason, to } = start;
     const why = balance === undefined ? reason : `${reason}: ${forecastText(from, to, balance)}`;
-    return event("migration.started", containerName(cluster, containerId), `${id} ${from} → ${to} (${why})`);
+    const container = cluster.state.containers[start.containerId];
+    return [start, ...(container === undefined ? [] : startsAlong(cluster, container, start))].map(
+      ({ containerId, id }) =>
+        event("migration.started", containerName(cluster, containerId), `${id} ${from} → ${to} (${why})`),
+    );
   },
-  migrationSwitched: ofMigration(({ containerName, id, to }) =>
-    event("migration.switched", containerName, `${id}: now belongs to ${to}`),
+  migrationSwitched: ofMigration((migration, _, cluster) =>
+    movesWith(cluster, migration).map(({ containerName, id, to }) =>
+      event("migration.switched", containerName, `${id}: now belongs to ${to}`),
+    ),
   ),
-  migrationAborted: ofMigration((migration, { reason }) => [
-    aborted(migration, reason),
+  migrationAborted: ofMigration((migration, { reason }, cluster) => [
+    ...allAborted(cluster, migration, reason),
     ...damaged(migration, reason),
   ]),
-  migrationReturned: ofMigration((migration, { reason }) => aborted(migration, reason)),
+  migrationReturned: ofMigration((migration, { reason }, cluster) => allAborted(cluster, migration, reason)),
   migrationLost: ofMigration((migration, { reason }) => lost(migration, reason)),
   migrationFinished: ofMigration(({ containerName, from, id, to }, { figures }) => {
     const message = `${id} ${from} → ${to}: blackout ${Math.round(figures?.blackoutMs ?? 0)} ms of ${Math.round(figures?.totalMs ?? 0)} ms${figures?.verified ? ", verified" : ""}`;

@@ -8,8 +8,10 @@ import { command } from "../../plan/command.ts";
 import { chooseStoppedTarget, chooseTarget, stayCheck, targetRefusals } from "../../plan/movable.ts";
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { nameOf } from "../../state/cluster.ts";
+import { companionsCheck } from "../../state/group-move.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { leaveCheck, resolveMode, staysStopped, stoppedMoveCheck } from "../../state/move-check.ts";
+import { sharersOf } from "../../state/sharing.ts";
 import { verificationOf, verifyCheck, type Verification, verifyMovesSet } from "../../state/verification.ts";
 import { allow, Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
@@ -20,10 +22,10 @@ import {
   migrationFinished,
   migrationLost,
   migrationReturned,
-  migrationStarted,
   migrationSwitched,
 } from "./commands.ts";
 import { events } from "./events.ts";
+import { migrationStarted } from "./start.ts";
 
 export interface MoveRequest {
   readonly containerId: string;
@@ -89,6 +91,11 @@ export class MigrationOperations extends Operations {
     };
   }
 
+  /** Returns the names of the containers that move with this one, because they share volumes. */
+  goingAlong(containerId: string): string[] {
+    return sharersOf(this.cluster, knownContainer(this.cluster, containerId)).map(nameOf);
+  }
+
   #planStoppedMove(container: Container, request: MoveRequest): MovePlan {
     const [cluster, seen, mode] = [this.cluster, this.seen, MigrationMode.COLD];
     if (resolveMode(request.mode, MigrationPolicy.COLD) !== mode)
@@ -97,7 +104,7 @@ export class MigrationOperations extends Operations {
         `${nameOf(container)} is stopped, so it cannot be moved live: leave out --mode`,
       );
     this.requires(SINCE.v0_3);
-    allow(leaveCheck(cluster, container, false, true));
+    allow(leaveCheck(cluster, container, false, true) ?? companionsCheck(cluster, container, mode, false));
     const from = container.allocation?.node ?? "";
     const to = this.#target(
       seen,

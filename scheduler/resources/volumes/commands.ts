@@ -4,7 +4,7 @@ import { foreignName, isFullName } from "../../../proto/contract/full-names.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { isId, isName } from "../../../proto/contract/ids.ts";
 import { featureOfVolume } from "../../../proto/contract/volumes.ts";
-import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { type Container, type Node, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
   Volume,
@@ -17,14 +17,17 @@ import { formatBytes } from "../../model/quantity.ts";
 import { checkVolumeName, checkVolumeSettings } from "../../model/volume-check.ts";
 import { unpromisedDisk } from "../../state/capacity.ts";
 import { type Cluster, indexVolume, nameOf } from "../../state/cluster.ts";
-import { demandOf } from "../../state/fit/demand.ts";
+import { type Demand, demandOf } from "../../state/fit/demand.ts";
 import { obstaclesOf, spotOf } from "../../state/fit/fit.ts";
+import { jointDemand } from "../../state/fit/group-demand.ts";
 import { missingFeatures } from "../../state/host-match.ts";
 import { disown } from "../../state/ownership.ts";
 import { volumeQuotaCheck } from "../../state/quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
-import { changeVolume, movingCheck, replicaCheck, userOf, volumesOf } from "../../state/volumes.ts";
+import { migrationOf, sharersOf, userOf, volumesBeside, volumesNeededBy } from "../../state/sharing.ts";
+import { carriedCheck, changeVolume, movingCheck, replicaCheck } from "../../state/volumes.ts";
 import { zoneOf } from "../../state/zones.ts";
+import { sharersWaitCheck } from "./sharers.ts";
 
 export const noSuchVolume = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
 
@@ -106,11 +109,9 @@ export const volumeChangeCheck = (
   const volume = cluster.state.volumes[change.name];
   if (volume === undefined) return noSuchVolume(change.name);
   const { copies = volume.copies, fileSystem, sizeBytes = volume.sizeBytes } = change;
-  const user = userOf(cluster, volume);
-  if (user !== undefined && user.migrationId !== "")
-    return reject("refused", `${nameOf(user)} is being moved: try again after the move`);
-  const others = user === undefined ? [] : volumesOf(cluster, user).filter((one) => one !== volume);
+  const others = volumesBeside(cluster, volume).filter((one) => one !== volume);
   const refused =
+    carriedCheck(cluster, volume) ??
     movingCheck(volume) ??
     outcomeOf(() => checkVolumeSettings({ copies, fileSystem, sizeBytes })) ??
     replicaCheck(cluster, [{ ...volume, copies }, ...others]);
@@ -162,6 +163,8 @@ export const volumeRemoved = (cluster: Cluster, { name }: VolumeRemoved): Outcom
   const user = userOf(cluster, volume);
   if (user !== undefined)
     return reject("refused", `${name} is used by ${nameOf(user)}: remove that container first`);
+  const carried = carriedCheck(cluster, volume);
+  if (carried !== undefined) return carried;
   indexVolume(cluster, volume, -1);
   delete cluster.state.volumes[name];
   disown(cluster, volume.project, { kind: "volume", name });
@@ -175,7 +178,7 @@ export const newReplicaCheck = (cluster: Cluster, volume: Volume, node: string):
   // While the volume's own node is away, the present replica may be all that is left of it.
   if (
     cluster.state.nodes[volume.node]?.state !== NodeState.READY ||
-    userOf(cluster, volume)?.migrationId ||
+    migrationOf(cluster, volume) ||
     volume.move
   )
     return reject("refused", `${volume.name} cannot be copied now`);
@@ -192,31 +195,41 @@ export const volumeReplicaSet = (cluster: Cluster, { name, node }: VolumeReplica
   return refused;
 };
 
-/** Returns why the container could not continue with the replicas on this node. */
+/** Returns why the container and its sharers could not continue with the replicas on this node. */
 export const replicaFitCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
   const node = cluster.state.nodes[name];
   if (node === undefined) return noSuchNode(name);
-  const volumes = volumesOf(cluster, container);
+  const volumes = volumesNeededBy(cluster, container);
   if (volumes.length === 0 || volumes.some(({ replicaNode }) => replicaNode !== name))
     return reject("refused", `node ${name} has no replica for ${nameOf(container)}`);
-  const demand = { ...demandOf(cluster, container, { mode: MigrationMode.COLD }), volumes: [] };
+  return restartCheck(cluster, container, name, node);
+};
+
+/** Returns why the container and its sharers could not start on a node that has their volumes. */
+export const restartCheck = (cluster: Cluster, container: Container, name: string, node: Node): Outcome => {
+  const coldDemand = (one: Container): Demand => demandOf(cluster, one, { mode: MigrationMode.COLD });
+  const sharers = sharersOf(cluster, container).filter(({ removing }) => !removing);
+  const demand = { ...jointDemand(coldDemand(container), sharers.map(coldDemand)), volumes: [] };
   const [obstacle] = obstaclesOf(demand, spotOf(cluster, name, node));
   return obstacle === undefined ? undefined : reject(obstacle.code, obstacle.message);
 };
 
 /** Returns why a container that has lost its node cannot continue with the replicas on this one. */
 export const takeOverCheck = (cluster: Cluster, container: Container, name: string): Outcome => {
-  const [volume] = volumesOf(cluster, container);
+  const [volume] = volumesNeededBy(cluster, container);
   return volume !== undefined && cluster.state.nodes[volume.node]?.state === NodeState.READY
     ? reject("refused", `${volume.name} is on ${volume.node}, which is not lost`)
-    : replicaFitCheck(cluster, container, name);
+    : (replicaFitCheck(cluster, container, name) ?? sharersWaitCheck(cluster, container));
 };
 
-/** Promotes the replicas to volumes. The files on their former node are out of date from now on. */
-export const takeOverReplicas = (cluster: Cluster, volumes: readonly Volume[]): void => {
+/**
+ * Promotes the replicas on this node to volumes; one that was never used begins empty there. The files on their former
+ * node are out of date from now on.
+ */
+export const takeOverReplicas = (cluster: Cluster, volumes: readonly Volume[], node: string): void => {
   for (const volume of volumes)
     changeVolume(cluster, volume, {
-      node: volume.replicaNode,
+      node,
       replicaNode: "",
       generation: volume.generation + 1,
     });

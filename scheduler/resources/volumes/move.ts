@@ -6,7 +6,8 @@ import type { Volume, VolumeMoveBegun, VolumeMoveEnded } from "../../../proto/ge
 import { holderCheck, noSuchVolume } from "./commands.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
-import { changeVolume, movingCheck, userOf } from "../../state/volumes.ts";
+import { userOf } from "../../state/sharing.ts";
+import { carriedCheck, changeVolume, movingCheck } from "../../state/volumes.ts";
 import { zoneOf } from "../../state/zones.ts";
 
 /** Returns why the node cannot take the volume; undefined means that it can. */
@@ -41,7 +42,10 @@ export function volumeMoveBegun(cluster: Cluster, { drainId, id, name, node }: V
   const drain = drainId === undefined ? undefined : cluster.state.nodes[volume.node]?.drain;
   if (drain?.id !== drainId || (drain !== undefined && drain.outcome !== ""))
     return reject("refused", `the node of ${name} is not being drained`);
-  const refused = movingCheck(volume) ?? moveCheck(cluster, volume, node, drain !== undefined);
+  const refused =
+    movingCheck(volume) ??
+    moveCheck(cluster, volume, node, drain !== undefined) ??
+    carriedCheck(cluster, volume);
   if (refused !== undefined) return refused;
   drain?.all?.moves.push({ name, to: node });
   const move = { id, formerReplicaNode: volume.replicaNode };

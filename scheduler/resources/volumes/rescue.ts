@@ -2,29 +2,36 @@
 
 import { foreignName, isFullName } from "../../../proto/contract/full-names.ts";
 import { isId } from "../../../proto/contract/ids.ts";
+import { hasSharedVolume } from "../../../proto/contract/volumes.ts";
 import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { Volume, type VolumeRestored, type VolumeTakenOver } from "../../../proto/gen/godwit/v1/volume.ts";
 import { checkVolumeName, checkVolumeSettings } from "../../model/volume-check.ts";
 import { beginOn, replaceCheck } from "../checkpoints/commands.ts";
-import { diskCheck, noSuchVolume, replicaFitCheck, takeOverReplicas } from "./commands.ts";
-import { type Cluster, indexVolume, nameOf } from "../../state/cluster.ts";
-import { demandOf } from "../../state/fit/demand.ts";
-import { obstaclesOf, spotOf } from "../../state/fit/fit.ts";
+import { diskCheck, noSuchVolume, replicaFitCheck, restartCheck, takeOverReplicas } from "./commands.ts";
+import { relocate } from "./sharers.ts";
+import { type Cluster, indexVolume, nameOf, nextEpoch } from "../../state/cluster.ts";
 import { volumeQuotaCheck } from "../../state/quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
-import { movingCheck, replicaCheck, userOf, volumesOf } from "../../state/volumes.ts";
+import { userOf, usersBeside, usersOf, volumesWith } from "../../state/sharing.ts";
+import { carriedCheck, movingCheck, replicaCheck } from "../../state/volumes.ts";
 
 const readyCheck = ({ state }: Cluster, node: string): Outcome => {
   if (state.nodes[node] === undefined) return noSuchNode(node);
   return state.nodes[node].state === NodeState.READY ? undefined : reject("refused", `node ${node} is lost`);
 };
 
+/** Returns why the files under these containers cannot be replaced: one of them may still run. */
+const allEndedCheck = (cluster: Cluster, containers: readonly Container[]): Outcome =>
+  containers.map((one) => replaceCheck(cluster, one, nextEpoch(one))).find(Boolean);
+
 /** Returns why the container cannot have this volume in place of its present one of that name. */
 function userCheck(cluster: Cluster, user: Container, volume: Volume, epoch: number): Outcome {
   const { name, node } = volume;
-  const others = volumesOf(cluster, user).filter((one) => one.name !== name);
-  const refused = replaceCheck(cluster, user, epoch) ?? replicaCheck(cluster, [volume, ...others]);
+  const others = volumesWith(cluster, user).filter((one) => one.name !== name);
+  const refused =
+    replaceCheck(cluster, user, epoch) ??
+    allEndedCheck(cluster, usersOf(cluster, volume)) ??
+    replicaCheck(cluster, [volume, ...others]);
   const there = cluster.state.nodes[node];
   if (refused !== undefined || there === undefined || user.allocation?.node === node) return refused;
   if (others.length > 0)
@@ -32,9 +39,7 @@ function userCheck(cluster: Cluster, user: Container, volume: Volume, epoch: num
       "refused",
       `these files are on ${node}, and the other volumes of ${nameOf(user)} are not: move it there first, or use --name`,
     );
-  const demand = { ...demandOf(cluster, user, { mode: MigrationMode.COLD }), volumes: [] };
-  const [obstacle] = obstaclesOf(demand, spotOf(cluster, node, there));
-  return obstacle === undefined ? undefined : reject(obstacle.code, obstacle.message);
+  return restartCheck(cluster, user, node, there);
 }
 
 export function volumeRestored(
@@ -63,12 +68,18 @@ export function volumeRestored(
     readyCheck(cluster, node) ??
     (present === undefined ? undefined : movingCheck(present)) ??
     (user === undefined ? undefined : userCheck(cluster, user, volume, epoch)) ??
+    carriedCheck(cluster, volume) ??
     volumeQuotaCheck(cluster, project, { bytes: sizeBytes - freedBytes, volumes: present ? 0 : 1 }) ??
     diskCheck(cluster, node, sizeBytes - (isThere ? freedBytes : 0));
   if (refused !== undefined) return refused;
   if (present !== undefined) indexVolume(cluster, present, -1);
   indexVolume(cluster, (cluster.state.volumes[name] = volume), 1);
-  if (user !== undefined && user.allocation?.node !== node) beginOn(cluster, user, { node, epoch, atMs });
+  const elsewhere = usersOf(cluster, volume).filter(
+    ({ allocation }) => allocation && allocation.node !== node,
+  );
+  if (hasSharedVolume(user?.spec)) relocate(cluster, elsewhere, node, atMs);
+  else if (user !== undefined && user.allocation?.node !== node)
+    beginOn(cluster, user, { node, epoch, atMs });
   return undefined;
 }
 
@@ -82,15 +93,21 @@ export function volumeTakenOver(
   const { replicaNode: node } = volume;
   if (volume.generation !== generation || node === "")
     return reject("refused", `${name} has no such replica any more`);
-  const user = userOf(cluster, volume);
+  const user = userOf(cluster, volume) ?? usersBeside(cluster, volume)[0];
+  const sharers = hasSharedVolume(user?.spec)
+    ? usersBeside(cluster, volume).filter(({ allocation, removing }) => allocation !== undefined && !removing)
+    : undefined;
   const refused =
     movingCheck(volume) ??
     readyCheck(cluster, node) ??
     (user === undefined
       ? undefined
-      : (replaceCheck(cluster, user, epoch) ?? replicaFitCheck(cluster, user, node)));
+      : ((sharers === undefined ? replaceCheck(cluster, user, epoch) : allEndedCheck(cluster, sharers)) ??
+        replicaFitCheck(cluster, user, node)));
   if (refused !== undefined) return refused;
-  if (user !== undefined) beginOn(cluster, user, { node, epoch, atMs });
-  takeOverReplicas(cluster, user === undefined ? [volume] : volumesOf(cluster, user));
+  const volumes = user === undefined ? [volume] : volumesWith(cluster, user);
+  if (sharers !== undefined) relocate(cluster, sharers, node, atMs);
+  else if (user !== undefined) beginOn(cluster, user, { node, epoch, atMs });
+  takeOverReplicas(cluster, volumes, node);
   return undefined;
 }

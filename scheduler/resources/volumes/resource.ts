@@ -12,8 +12,9 @@ import { unpromisedDisk } from "../../state/capacity.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { missingFeatures } from "../../state/host-match.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { userOf } from "../../state/volumes.ts";
-import { Operations } from "../operations.ts";
+import { userOf, usersBeside, usersOf } from "../../state/sharing.ts";
+import { carriedCheck } from "../../state/volumes.ts";
+import { allow, Operations } from "../operations.ts";
 import { holderCheck, volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./commands.ts";
 import { events } from "./events.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./move.ts";
@@ -88,7 +89,7 @@ export class VolumeOperations extends Operations {
       return 0;
     }
     const replicaAtMs = this.copiedAtMs(name);
-    if (replicaAtMs === 0 || volume.replicaNode !== node || this.userOf(name) !== undefined)
+    if (replicaAtMs === 0 || volume.replicaNode !== node || usersBeside(cluster, volume).length > 0)
       throw new GodwitError("refused", `${why}: ${wayOut(cluster, seen, volume)}`);
     const taken = { name, generation: volume.generation, replicaAtMs, epoch: 0 };
     this.requires(SINCE.v0_3);
@@ -105,9 +106,14 @@ export class VolumeOperations extends Operations {
     await this.propose(command("volumeRemoved", { name }));
   }
 
-  /** Returns the id of the container that uses the volume. */
-  userOf(name: string): string | undefined {
-    return this.cluster.index.volumes.users.get(name);
+  /** Returns the ids of the containers that use the volume, in the order of their names. */
+  usersOf(name: string): string[] {
+    return usersOf(this.cluster, { name }).map(({ id }) => id);
+  }
+
+  /** Throws while a container's move takes the volume along. */
+  checkNotCarried(name: string): void {
+    allow(carriedCheck(this.cluster, { name }));
   }
 
   /** Returns the time of the last update of the volume's replica; 0 means that no complete replica is known. */

@@ -23,7 +23,8 @@ import { labelText, matchText } from "../../model/labels.ts";
 import { imageOf } from "../image-of.ts";
 import { limitsOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
-import { volumesOf, volumesToCreate } from "../volumes.ts";
+import { migrationOf, volumesOf, volumesWith } from "../sharing.ts";
+import { volumesToCreate } from "../volumes.ts";
 import { ownZone } from "../zones.ts";
 import { spreadDemandsOf, type SpreadDemand } from "./spread-demand.ts";
 
@@ -61,6 +62,8 @@ export interface Demand {
   /** The trust zone that the container must stay in; undefined means any. */
   readonly zone: string | undefined;
   readonly volumes: readonly Volume[];
+  /** Name of one of them that other containers are taking to another node. */
+  readonly leavingVolume: string | undefined;
 }
 
 /**
@@ -140,7 +143,10 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
   const volumes =
     spec?.volumes[0] === undefined
       ? NO_VOLUMES
-      : [...volumesOf(cluster, container), ...volumesToCreate(cluster, container)];
+      : [
+          ...new Set([...volumesOf(cluster, container), ...volumesWith(cluster, container)]),
+          ...volumesToCreate(cluster, container),
+        ];
   return {
     container,
     limits: limitsOf(container),
@@ -175,6 +181,10 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfConnectivity(cluster.state.connectivity),
     ],
     volumes,
+    leavingVolume:
+      container.migrationId === ""
+        ? volumes.find((one) => migrationOf(cluster, one) !== undefined)?.name
+        : undefined,
     zone: ownZone(cluster, container),
   };
 };

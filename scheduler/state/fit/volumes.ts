@@ -5,7 +5,16 @@ import { diskOf } from "../capacity.ts";
 import type { Demand, Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";
 
-function obstacles({ limits, source, volumes }: Demand, { name, node, use }: Spot): Obstacle[] {
+function obstacles(
+  { leavingVolume, limits, source, volumes }: Demand,
+  { name, node, use }: Spot,
+): Obstacle[] {
+  if (leavingVolume !== undefined && source === undefined) {
+    const what = `wait until the volume ${leavingVolume} has moved`;
+    return [
+      { code: "refused", message: `node ${name} must ${what}`, one: `must ${what}`, many: `must ${what}` },
+    ];
+  }
   const absent = volumes.filter((volume) => volume.node !== name);
   // Only a move takes volumes along. A container that starts must go where they are.
   const fixed = source === undefined ? absent.find((volume) => volume.node !== "") : undefined;

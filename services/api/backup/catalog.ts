@@ -56,6 +56,7 @@ export function tagsOf(backup: BackupInfo, part: string): string[] {
       `identity=${backup.identity}`,
       ...(backup.project === undefined ? [] : [`project=${backup.project}`]),
       ...backup.volumes.map((name) => `volume=${name}`),
+      ...backup.sharedVolumes.map((name) => `shared=${name}`),
       ...(backup.scheduled ? [SCHEDULED] : []),
     );
   return tags;
@@ -95,6 +96,7 @@ function backupOf(id: string, parts: readonly ResticSnapshot[], isWhole: boolean
     identity: valueOf(manifest, "identity"),
     project: valueOf(manifest, "project") || undefined,
     volumes,
+    sharedVolumes: valuesOf(manifest, "shared"),
     verifiedAtMs: Number(valueOf(verdict, "at")) || 0,
     damage:
       missing === undefined

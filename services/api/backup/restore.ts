@@ -5,7 +5,7 @@ import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { RestoreBackupRequest } from "../../../proto/gen/godwit/v1/backup.ts";
-import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Image, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { addImageTo } from "../access/images.ts";
 import { demand } from "../access/scope.ts";
 import { importImage } from "../image/import.ts";
@@ -61,12 +61,26 @@ export async function addRestoredImage(
   return { name, isNew };
 }
 
+/** Returns the shared volumes that exist already. Another container's restore may have brought them back. */
+export const sharedAndPresent = (
+  { scheduler }: Pick<Copying, "scheduler">,
+  mounts: readonly VolumeMount[],
+): VolumeMount[] =>
+  mounts.filter(({ name, shared }) => shared && scheduler.state().volumes[name]?.importing === false);
+
+export const keptWords = (kept: readonly VolumeMount[]): string[] =>
+  kept.map(
+    ({ name }) =>
+      `the shared volume ${name} exists, so it keeps its files and does not get those of the backup`,
+  );
+
+/** Returns notices about what was not restored. */
 export async function restoreBackup(
   { scheduler, settings, volumes }: Copying,
   reader: BackupReader,
   request: RestoreBackupRequest,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string[]> {
   const saved = await reader.spec();
   const project = projectOfSpec(saved);
   demand(project, "run");
@@ -75,7 +89,10 @@ export async function restoreBackup(
   const state = scheduler.state();
   if (Object.values(state.containers).some(({ spec }) => spec?.name === name))
     throw new GodwitError("exists", `there is a container named ${name} already: remove it, or use --name`);
-  const taken = mounts.find((mount) => isVolume(mount) && Object.hasOwn(state.volumes, mount.name));
+  const kept = name === saved.name ? sharedAndPresent({ scheduler }, mounts) : [];
+  const taken = mounts.find(
+    (mount) => isVolume(mount) && !kept.includes(mount) && Object.hasOwn(state.volumes, mount.name),
+  );
   if (taken !== undefined)
     throw new GodwitError(
       "exists",
@@ -89,7 +106,7 @@ export async function restoreBackup(
       const parts = saved.volumes.map(volumePart);
       await volumes.fillFor(
         spec,
-        (at) => reader.part(parts[at] ?? ""),
+        (at) => (kept.some((one) => one === mounts[at]) ? undefined : reader.part(parts[at] ?? "")),
         signal,
         async () => {
           await scheduler.containers.create(spec);
@@ -102,4 +119,5 @@ export async function restoreBackup(
     }
   }
   await withImageOf({ scheduler, settings }, reader, `restored/${name}`, create, signal);
+  return keptWords(kept);
 }

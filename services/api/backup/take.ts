@@ -35,6 +35,7 @@ export async function takeBackup(
   };
   backup.identity = identity();
   backup.volumes = own.map(({ name }) => name);
+  backup.sharedVolumes = own.filter(({ shared }) => shared).map(({ name }) => name);
   const sums: { [part: string]: string } = {};
   async function* counted(
     part: string,

@@ -5,7 +5,7 @@
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { hasSharedVolume, isOwnVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { SavedJob, SavedService } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Node, RestoredReplica } from "../../../proto/gen/godwit/v1/log.ts";
@@ -18,7 +18,13 @@ import { demand } from "../access/scope.ts";
 import { checkPrivileges } from "../access/specs.ts";
 import { volumePart } from "../backup/catalog.ts";
 import type { BackupReader } from "../backup/parts.ts";
-import { addRestoredImage, restoreBackup, withImageOf } from "../backup/restore.ts";
+import {
+  addRestoredImage,
+  keptWords,
+  restoreBackup,
+  sharedAndPresent,
+  withImageOf,
+} from "../backup/restore.ts";
 import { importImage } from "../image/import.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { replicaNames } from "./content.ts";
@@ -128,7 +134,9 @@ async function restoreVolumes(
 ): Promise<boolean> {
   const { scheduler, signal, volumes } = work;
   const { nodes, volumes: present } = scheduler.state();
-  const mounts = saved.volumes.filter(isVolume);
+  const kept = sharedAndPresent(work, saved.volumes);
+  work.notes.push(...keptWords(kept).map((words) => `${name}: ${words}`));
+  const mounts = saved.volumes.filter((mount) => isVolume(mount) && !kept.includes(mount));
   const found = mounts.flatMap((mount) => present[mount.name] ?? []);
   if (found.length > 0 && (found.length < mounts.length || found.some(({ importing }) => importing)))
     throw new GodwitError(
@@ -145,7 +153,7 @@ async function restoreVolumes(
   const parts = saved.volumes.map(volumePart);
   await volumes.fillFor(
     { ...spec, node },
-    (at) => reader.part(parts[at] ?? ""),
+    (at) => (kept.some((one) => one === saved.volumes[at]) ? undefined : reader.part(parts[at] ?? "")),
     signal,
     async () => undefined,
   );
@@ -191,8 +199,8 @@ async function restoreNamesakes(restoring: Restoring, { namesakes }: SavedServic
     const backup = restoring.backups.findLast(({ container, damage }) => container === name && damage === "");
     if (backup === undefined || restoring.scheduler.idOf(name) !== undefined) continue;
     const request = { backup: backup.id, name: "", node: "" };
-    await restoreBackup(restoring, restoring.open(backup), request, restoring.signal);
-    notes.push(`${name} is a container of its own, and was restored from the backup ${backup.id}`);
+    const kept = await restoreBackup(restoring, restoring.open(backup), request, restoring.signal);
+    notes.push(`${name} is a container of its own, and was restored from the backup ${backup.id}`, ...kept);
   }
   return notes;
 }
@@ -209,8 +217,12 @@ async function restoreReplicas(work: Work, saved: SavedService): Promise<void> {
       `there is a container named ${single}: remove it, and the service takes over its volumes`,
     );
   const names = replicaNames(service, replicas, exists);
-  const byReplica = backupsByReplica(names, backups, hasVolumes);
-  for (const name of new Set([...names, ...byReplica.keys()])) {
+  const byReplica = backupsByReplica(names, backups, work.template.volumes.some(isOwnVolume));
+  // The first backup fills the shared volumes, so that must be the newest. It does so even without any replica.
+  const [newest] = hasSharedVolume(work.template) ? backups : [];
+  if (newest !== undefined && byReplica.size === 0) byReplica.set(newest.container, newest);
+  const first = [...byReplica].flatMap(([name, backup]) => (backup === newest ? name : []));
+  for (const name of new Set([...first, ...names, ...byReplica.keys()])) {
     const backup = byReplica.get(name);
     if (backup === undefined) {
       if (hasVolumes) work.notes.push(`${name} has no backup: volumes that do not exist begin empty`);

@@ -23,7 +23,9 @@ export function volumeList(
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const rows = found.slice(skip, skip + ROWS_PER_SCREEN).map((volume) => {
     const { copies, name, node, project, replicaNode, sizeBytes } = volume;
-    const user = state.containers[volumes.userOf(name) ?? ""];
+    const users = volumes.usersOf(name).flatMap((id) => state.containers[id] ?? []);
+    // Of those that share a volume, the row shows one that backs it up.
+    const user = users.find(({ spec }) => spec?.backupEverySeconds) ?? users[0];
     return {
       ...{ copies, name, node, project, replicaNode, sizeBytes },
       containerId: user?.id,

@@ -167,7 +167,7 @@ export class BackupService {
     const waits = this.#waitNotices();
     const done = this.#inTurn(async () => {
       try {
-        await restoreBackup(this.#copying, reader, { ...request, node }, signal);
+        waits.push(...(await restoreBackup(this.#copying, reader, { ...request, node }, signal)));
       } catch (error) {
         if (reader.damage === undefined) throw error;
         await this.#find(backup.id, signal); // it may have expired while this waited
@@ -177,7 +177,7 @@ export class BackupService {
     });
     for await (const _ of ticksUntil(done))
       yield { bytes: reader.bytes, backup: undefined, notices: waits.splice(0) };
-    yield { bytes: reader.bytes, backup, notices: [] };
+    yield { bytes: reader.bytes, backup, notices: waits };
   }
 
   async *read(request: ReadBackupRequest, signal: AbortSignal): AsyncGenerator<ReadBackupResponse> {

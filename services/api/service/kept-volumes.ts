@@ -16,6 +16,7 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 import { askAboutVolume } from "../session/volume-question.ts";
 import { keepOneCopy } from "./removed-volumes.ts";
 import type { VolumeService } from "./volumes.ts";
+import { DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 
 const MIB = 2 ** 20;
 
@@ -74,7 +75,7 @@ export async function restoreVolume(
   const { connection, scheduler } = means;
   const present =
     name === "" ? (structuredClone(scheduler.state().volumes[kept.name]) as Volume | undefined) : undefined;
-  const userId = present === undefined ? undefined : scheduler.volumes.userOf(present.name);
+  const [userId] = present === undefined ? [] : scheduler.volumes.usersOf(present.name);
   const volume = Volume.fromPartial({
     ...{ name: name || kept.name, node, keptCopy: copy.id },
     // Hosts of the first version that had volumes did not note these three.
@@ -87,7 +88,9 @@ export async function restoreVolume(
   if (present !== undefined) await keepOneCopy(means, present);
   // This fails if the files cannot be opened.
   await askAboutVolume(connection, node, { volumeId, action: undefined });
-  const started = present?.node === node ? undefined : scheduler.state().containers[userId ?? ""];
+  const user = present?.node === node ? undefined : scheduler.state().containers[userId ?? ""];
+  // Containers that share the volume stay stopped.
+  const started = user?.desired === DesiredState.RUNNING ? user : undefined;
   return { containerId: started?.id ?? "", container: started?.spec?.name ?? "", node, volume: volume.name };
 }
 

@@ -97,6 +97,7 @@ export class MigrationService {
       reason: order.reason,
       verify: plan.verify,
       whyUnverified: plan.whyUnverified,
+      togetherWith: this.#scheduler.migrations.goingAlong(containerId).join(", ") || undefined,
     };
   }
 

@@ -59,8 +59,10 @@ export class VolumeService {
     ) as Volume;
   }
 
-  #userOf({ name }: Volume) {
-    return this.#scheduler.state().containers[this.#scheduler.volumes.userOf(name) ?? ""];
+  #usersOf({ name }: Volume) {
+    return this.#scheduler.volumes
+      .usersOf(name)
+      .flatMap((id) => this.#scheduler.state().containers[id] ?? []);
   }
 
   async #ask(volume: Volume, action?: VolumeQuestion["action"], patienceMs?: number): Promise<VolumeAnswer> {
@@ -86,7 +88,9 @@ export class VolumeService {
   async #info(volume: Volume): Promise<VolumeInfo> {
     const info = VolumeInfo.fromPartial({
       volume,
-      container: this.#userOf(volume)?.spec?.name ?? "",
+      container: this.#usersOf(volume)
+        .map(({ spec }) => spec?.name)
+        .join(),
       copiedAtMs: this.#scheduler.volumes.copiedAtMs(volume.name),
     });
     if (volume.node === "") return info;
@@ -176,11 +180,11 @@ export class VolumeService {
   /**
    * Creates the volumes of a container that is about to be created, on a node where it fits. If that or `finish`
    * fails, they are removed.
-   * @param tarOf returns the files for the mount with this index
+   * @param tarOf returns the files for the mount with this index, or undefined if its volume exists
    */
   async fillFor(
     spec: ContainerSpec,
-    tarOf: (at: number) => AsyncIterable<Buffer>,
+    tarOf: (at: number) => AsyncIterable<Buffer> | undefined,
     signal: AbortSignal,
     finish: () => Promise<void>,
   ): Promise<void> {
@@ -188,14 +192,11 @@ export class VolumeService {
     const made: string[] = [];
     try {
       for (const [at, mount] of spec.volumes.entries()) {
-        if (!isVolume(mount)) continue;
+        const tar = isVolume(mount) ? tarOf(at) : undefined;
+        if (tar === undefined) continue;
         if (node === undefined) throw new GodwitError("exhausted", `no node can take ${spec.name}: ${why}`);
         const { copies, fileSystem, name, sizeBytes } = mount;
-        await this.fill(
-          { name, sizeBytes, copies, fileSystem, node, project: spec.project },
-          tarOf(at),
-          signal,
-        );
+        await this.fill({ name, sizeBytes, copies, fileSystem, node, project: spec.project }, tar, signal);
         made.push(name);
       }
       await finish();
@@ -300,8 +301,8 @@ export class VolumeService {
   }
 
   #checkStopped(volume: Volume): void {
-    const user = this.#userOf(volume);
-    if (user?.desired === DesiredState.RUNNING)
+    const user = this.#usersOf(volume).find(({ desired }) => desired === DesiredState.RUNNING);
+    if (user !== undefined)
       throw new GodwitError(
         "refused",
         `${user.spec?.name} is not stopped: run "godwit stop ${user.spec?.name}" first`,
@@ -331,11 +332,9 @@ export class VolumeService {
   /** Finds a volume that has its files and is not moving. */
   #settled(name: string): Volume {
     const volume = this.find(name);
-    const user = this.#userOf(volume);
     if (volume.importing)
       throw new GodwitError("refused", `the import of the volume ${volume.name} has not finished`);
-    if (user !== undefined && user.migrationId !== "")
-      throw new GodwitError("refused", `${user.spec?.name} is being moved: try again after the move`);
+    this.#scheduler.volumes.checkNotCarried(volume.name);
     return volume;
   }
 

@@ -80,6 +80,10 @@ export function migrationInfo(record: MigrationRecord, runtime: MigrationRuntime
     balanceOutcome: record.balanceOutcome,
     verify: record.verify,
     whyUnverified: record.whyUnverified,
+    group: record.group && {
+      migrationIds: [...record.group.migrationIds],
+      volumes: [...record.group.volumes],
+    },
   };
 }
 

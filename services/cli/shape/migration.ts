@@ -247,7 +247,8 @@ function verificationWords({ figures, state, verify, whyUnverified }: MigrationI
 /** Returns the line that `move` prints at the end. */
 export function migrationSummary(info: MigrationInfo): string {
   const fallback = wayOf(info) === "fallback" ? "the direct link failed, so NATS took over" : undefined;
-  return [moveWords(info), fallback, verificationWords(info)]
+  const along = info.togetherWith && `it shares volumes, and would take along ${info.togetherWith}`;
+  return [moveWords(info), fallback, verificationWords(info), along]
     .filter((words) => words !== undefined)
     .join("; ");
 }

@@ -45,24 +45,24 @@ export async function move(nameOrId: string, node: string, options: MoveOptions)
     );
   const hint = (): string =>
     `the move continues in the background; check it with 'godwit migrations ${started.id}', cancel it with 'godwit migrations --cancel ${started.id}'`;
-  const info =
-    dryRun || options.detach
-      ? started
-      : await waitInterruptibly(hint, (signal) => ended(api, started, signal));
+  const [info = started, ...along] =
+    dryRun || options.detach ? [] : await waitInterruptibly(hint, (signal) => allEnded(api, started, signal));
   if (options.output === "json") printJson(migrationRow(info));
   if (info.state === "aborted")
     throw new ExitWith(
       info.errorCode === "refused" ? EXIT.refused : EXIT.failed,
       `${info.container} stays on ${info.from}: ${info.error}`,
     );
-  if (info.state === "lost")
-    throw new ExitWith(EXIT.failed, `${info.container} was killed on ${info.to}: ${info.error}`);
+  const lost = [info, ...along].find(({ state }) => state === "lost");
+  if (lost !== undefined)
+    throw new ExitWith(EXIT.failed, `${lost.container} was killed on ${lost.to}: ${lost.error}`);
   if (options.output === "json") return;
   say(
     options.detach && !dryRun
       ? `${info.container} is moving from ${info.from} to ${info.to}; check it with 'godwit migrations ${info.id}'`
       : migrationSummary(info),
   );
+  for (const one of along) say(migrationSummary(one));
 }
 
 const isOver = ({ state }: MigrationInfo): boolean =>
@@ -75,6 +75,18 @@ async function ended(api: ApiClient, started: MigrationInfo, signal: AbortSignal
     const label = `${info.from} → ${info.to} ${phase}${info.copy === undefined ? "" : `: ${copyWords(info.copy)}`}`;
     progress.update(info.bytesDone, info.bytesTotal, label);
   });
+}
+
+/** Returns the move when it has ended, and then those of the containers that share volumes with its container. */
+async function allEnded(
+  api: ApiClient,
+  started: MigrationInfo,
+  signal: AbortSignal,
+): Promise<MigrationInfo[]> {
+  const all = [await ended(api, started, signal)];
+  for (const id of started.group?.migrationIds ?? [])
+    if (id !== started.id) all.push(await untilMoved(api, id, signal));
+  return all;
 }
 
 /** Returns the move when it has ended. The scheduler aborts one that makes no progress, unless it has been switched. */

@@ -4,7 +4,7 @@ import { amended, isAmended } from "../../../agent/model/amendment.ts";
 import { type ContainerRecord, lacksMemory } from "../../../agent/model/record.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { USUAL_LOG_BYTES } from "../../../proto/contract/limits-in-force.ts";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { isOwnVolume } from "../../../proto/contract/volumes.ts";
 import {
   Allocation,
   AllocationState,
@@ -62,7 +62,7 @@ function newerSettings(
   if (isSameStart && !isAmended(record.spec, ordered)) return undefined;
   // A host knows the volumes of a service's container by their full names.
   const volumes = record.spec.volumes.map((mount) =>
-    service !== "" && isVolume(mount)
+    service !== "" && isOwnVolume(mount)
       ? { ...mount, name: mount.name.slice(record.spec.name.length + 1) }
       : mount,
   );

@@ -8,7 +8,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { volumesOf } from "../../../scheduler/state/volumes.ts";
+import { volumesOf } from "../../../scheduler/state/sharing.ts";
 import type { SimCluster } from "../cluster.ts";
 import { dataReferee } from "../context.ts";
 import { type Content, covers } from "./disks.ts";

@@ -5,8 +5,8 @@ import type { ContainerRecord } from "../../../agent/model/record.ts";
 import { RecordWriter } from "../../../agent/stream/record-writer.ts";
 import { readRecords } from "../../../agent/stream/records.ts";
 import type { ImageSender } from "../../../agent/stream/sender.ts";
+import { claim } from "../../../agent/volumes/claim.ts";
 import { OutgoingVolumes, receiveVolumes, volumesOf } from "../../../agent/volumes/moving-volumes.ts";
-import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts";
@@ -29,10 +29,10 @@ export async function mountVolumes(host: VolumeHost, { containerId, spec }: Cont
   const machine = machineOf(host);
   const mountedAt = `/${machine.name}/${containerId}`;
   const mounts = new Map<string, Subvolume>();
-  for (const volume of volumesOf(host, spec, VolumeRole.HOME, VolumeRole.ARRIVING))
+  for (const [at, volume] of volumesOf(host, spec, VolumeRole.HOME, VolumeRole.ARRIVING).entries())
     await volume.change(() => {
-      if (volume.isInUse(mountedAt)) throw new GodwitError("unavailable", "the volume is still mounted");
-      volume.note({ mountedAt, isUnused: false });
+      claim(volume, mountedAt, spec.volumes[at]);
+      volume.note({ isUnused: false });
       const files = volume.files as unknown as VolumeFiles;
       machine.volumes.mounts.set(containerId, mounts.set(volume.order.id, files.subvolumeAt(files.live)));
     });
@@ -66,17 +66,17 @@ export async function sendVolumes(
     await sleep(1_000, move.signal);
     onProgress();
   }
+  await volumes.meet("copied");
   await volumes.catchUp();
   if (random.chance(0.7)) await volumes.prepareLast();
   const opened = undo.move();
   return {
     sendLast: async () => {
       await new RecordWriter(stream).write(RecordKind.STANDSTILL, new Uint8Array(0));
-      await using last = await volumes.beginLast();
-      await last.send();
+      await volumes.sendAfterStop();
       await new RecordWriter(stream).write(RecordKind.DESCRIPTION, new Uint8Array(0));
       await end.drain();
-      count("volumes moved");
+      count(move.order.group === undefined ? "volumes moved" : "volumes moved in a group");
     },
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
@@ -89,7 +89,7 @@ export async function expectVolumes(
 ): Promise<(AsyncDisposable & { complete(): Promise<void> }) | undefined> {
   if (move.record.spec.volumes.length === 0) return undefined;
   await using undo = new AsyncDisposableStack();
-  const receiver = undo.use(await receiveVolumes(move.host, move.record.spec, move.signal));
+  const receiver = undo.use(await receiveVolumes({ ...move, order }, move.signal));
   const stream = undo.use(streamOf(move, order));
   const opened = undo.move();
   return {

@@ -7,6 +7,7 @@ import { describe } from "../../../agent/volumes/snapshot-names.ts";
 import { BEFORE_RESTORE, DURING_BACKUP } from "../../../proto/contract/snapshots.ts";
 import { type Command, MigrationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
+import { sharersOf, usersBeside, volumesWith } from "../../../scheduler/state/sharing.ts";
 import type { SimCluster } from "../cluster.ts";
 import type { Machine } from "../machine.ts";
 import { type Content, contentsOf, covers, type Folder, placeOf, type Subvolume } from "./disks.ts";
@@ -75,19 +76,23 @@ export class DataReferee {
     const { kernel, referee, world } = this.#cluster;
     const { containers, keepSeconds, migrations, nodes, volumes } = referee.state;
     if (keepSeconds > 0) this.#keepMs = Math.min(this.#keepMs, keepSeconds * 1_000);
-    const { users } = referee.replica.cluster.index.volumes;
+    const { cluster } = referee.replica;
     const idsOf = (user: string): string[] =>
-      Object.values(volumes).flatMap(({ id, name }) => (users.get(name) === user ? id : []));
+      containers[user] === undefined ? [] : volumesWith(cluster, containers[user]).map(({ id }) => id);
     for (const { command } of commands) {
       if (command?.$case === "allocationPlaced" && command.value.replicaAtMs !== undefined) {
         this.#cluster.count("replica took over");
+        const placed = containers[command.value.containerId];
+        for (const { id } of placed === undefined ? [] : sharersOf(cluster, placed)) kernel.forgive(id);
         for (const id of idsOf(command.value.containerId)) this.#promised.set(id, command.value.replicaAtMs);
       }
       if (command?.$case !== "volumeTakenOver" && command?.$case !== "volumeRestored") continue;
       const name =
         command.$case === "volumeRestored" ? (command.value.volume?.name ?? "") : command.value.name;
-      const user = users.get(name);
-      if (user !== undefined) kernel.forgive(user);
+      const users =
+        volumes[name] === undefined ? [] : usersBeside(cluster, volumes[name]).map(({ id }) => id);
+      const [user] = users;
+      for (const one of users) kernel.forgive(one);
       if (command.$case === "volumeTakenOver")
         for (const id of user === undefined ? [volumes[name]?.id ?? ""] : idsOf(user))
           this.#promised.set(id, command.value.replicaAtMs);

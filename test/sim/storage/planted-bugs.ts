@@ -145,4 +145,9 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
       },
     ],
   },
+  {
+    name: "sharer-still-writes",
+    what: "The last changes of a shared volume are sent before all its containers are frozen",
+    rewrites: [{ file: "agent/volumes/moving-volumes.ts", line: 'await this.meet("dumped");', instead: "" }],
+  },
 ];

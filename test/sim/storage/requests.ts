@@ -70,7 +70,7 @@ const ofFreedVolume =
     const volume = pickVolume(asked, random);
     if (volume === undefined) return undefined;
     const call = viaApi(draw(volume, from));
-    const user = cluster.referee.replica.cluster.index.volumes.users.get(volume.name);
+    const [user] = cluster.referee.replica.cluster.index.volumes.users.get(volume.name) ?? [];
     if (user === undefined || random.chance(0.3)) return call;
     const later = (ms: number, what: string, next: Call): void =>
       void cluster.world.after(ms, undefined, () => from.ask(what, () => next));
@@ -95,7 +95,7 @@ const ofContainer =
 /** Notes what a request asks for. A request that is repeated may find another volume of that name. */
 const idNow = ({ scheduler }: Api, { name }: Volume): string => scheduler.state().volumes[name]?.id ?? "";
 
-function spec(name: string, names: readonly string[], random: Random): ContainerSpec {
+function spec(name: string, names: readonly string[], random: Random, shared = ""): ContainerSpec {
   const copies = random.pick([1, 2, 2, 2]);
   return ContainerSpec.fromPartial({
     name,
@@ -106,7 +106,13 @@ function spec(name: string, names: readonly string[], random: Random): Container
     failover: random.pick([FailoverPolicy.UNSPECIFIED, FailoverPolicy.AUTO, FailoverPolicy.NEVER]),
     ...(random.chance(0.5) ? { backupEverySeconds: 60, backupKeep: "1" } : {}),
     volumes: names.map((one) =>
-      VolumeMount.fromPartial({ name: one, path: `/${one}`, sizeBytes: 64 * MIB, copies }),
+      VolumeMount.fromPartial({
+        name: one,
+        path: `/${one}`,
+        sizeBytes: 64 * MIB,
+        copies,
+        ...(one === shared && { shared: true }),
+      }),
     ),
   });
 }
@@ -118,7 +124,7 @@ const inherited = (weights: Readonly<Record<string, number>>) =>
     ),
   );
 
-export const STORAGE_DRAWS: typeof DRAWS = {
+const STORAGE_DRAWS: typeof DRAWS = {
   ...inherited({
     desire: 3,
     remove: 0.7,
@@ -249,3 +255,25 @@ export const STORAGE_DRAWS: typeof DRAWS = {
     },
   ],
 };
+
+const SHARING_DRAWS: typeof DRAWS = {
+  ...STORAGE_DRAWS,
+  ...inherited({ move: 10, drain: 1.5 }),
+  run: [
+    8,
+    (_, { random }) => {
+      const name = random.pick(CONTAINERS);
+      const wanted = spec(
+        name,
+        random.chance(0.3) ? ["common", `${name}-data`] : ["common"],
+        random,
+        "common",
+      );
+      return silent((scheduler) => scheduler.containers.create(wanted));
+    },
+  ],
+};
+
+/** In seeds that end in 0, 2 or 4, the containers share a volume. */
+export const storageDrawsOf = (seed: number): typeof DRAWS =>
+  [0, 2, 4].includes(seed % 10) ? SHARING_DRAWS : STORAGE_DRAWS;

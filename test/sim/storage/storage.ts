@@ -201,7 +201,7 @@ export class Storage {
     const { index, state } = this.#cluster.referee.replica.cluster;
     return Object.values(state.volumes).some(
       (volume) =>
-        index.volumes.users.get(volume.name) === containerId &&
+        index.volumes.users.get(volume.name)?.has(containerId) === true &&
         this.referee.liveOf(volume) === undefined &&
         isWarnedOf(volume, this.#warnings ?? []),
     );

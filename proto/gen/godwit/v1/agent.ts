@@ -39,7 +39,7 @@ import {
   migrationModeToNumber,
   Pressure,
 } from "./spec.ts";
-import { ReplicaReport, VolumeFates, VolumeFault, VolumeMoveReport, VolumeOrders } from "./volume.ts";
+import { MigrationGroup, ReplicaReport, VolumeFates, VolumeFault, VolumeMoveReport, VolumeOrders } from "./volume.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -716,6 +716,11 @@ export interface MigrationOrder {
     | undefined;
   /** The peer's address on the hosts' network. Present only if the streams may go there directly. */
   peerAddress?: string | undefined;
+  group?:
+    | MigrationGroup
+    | undefined;
+  /** For OWNER: another container of the group has run on this host since the switch. */
+  groupHasRun?: boolean | undefined;
 }
 
 export interface MigrationReport {
@@ -4522,6 +4527,8 @@ function createBaseMigrationOrder(): MigrationOrder {
     verify: false,
     stoppedWith: undefined,
     peerAddress: undefined,
+    group: undefined,
+    groupHasRun: undefined,
   };
 }
 
@@ -4562,6 +4569,12 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.peerAddress !== undefined) {
       writer.uint32(4962).string(message.peerAddress);
+    }
+    if (message.group !== undefined) {
+      MigrationGroup.encode(message.group, writer.uint32(15202).fork()).join();
+    }
+    if (message.groupHasRun !== undefined) {
+      writer.uint32(15208).bool(message.groupHasRun);
     }
     return writer;
   },
@@ -4675,6 +4688,22 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.peerAddress = reader.string();
             continue;
           }
+          case 1900: {
+            if (tag !== 15202) {
+              break;
+            }
+
+            message.group = MigrationGroup.decode(reader, reader.uint32());
+            continue;
+          }
+          case 1901: {
+            if (tag !== 15208) {
+              break;
+            }
+
+            message.groupHasRun = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4729,6 +4758,12 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         : isSet(object.peer_address)
         ? globalThis.String(object.peer_address)
         : undefined,
+      group: isSet(object.group) ? MigrationGroup.fromJSON(object.group) : undefined,
+      groupHasRun: isSet(object.groupHasRun)
+        ? globalThis.Boolean(object.groupHasRun)
+        : isSet(object.group_has_run)
+        ? globalThis.Boolean(object.group_has_run)
+        : undefined,
     };
   },
 
@@ -4770,6 +4805,12 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.peerAddress !== undefined) {
       obj.peerAddress = message.peerAddress;
     }
+    if (message.group !== undefined) {
+      obj.group = MigrationGroup.toJSON(message.group);
+    }
+    if (message.groupHasRun !== undefined) {
+      obj.groupHasRun = message.groupHasRun;
+    }
     return obj;
   },
 
@@ -4790,6 +4831,10 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     message.verify = object.verify ?? false;
     message.stoppedWith = object.stoppedWith ?? undefined;
     message.peerAddress = object.peerAddress ?? undefined;
+    message.group = (object.group !== undefined && object.group !== null)
+      ? MigrationGroup.fromPartial(object.group)
+      : undefined;
+    message.groupHasRun = object.groupHasRun ?? undefined;
     return message;
   },
 };

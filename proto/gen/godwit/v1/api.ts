@@ -168,6 +168,7 @@ import {
   InspectVolumeRequest,
   ListVolumesRequest,
   ListVolumesResponse,
+  MigrationGroup,
   MoveVolumeRequest,
   RemoveVolumeRequest,
   RemoveVolumeResponse,
@@ -621,7 +622,15 @@ export interface MigrationInfo {
     | boolean
     | undefined;
   /** Present when a setting asks for verification and the move is made without it. */
-  whyUnverified?: string | undefined;
+  whyUnverified?:
+    | string
+    | undefined;
+  /** Present if the container shares volumes: the moves that succeed or fail together. */
+  group?:
+    | MigrationGroup
+    | undefined;
+  /** For a planned move: the names of the containers that would go along, with commas. */
+  togetherWith?: string | undefined;
 }
 
 export interface ListMigrationsRequest {
@@ -6421,6 +6430,8 @@ function createBaseMigrationInfo(): MigrationInfo {
     trace: undefined,
     verify: undefined,
     whyUnverified: undefined,
+    group: undefined,
+    togetherWith: undefined,
   };
 }
 
@@ -6500,6 +6511,12 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     }
     if (message.whyUnverified !== undefined) {
       writer.uint32(3850).string(message.whyUnverified);
+    }
+    if (message.group !== undefined) {
+      MigrationGroup.encode(message.group, writer.uint32(15202).fork()).join();
+    }
+    if (message.togetherWith !== undefined) {
+      writer.uint32(15210).string(message.togetherWith);
     }
     return writer;
   },
@@ -6717,6 +6734,22 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
             message.whyUnverified = reader.string();
             continue;
           }
+          case 1900: {
+            if (tag !== 15202) {
+              break;
+            }
+
+            message.group = MigrationGroup.decode(reader, reader.uint32());
+            continue;
+          }
+          case 1901: {
+            if (tag !== 15210) {
+              break;
+            }
+
+            message.togetherWith = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6787,6 +6820,12 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
         ? globalThis.String(object.whyUnverified)
         : isSet(object.why_unverified)
         ? globalThis.String(object.why_unverified)
+        : undefined,
+      group: isSet(object.group) ? MigrationGroup.fromJSON(object.group) : undefined,
+      togetherWith: isSet(object.togetherWith)
+        ? globalThis.String(object.togetherWith)
+        : isSet(object.together_with)
+        ? globalThis.String(object.together_with)
         : undefined,
     };
   },
@@ -6868,6 +6907,12 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     if (message.whyUnverified !== undefined) {
       obj.whyUnverified = message.whyUnverified;
     }
+    if (message.group !== undefined) {
+      obj.group = MigrationGroup.toJSON(message.group);
+    }
+    if (message.togetherWith !== undefined) {
+      obj.togetherWith = message.togetherWith;
+    }
     return obj;
   },
 
@@ -6913,6 +6958,10 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
       : undefined;
     message.verify = object.verify ?? undefined;
     message.whyUnverified = object.whyUnverified ?? undefined;
+    message.group = (object.group !== undefined && object.group !== null)
+      ? MigrationGroup.fromPartial(object.group)
+      : undefined;
+    message.togetherWith = object.togetherWith ?? undefined;
     return message;
   },
 };

@@ -159,7 +159,11 @@ export interface BackupInfo {
   /** The names of its volumes. For a backup of version 0.2, see ListBackupsRequest. */
   volumes: string[];
   /** The project of its container. Absent: version 0.2 took it. */
-  project?: string | undefined;
+  project?:
+    | string
+    | undefined;
+  /** Those of `volumes` that other containers may mount too. */
+  sharedVolumes: string[];
 }
 
 export interface InitBackupsRequest {
@@ -2037,6 +2041,7 @@ function createBaseBackupInfo(): BackupInfo {
     verifiedAtMs: 0,
     volumes: [],
     project: undefined,
+    sharedVolumes: [],
   };
 }
 
@@ -2071,6 +2076,9 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     }
     if (message.project !== undefined) {
       writer.uint32(8802).string(message.project);
+    }
+    for (const v of message.sharedVolumes) {
+      writer.uint32(15202).string(v!);
     }
     return writer;
   },
@@ -2168,6 +2176,14 @@ export const BackupInfo: MessageFns<BackupInfo> = {
             message.project = reader.string();
             continue;
           }
+          case 1900: {
+            if (tag !== 15202) {
+              break;
+            }
+
+            message.sharedVolumes.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2202,6 +2218,11 @@ export const BackupInfo: MessageFns<BackupInfo> = {
         ? object.volumes.map((e: any) => globalThis.String(e))
         : [],
       project: isSet(object.project) ? globalThis.String(object.project) : undefined,
+      sharedVolumes: globalThis.Array.isArray(object?.sharedVolumes)
+        ? object.sharedVolumes.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.shared_volumes)
+        ? object.shared_volumes.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -2237,6 +2258,9 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     if (message.project !== undefined) {
       obj.project = message.project;
     }
+    if (message.sharedVolumes?.length) {
+      obj.sharedVolumes = message.sharedVolumes;
+    }
     return obj;
   },
 
@@ -2255,6 +2279,7 @@ export const BackupInfo: MessageFns<BackupInfo> = {
     message.verifiedAtMs = object.verifiedAtMs ?? 0;
     message.volumes = object.volumes?.map((e) => e) || [];
     message.project = object.project ?? undefined;
+    message.sharedVolumes = object.sharedVolumes?.map((e) => e) || [];
     return message;
   },
 };

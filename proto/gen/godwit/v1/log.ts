@@ -82,6 +82,7 @@ import {
   PublishedPort,
 } from "./spec.ts";
 import {
+  MigrationGroup,
   Volume,
   VolumeChanged,
   VolumeCreated,
@@ -1868,7 +1869,11 @@ export interface Migration {
     | boolean
     | undefined;
   /** Present if the container is stopped and only its files move: its exit code. */
-  stoppedWith?: number | undefined;
+  stoppedWith?:
+    | number
+    | undefined;
+  /** Present if the container takes along other containers, or volumes that it does not mount. */
+  group?: MigrationGroup | undefined;
 }
 
 /** Changes the settings of a container that still has the spec `before`; see UpdateContainerRequest. */
@@ -20725,6 +20730,7 @@ function createBaseMigration(): Migration {
     whyUnverified: undefined,
     direct: undefined,
     stoppedWith: undefined,
+    group: undefined,
   };
 }
 
@@ -20816,6 +20822,9 @@ export const Migration: MessageFns<Migration> = {
     }
     if (message.stoppedWith !== undefined) {
       writer.uint32(4160).int32(message.stoppedWith);
+    }
+    if (message.group !== undefined) {
+      MigrationGroup.encode(message.group, writer.uint32(15202).fork()).join();
     }
     return writer;
   },
@@ -21065,6 +21074,14 @@ export const Migration: MessageFns<Migration> = {
             message.stoppedWith = reader.int32();
             continue;
           }
+          case 1900: {
+            if (tag !== 15202) {
+              break;
+            }
+
+            message.group = MigrationGroup.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -21168,6 +21185,7 @@ export const Migration: MessageFns<Migration> = {
         : isSet(object.stopped_with)
         ? globalThis.Number(object.stopped_with)
         : undefined,
+      group: isSet(object.group) ? MigrationGroup.fromJSON(object.group) : undefined,
     };
   },
 
@@ -21260,6 +21278,9 @@ export const Migration: MessageFns<Migration> = {
     if (message.stoppedWith !== undefined) {
       obj.stoppedWith = Math.round(message.stoppedWith);
     }
+    if (message.group !== undefined) {
+      obj.group = MigrationGroup.toJSON(message.group);
+    }
     return obj;
   },
 
@@ -21307,6 +21328,9 @@ export const Migration: MessageFns<Migration> = {
     message.whyUnverified = object.whyUnverified ?? undefined;
     message.direct = object.direct ?? undefined;
     message.stoppedWith = object.stoppedWith ?? undefined;
+    message.group = (object.group !== undefined && object.group !== null)
+      ? MigrationGroup.fromPartial(object.group)
+      : undefined;
     return message;
   },
 };

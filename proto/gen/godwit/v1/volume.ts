@@ -131,6 +131,14 @@ export interface VolumeMove {
   formerReplicaNode: string;
 }
 
+/** The moves of containers that share volumes. One entry starts them all, and one switches or aborts them all. */
+export interface MigrationGroup {
+  /** One for each container. The stream of the first one carries all volumes. */
+  migrationIds: string[];
+  /** Names of the volumes. */
+  volumes: string[];
+}
+
 /**
  * ---- commands of the log ----
  * Only id, name, project, size_bytes, copies, file_system, node and importing count.
@@ -170,7 +178,8 @@ export interface VolumeRestored {
 
 /**
  * An operator lets the replica take the place of files that are missing or out of reach. If the volume has a
- * container, which must be stopped, that starts on the replica's node with this epoch.
+ * container, which must be stopped, that starts on the replica's node with this epoch. Containers that share
+ * volumes all go there, and stay stopped.
  */
 export interface VolumeTakenOver {
   name: string;
@@ -224,7 +233,7 @@ export interface VolumeOrder {
   moveId: string;
   /** For HOME: if the node has no files of the volume, it takes those of this kept copy. */
   keptCopy: string;
-  /** The move of the volume's container, if there is one. */
+  /** The move of the volume's container, if there is one; for a MigrationGroup, its first move. */
   migrationId: string;
   /** Ids of all volumes of its container that are replicated together, sorted. Empty: it is replicated alone. */
   group: string[];
@@ -369,7 +378,7 @@ export interface VolumeInfo {
   volume:
     | Volume
     | undefined;
-  /** Name of the container that uses it. Empty: none does. */
+  /** Name of the container that uses it; for a shared volume, all their names with commas. Empty: none does. */
   container: string;
   /** Absent: its node did not answer, or has not made it yet. */
   usedBytes?: number | undefined;
@@ -917,6 +926,95 @@ export const VolumeMove: MessageFns<VolumeMove> = {
     const message = createBaseVolumeMove();
     message.id = object.id ?? "";
     message.formerReplicaNode = object.formerReplicaNode ?? "";
+    return message;
+  },
+};
+
+function createBaseMigrationGroup(): MigrationGroup {
+  return { migrationIds: [], volumes: [] };
+}
+
+export const MigrationGroup: MessageFns<MigrationGroup> = {
+  encode(message: MigrationGroup, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.migrationIds) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.volumes) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MigrationGroup {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMigrationGroup();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.migrationIds.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.volumes.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): MigrationGroup {
+    return {
+      migrationIds: globalThis.Array.isArray(object?.migrationIds)
+        ? object.migrationIds.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.migration_ids)
+        ? object.migration_ids.map((e: any) => globalThis.String(e))
+        : [],
+      volumes: globalThis.Array.isArray(object?.volumes) ? object.volumes.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: MigrationGroup): unknown {
+    const obj: any = {};
+    if (message.migrationIds?.length) {
+      obj.migrationIds = message.migrationIds;
+    }
+    if (message.volumes?.length) {
+      obj.volumes = message.volumes;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<MigrationGroup>): MigrationGroup {
+    return MigrationGroup.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<MigrationGroup>): MigrationGroup {
+    const message = createBaseMigrationGroup();
+    message.migrationIds = object.migrationIds?.map((e) => e) || [];
+    message.volumes = object.volumes?.map((e) => e) || [];
     return message;
   },
 };

@@ -1,0 +1,57 @@
+/** Takes the containers that share volumes to the node on which those continue with other files. */
+
+import { AllocationState, type Container, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
+import { FailoverPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isOver } from "../../model/allocation-state.ts";
+import { type Cluster, nameOf, nextEpoch, reindex } from "../../state/cluster.ts";
+import { isGivenUp, unfencedStorage, whyItWaits } from "../../state/failover.ts";
+import { staysStopped } from "../../state/move-check.ts";
+import { type Outcome, reject } from "../../state/rejection.ts";
+import { sharersOf } from "../../state/sharing.ts";
+import { beginOn } from "../checkpoints/commands.ts";
+
+/** A container that ends with its host counts as killed. */
+const KILLED = 137;
+
+function whySharerWaits({ state }: Cluster, sharer: Container): string | undefined {
+  if (sharer.migrationId !== "") return "is being moved";
+  if (sharer.removing || staysStopped(sharer) || sharer.desired !== DesiredState.RUNNING) return undefined;
+  const how = `"godwit start --anew ${nameOf(sharer)}" lets it go`;
+  const storage = unfencedStorage(state.nodes, sharer);
+  if (storage !== undefined) return `may still write to the storage ${storage} (${how})`;
+  const mayReturn = state.nodes[sharer.allocation?.node ?? ""] !== undefined && !isGivenUp(sharer);
+  return mayReturn && sharer.spec?.failover === FailoverPolicy.NEVER
+    ? `has the failover policy "never" (${how})`
+    : undefined;
+}
+
+/** Returns why another container of the group keeps all of it waiting for their lost node. */
+export function sharersWaitCheck(cluster: Cluster, container: Container): Outcome {
+  for (const sharer of sharersOf(cluster, container)) {
+    const why = whySharerWaits(cluster, sharer);
+    if (why !== undefined)
+      return reject("refused", `${nameOf(sharer)}, which shares a volume with it, ${why}`);
+  }
+  return undefined;
+}
+
+/** Gives the containers to the node, without their own files. Those that may not restart are stopped there. */
+export function relocate(
+  cluster: Cluster,
+  containers: readonly Container[],
+  node: string,
+  atMs: number,
+): void {
+  for (const container of containers.filter(({ removing }) => !removing)) {
+    const [before, restarts] = [container.allocation, whyItWaits(container) === undefined];
+    beginOn(cluster, container, { node, epoch: nextEpoch(container), atMs });
+    const { allocation } = container;
+    if (restarts || allocation === undefined) continue;
+    reindex(cluster, container, () => {
+      container.desired = DesiredState.STOPPED;
+      allocation.state = AllocationState.EXITED;
+      allocation.exitCode = before !== undefined && isOver(before.state) ? before.exitCode : KILLED;
+      allocation.message = `its shared volumes continue on ${node}; its own files stayed on ${before?.node}`;
+    });
+  }
+}
