@@ -45,8 +45,9 @@ export class Binds {
     const { source, value } = bind;
     const { files } = this.#declarations;
     const local = pathOf(files, value.origin, source);
-    const isOutside = /^[/~]/.test(source) && (files === NO_FILES || !isWithin(local, this.#folder));
-    if (isOutside && OF_THE_HOST.test(local))
+    const isInside = this.#folder !== "/" && isWithin(local, this.#folder);
+    const isOutside = /^[/~]/.test(source) && !isInside;
+    if ((isOutside || (!isInside && source.includes(".."))) && OF_THE_HOST.test(local))
       return value.lose(`${source} belongs to one host, and a container that moves cannot take it along`);
     const found = value.attempt(() => files.look(local));
     const title = isOutside ? (isAbsolute(source) ? local : source) : `./${relative(this.#folder, local)}`;

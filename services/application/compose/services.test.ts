@@ -122,6 +122,7 @@ test.each([
   ["security_opt: ['seccomp:unconfined'], cap_add: [SYS_ADMIN]", "security_opt"],
   ["security_opt: ['seccomp:own.json']", "security_opt"],
   ["volumes: [/var/run/docker.sock:/s]", "volumes"],
+  ["volumes: [../../proc:/p]", "volumes"],
   ["volumes: [./a:/a, ./b:/a/b]", "volumes"],
   ["volumes: [./a:/a, ./a/b:/b]", "volumes"],
   ["volumes: [undeclared:/a]", "volumes"],
