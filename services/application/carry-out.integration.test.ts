@@ -5,11 +5,12 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { Definitions } from "../../proto/gen/godwit/v1/definitions.ts";
-import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
+import { ServiceSpec, UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { type ContainerSpec, ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeAnswer, VolumeQuestion } from "../../proto/gen/godwit/v1/volume.ts";
-import { sampleImage } from "../../scheduler/testing/sample.ts";
+import { digestOf, sampleImage } from "../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
+import { longTest } from "../../test/ci/test-if.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { definitionsOf } from "../api/definitions/content.ts";
 import type { Restoring } from "../api/definitions/restore-service.ts";
@@ -209,6 +210,12 @@ test("an apply that broke off owns what it made, and the next one completes it",
   expect(changesAnything(await planApplication(root, whole("half")))).toBe(false);
 });
 
+test("parts that were claimed and never created are forgotten once they leave the files", async () => {
+  await root.call("applyApplication", { application: requestOf(whole("never"), {}), claimOnly: true });
+  expect((await apply(app("never", { services: [service("web")] }))).notices).toEqual([]);
+  expect(await partsOf("never")).toEqual(["service web.never"]);
+});
+
 test("volumes of one service are filled once and on one node, and again after an import that broke off", async () => {
   const fillFrom = `${cluster.folder}/site`;
   await mkdir(fillFrom);
@@ -237,7 +244,14 @@ test("an application takes nothing of another one, not even the volumes that its
   expect(await refusalsOf(second, { adopt: true }, team)).toEqual([
     expect.stringMatching(/service db.shop belongs to the application first/),
   ]);
+  const serviceFile = { ...EMPTY_APPLICATION, services: [db] };
+  expect(await refusalsOf(serviceFile, {}, team)).toEqual([
+    expect.stringMatching(/service db.shop belongs to/),
+  ]);
   await takeDown(team, await findApplication(team, first), progress);
+  expect(await refusalsOf(serviceFile, {}, team)).toEqual([
+    expect.stringMatching(/db-1-data.shop belongs to/),
+  ]);
   expect(await partsOf("first")).toEqual(["volume db-1-data.shop"]);
   expect(await refusalsOf(second, { adopt: true }, team)).toEqual([
     expect.stringMatching(
@@ -340,6 +354,30 @@ jobs:
     stdout: expect.stringMatching(/job migrate.chain removed\n(.*\n)?chain is down\n$/),
   });
   expect(Object.keys(cluster.scheduler.state().applications)).not.toContain("chain.chain");
+});
+
+longTest("an application has failed after a rollback, until files that match it are applied", async () => {
+  const withImage = (image: string) => {
+    const web = service("web", { image }, 1);
+    return app("undone", {
+      services: [{ ...web, spec: { ...web.spec, update: UpdatePolicy.create({ monitorMs: 100 }) } }],
+    });
+  };
+  const inspect = () => root.call("inspectApplication", { name: "undone", project: "" });
+  const until = (state: string) =>
+    cluster.until(state, async () => (await inspect()).parts[0]?.state === state);
+  await cluster.scheduler.images.add({ ...sampleImage(), name: "crashing", digest: digestOf("c") });
+  for (const agent of agents)
+    agent.onRun = (id) => {
+      if (cluster.scheduler.state().containers[id]?.spec?.image === "crashing") agent.exit(id, 1);
+    };
+  await apply(withImage("redis"));
+  await until("steady");
+  await apply(withImage("crashing"));
+  await until("rolled-back");
+  expect((await inspect()).state).toBe("failed");
+  await apply(withImage("redis"));
+  expect((await inspect()).state).toBe("running");
 });
 
 test("a restore of definitions brings back who owns what, without claiming a stranger of the same name", async () => {

@@ -1,6 +1,8 @@
 /** Brings a cluster to a plan. Only the steps that need this machine's files or network run here. */
 
+import { partKey } from "../../proto/contract/applications.ts";
 import { shortName } from "../../proto/contract/full-names.ts";
+import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { importVolume } from "../cli/upload.ts";
@@ -73,7 +75,8 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
       ? plan
       : await api.call("applyApplication", { application, basis: plan.basis, claimOnly: true });
   for (const request of fills) await fill(api, plan, request, progress);
-  await prune(api, { ...plan, version, removals: plan.firstRemovals }, progress);
+  const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
+  await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
   const done = await api.call("applyApplication", { application, basis, claimOnly: false });
   return { ...plan, basis: done.basis, version: done.version };
 }

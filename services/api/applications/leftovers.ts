@@ -5,6 +5,7 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ApplicationPlan } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
 import { type DeepReadonlyState, isReplicaVolume, portsOverlap } from "../../../scheduler/mod.ts";
+import { versionOf } from "./ownership.ts";
 import { partsOf, type Wanted } from "./wanted.ts";
 
 export function leftoversOf(
@@ -17,7 +18,9 @@ export function leftoversOf(
       service.spec.template?.volumes.some((mount) => isReplicaVolume(name, service.name, mount.name)),
     );
   const owned = state.applications[applicationKey(wanted)]?.parts ?? [];
-  const leftovers = partsWithout(owned, partsOf(wanted)).filter((part) => !isMounted(part));
+  const leftovers = partsWithout(owned, partsOf(wanted)).filter(
+    (part) => !isMounted(part) && versionOf(state, wanted.project, part) !== undefined,
+  );
 
   // After a renaming, two databases would otherwise write to the same files.
   const newcomers = wanted.services.flatMap(({ name, spec }) =>

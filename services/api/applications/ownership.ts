@@ -67,3 +67,25 @@ export function checkReplicaVolumes(
     }
   }
 }
+
+/** Throws if a service or job that is applied by itself would replace an application's, or get its replicas' files. */
+export function checkUnowned(
+  state: DeepReadonlyState,
+  kind: "service" | "job",
+  { name, template }: { readonly name: string; readonly template: ContainerSpec | undefined },
+): void {
+  const mounts = kind === "service" ? (template?.volumes ?? []) : [];
+  const isTaken = (part: ApplicationPart): boolean =>
+    part.kind === "volume"
+      ? mounts.some((mount) => mount.shared !== true && isReplicaVolume(part.name, name, mount.name))
+      : part.kind === kind && part.name === name;
+  for (const application of Object.values(state.applications)) {
+    const part =
+      application.project === projectOfSpec(template) ? application.parts.find(isTaken) : undefined;
+    if (part !== undefined)
+      throw new GodwitError(
+        "refused",
+        `the ${part.kind} ${part.name} belongs to the application ${application.name}: apply that, or choose another name`,
+      );
+  }
+}

@@ -1,6 +1,7 @@
 /** Gives the parts of an application their project and their full names. */
 
 import { isName } from "../../../proto/contract/ids.ts";
+import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import { kindAwaited } from "../../../proto/contract/order.ts";
 import { projectsWith } from "../../../proto/contract/rights.ts";
 import { kindOf } from "../../../proto/contract/secrets.ts";
@@ -19,6 +20,9 @@ import { ContainerSpec, type VolumeMount } from "../../../proto/gen/godwit/v1/sp
 import { GodwitError } from "../../../shared/error.ts";
 import { fullName, type Names } from "../access/own-names.ts";
 import { demand, presentScope } from "../access/scope.ts";
+
+const MAX_OTHERS = 1_000;
+const MAX_REFERENCES = 5_000;
 
 export interface WantedPart<T = unknown> extends ApplicationPart {
   /** The name in the request. */
@@ -78,7 +82,23 @@ function volumesOf({ jobs, services, volumes }: ApplicationRequest): Application
   return all;
 }
 
+/** The checks of single parts come too late to limit the work that a request causes. */
+function checkSize({ jobs, networks, services, values, volumes }: ApplicationRequest): void {
+  const references = [...services, ...jobs]
+    .flatMap(({ after, template }) => [after, template?.volumes, template?.ports])
+    .reduce((sum, list) => sum + (list?.length ?? 0), 0);
+  const limits = [
+    ["services", services.length, MAX_SERVICES_APPLIED],
+    ["jobs", jobs.length, MAX_SERVICES_APPLIED],
+    ["volumes, networks, configs and secrets", volumes.length + networks.length + values.length, MAX_OTHERS],
+    ["mounts, ports and dependencies", references, MAX_REFERENCES],
+  ] as const;
+  for (const [what, count, most] of limits)
+    if (count > most) throw new GodwitError("invalid", `an application can have at most ${most} ${what}`);
+}
+
 export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
+  checkSize(request);
   const project = projectOf(request);
   // Something that the project has had under its plain name keeps that name, and so its volumes.
   const own = (kind: Parameters<typeof fullName>[1], given: string): string =>

@@ -84,13 +84,13 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
     await together(
       pass,
       wave.jobs,
-      async (jobs, dryRun) => (await applyJobs(target, { jobs, dryRun })).jobs,
+      async (jobs, dryRun) => (await applyJobs(target, { jobs, dryRun }, true)).jobs,
       (part, job) => pass.change(part, job.action, { job }),
     );
     await together(
       pass,
       wave.services,
-      async (list, dryRun) => (await services.apply({ services: list, dryRun })).services,
+      async (list, dryRun) => (await services.apply({ services: list, dryRun }, true)).services,
       (part, service) => {
         pass.change(part, service.action, { service });
         for (const notice of service.notices) pass.notice(part, notice);

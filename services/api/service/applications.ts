@@ -22,6 +22,7 @@ import type {
   PruneApplicationRequest,
   PruneApplicationResponse,
 } from "../../../proto/gen/godwit/v1/application.ts";
+import { RolloutState } from "../../../proto/gen/godwit/v1/log.ts";
 import { type DeepReadonlyState, type Scheduler } from "../../../scheduler/mod.ts";
 import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
@@ -130,9 +131,22 @@ export class ApplicationService {
         await claim(pass, requestId);
       } else if (undone !== undefined)
         throw new GodwitError("not-found", `the ${partKey(undone)} has to be imported first`);
-      else if (plan.changes.some(isChange) || record?.down === true) await converge(pass, requestId);
+      else if (plan.changes.some(isChange) || (record !== undefined && this.#isOutdated(record)))
+        await converge(pass, requestId);
+      await this.#dropMissing(wanted, partsWithout(this.#record(wanted)?.parts ?? [], partsOf(wanted)));
       return { ...plan, ...this.#standing(wanted) };
     });
+  }
+
+  /** A service stays "rolled-back", but that is the application's failure only until the next apply. */
+  #hasRolledBack({ changedAtMs }: ApplicationRecord, { kind, name }: ApplicationPart): boolean {
+    const rollout = kind === "service" ? this.#scheduler.state().services[name]?.rollout : undefined;
+    return rollout?.state === RolloutState.ROLLED_BACK && rollout.endedAtMs >= changedAtMs;
+  }
+
+  /** Such a record is renewed even by an apply that changes no part. */
+  #isOutdated(record: ApplicationRecord): boolean {
+    return record.down || record.parts.some((part) => this.#hasRolledBack(record, part));
   }
 
   async prune(request: PruneApplicationRequest): Promise<PruneApplicationResponse> {
@@ -156,11 +170,17 @@ export class ApplicationService {
       }
       const version = this.#record(request)?.version ?? 0;
       const answer: PruneApplicationResponse = { version, left: [], notices: [] };
-      const missing = parts.filter((part) => versionOf(this.#scheduler.state(), project, part) === undefined);
-      if (missing.length > 0) await this.#scheduler.applications.drop({ name, project, parts: missing });
+      const missing = await this.#dropMissing(request, request.down ? record.parts : parts);
       for (const part of partsWithout(parts, missing)) await this.#remove(project, part, answer);
       return answer;
     });
+  }
+
+  /** Gives up those of the parts that an apply has claimed and never created, and returns them. */
+  async #dropMissing({ name, project }: ApplicationRef, among: readonly ApplicationPart[]) {
+    const parts = among.filter((part) => versionOf(this.#scheduler.state(), project, part) === undefined);
+    if (parts.length > 0) await this.#scheduler.applications.drop({ name, project, parts });
+    return parts;
   }
 
   async #remove(project: string, part: ApplicationPart, answer: PruneApplicationResponse): Promise<void> {
@@ -203,7 +223,10 @@ export class ApplicationService {
       record.parts.filter((part) => part.kind === kind).sort((a, b) => (a.name < b.name ? -1 : 1)),
     );
     const parts = await Promise.all(sorted.map((part) => this.#partInfo(project, part)));
-    return { name, project, version, createdAtMs, changedAtMs, parts, ...stateOf(parts, down) };
+    const telling = parts.filter(
+      (part) => down || part.state !== "rolled-back" || this.#hasRolledBack(record, part),
+    );
+    return { name, project, version, createdAtMs, changedAtMs, parts, ...stateOf(telling, down) };
   }
 
   #visible(): ApplicationRecord[] {

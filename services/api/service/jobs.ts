@@ -15,6 +15,7 @@ import { fullName, type Names } from "../access/own-names.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
+import { checkUnowned } from "../applications/ownership.ts";
 import type { Calls } from "../calls.ts";
 import { follow } from "../follow.ts";
 import type { JobOutput } from "../job-output/keeper.ts";
@@ -33,9 +34,11 @@ function authorize(names: Names, { template, ...spec }: JobSpec): JobSpec {
   };
 }
 
+/** @param ofApplication is true if the caller has checked who owns the jobs */
 export async function applyJobs(
   scheduler: Names & Pick<Scheduler, "jobs">,
   { dryRun, jobs }: ApplyJobsRequest,
+  ofApplication = false,
 ): Promise<ApplyJobsResponse> {
   if (jobs.length === 0 || jobs.length > MAX_SERVICES_APPLIED)
     throw new GodwitError(
@@ -46,6 +49,7 @@ export async function applyJobs(
     if (spec === undefined) throw new GodwitError("invalid", "the request has a job without a spec");
     return { spec: authorize(scheduler, spec), expectedVersion };
   });
+  if (!ofApplication) for (const { spec } of applications) checkUnowned(scheduler.state(), "job", spec);
   return { jobs: dryRun ? scheduler.jobs.plan(applications) : await scheduler.jobs.apply(applications) };
 }
 

@@ -22,6 +22,7 @@ import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
+import { checkUnowned } from "../applications/ownership.ts";
 import { containerInfo } from "../view/container.ts";
 import { serviceChange, serviceInfo } from "../view/service.ts";
 import type { VolumeService } from "./volumes.ts";
@@ -43,7 +44,11 @@ export class ServiceService {
     this.#scheduler = scheduler;
   }
 
-  async apply({ dryRun, services }: ApplyServicesRequest): Promise<ApplyServicesResponse> {
+  /** @param ofApplication is true if the caller has checked who owns the services */
+  async apply(
+    { dryRun, services }: ApplyServicesRequest,
+    ofApplication = false,
+  ): Promise<ApplyServicesResponse> {
     if (services.length === 0) throw new GodwitError("invalid", "the request contains no service");
     if (services.length > MAX_SERVICES_APPLIED)
       throw new GodwitError(
@@ -55,6 +60,8 @@ export class ServiceService {
       return { spec: this.#authorize(spec), ...(expectedVersion === undefined ? {} : { expectedVersion }) };
     });
     const planned = this.#scheduler.services.plan(applications);
+    if (!ofApplication)
+      for (const { spec } of applications) checkUnowned(this.#scheduler.state(), "service", spec);
     for (const { name, sizeBytes } of planned.flatMap(({ volumes }) => volumes))
       await this.#volumes.checkSize(name, sizeBytes);
     if (dryRun) return { services: planned.map(serviceChange) };
