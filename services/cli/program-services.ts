@@ -28,6 +28,8 @@ export const TIMEOUT = [
   TIMEOUT_MS,
 ] as const;
 
+const OF_LIVE_OUTPUT = ["follow", "tail", "since", "until", "timestamps"];
+
 export function addServiceVerbs(program: Command): void {
   addComposeFlags(program.command("convert"), { deploys: false })
     .description("print Godwit's application file for compose files, and say what is left out")
@@ -76,9 +78,14 @@ export function addServiceVerbs(program: Command): void {
     .argument("<name>")
     .option("--no-prefix", "leave out the names of the containers")
     .addOption(
-      new Option("--failed [revision]", "print the last lines of a failed revision (default: the last one)")
+      new Option("--failed", "print the last lines of the revision that has failed last").conflicts(
+        OF_LIVE_OUTPUT,
+      ),
+    )
+    .addOption(
+      new Option("--revision <number>", "print the last lines of this failed revision")
         .argParser((text) => parseCount(text, "revision", 1))
-        .conflicts(["follow", "tail", "since", "until", "timestamps"]),
+        .conflicts(OF_LIVE_OUTPUT),
     )
     .action(async (name: string, _: unknown, self: Command) => {
       await (await import("./verb/service-logs.ts")).serviceLogs(name, self.optsWithGlobals());

@@ -68,7 +68,7 @@ async function remarkFailure(
       if (text === "") lines.push(noOutputText(failure.container, output));
       else
         lines.push(
-          `the last lines of ${failure.container} ('godwit service logs ${name} --failed ${revision}' prints them again):`,
+          `the last lines of ${failure.container} ('godwit service logs ${name} --revision ${revision}' prints them again):`,
           ...quotedLines(text),
         );
     } catch (error) {

@@ -14,8 +14,8 @@ import { type LogsOptions, readLog, write } from "./stream.ts";
 
 interface Options extends LogsOptions {
   readonly prefix: boolean;
-  /** True stands for the revision that has failed last. */
-  readonly failed?: number | true;
+  readonly failed?: true;
+  readonly revision?: number;
 }
 
 const filterFor = ({ isTTY }: NodeJS.WriteStream, { raw }: Options) =>
@@ -23,7 +23,7 @@ const filterFor = ({ isTTY }: NodeJS.WriteStream, { raw }: Options) =>
 
 export async function serviceLogs(name: string, options: Options): Promise<void> {
   using api = await connectApi(options.api);
-  if (options.failed !== undefined) return await printFailure(api, name, options);
+  if (options.failed || options.revision !== undefined) return await printFailure(api, name, options);
   const info = await api.call("inspectService", { name });
   await waitInterruptibly(
     () => "",
@@ -42,7 +42,7 @@ export async function serviceLogs(name: string, options: Options): Promise<void>
 }
 
 async function printFailure(api: ApiClient, name: string, options: Options): Promise<void> {
-  const wanted = options.failed === true ? 0 : (options.failed ?? 0);
+  const wanted = options.revision ?? 0;
   const { failure, output, revision } = await api.call("readServiceFailure", { name, revision: wanted });
   remark(`revision ${revision} has failed: ${failure?.reason}`);
   if (output !== undefined && output.lines.length > 0)
