@@ -33,24 +33,28 @@ async function pushImages(registry: Registry): Promise<void> {
 }
 
 class NotesClient extends LoadClient {
-  /** Waits for forty more answers. It checks that no request has failed since the last call. */
-  async expectServed(step: string, version: number): Promise<void> {
-    const windows = [(await this.ask("mark")) as NotesWindow];
-    const sum = (some: NotesWindow[]): number => some.reduce((total, { requests }) => total + requests, 0);
-    await until(`requests after the step "${step}"`, async () => {
-      windows.push((await this.ask("mark")) as NotesWindow);
-      return sum(windows.slice(1)) >= 40;
-    });
-    const longestMs = Math.round(Math.max(...windows.map((one) => one.longestMs)));
-    process.stdout.write(`${step}: ${sum(windows)} requests, the longest of them took ${longestMs} ms\n`);
-    expect
-      .soft(
-        windows.filter(({ failed }) => failed > 0),
-        step,
-      )
-      .toEqual([]);
-    expect.soft([...new Set(windows.slice(1).flatMap(({ versions }) => versions))], step).toEqual([version]);
+  async window(): Promise<NotesWindow> {
+    return (await this.ask("mark")) as NotesWindow;
   }
+}
+
+const requestsIn = (windows: readonly NotesWindow[]): number =>
+  windows.reduce((sum, { requests }) => sum + requests, 0);
+
+/** Checks that no request has failed since the last call, and that this version answers the next forty. */
+async function expectServed(load: NotesClient, step: string, version: number): Promise<void> {
+  const during = await load.window();
+  const after: NotesWindow[] = [];
+  await until(`requests after the step "${step}"`, async () => {
+    after.push(await load.window());
+    return requestsIn(after) >= 40;
+  });
+  const all = [during, ...after];
+  const longestMs = Math.round(Math.max(...all.map((one) => one.longestMs)));
+  process.stdout.write(`${step}: ${requestsIn(all)} requests, the longest of them took ${longestMs} ms\n`);
+  const failures = all.filter(({ failed }) => failed > 0);
+  const versions = [...new Set(after.flatMap((one) => one.versions))];
+  expect.soft({ step, failures, versions }).toEqual({ step, failures: [], versions: [version] });
 }
 
 test("the manual's example is applied, updated, broken, rolled back and drained without a failed request", async () => {
@@ -91,7 +95,7 @@ test("the manual's example is applied, updated, broken, rolled back and drained 
   await using load = new NotesClient(
     cluster.scriptArgv(entry, pathOf("load/notes.ts"), underlayAddress, "8443", `${folder}/tls.crt`),
   );
-  await load.expectServed("up", 1);
+  await expectServed(load, "up", 1);
 
   // The second version cannot work before the migration has added its column.
   await edit("schema.sql", (text) => `${text}alter table notes add column if not exists source text;\n`);
@@ -99,28 +103,28 @@ test("the manual's example is applied, updated, broken, rolled back and drained 
     text.replace("VERSION = 1", "VERSION = 2").replace("(body) values (", "(source, body) values ('web', "),
   );
   await godwit(0, "apply", folder);
-  await load.expectServed("updated", 2);
+  await expectServed(load, "updated", 2);
 
   await edit("web.py", (text) => text.replace("VERSION = 2", "VERSION = three"));
   expect(await godwit(1, "apply", folder)).toContain("NameError: name 'three' is not defined");
   expect(await godwit(0, "service", "logs", "--failed", "web.notes")).toContain("NameError");
-  await load.expectServed("broken program", 2);
+  await expectServed(load, "broken program", 2);
 
   await edit("web.py", (text) => text.replace("VERSION = three", "VERSION = 3"));
   await edit("schema.sql", (text) => `${text}alter table nothing add column a text;\n`);
   expect(await godwit(1, "apply", folder)).toContain('relation "nothing" does not exist');
-  await load.expectServed("broken migration", 2);
+  await expectServed(load, "broken migration", 2);
 
   await edit("schema.sql", (text) => text.replace(/alter table nothing.*\n/, ""));
   await godwit(0, "apply", folder);
-  await load.expectServed("mended", 3);
+  await expectServed(load, "mended", 3);
   await godwit(0, "service", "rollback", "web.notes");
-  await load.expectServed("rolled back", 2);
+  await expectServed(load, "rolled back", 2);
 
   expect(await godwit(0, "job", "run", "dump.notes")).toMatch(/\d+ \/dumps\/\w+\.sql/);
   for (const node of drained) {
     await godwit(0, "node", "drain", node);
-    await load.expectServed(`${node} drained`, 2);
+    await expectServed(load, `${node} drained`, 2);
     await godwit(0, "node", "uncordon", node);
   }
   expect(await load.wrongKeys()).toBe(0);

@@ -28,7 +28,7 @@ test("all mistakes in a job are reported", () => {
   const { problems } = read(
     "{schedule: 0 25 * * *, timeZone: Bonn, manual: true, after: {db: ready}, container: {image: a, restart: always}}",
   );
-  expect(problems.map((one) => one.split(":")[0]).sort()).toEqual([
+  expect(problems.map((one) => one.split(":")[0] ?? "").sort()).toEqual([
     "db",
     "manual",
     "restart",
