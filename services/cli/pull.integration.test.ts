@@ -56,13 +56,18 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-test("an image that is pulled by tag and digest keeps its health check", async () => {
+test("an image that is pulled by tag and digest keeps its health check, and run pulls one that is missing", async () => {
   const reference = `${repository}/web:1.0@${digest}`;
   const pulled = await runCommand(["--api", cluster.unixAddress, "image", "pull", "--insecure", reference], {
     timeoutMs: 60_000,
   });
   expect(pulled).toMatchObject({ code: 0, stderr: "" });
   expect(cluster.scheduler.state().images[reference]?.config?.health).toMatchObject({ retries: 7 });
+
+  const other = reference.replace("/team/", "/other/");
+  const options = { api: cluster.unixAddress, env: { GODWIT_PULL: "missing" }, timeoutMs: 60_000 };
+  const ran = await runCommand(["run", "--detach", "web", other], options);
+  expect(ran).toMatchObject({ code: 0, stderr: `pulling ${other}\n` });
 });
 
 test("a missing image is pulled once, and every call finds it under its other spellings", async () => {

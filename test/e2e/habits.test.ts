@@ -6,7 +6,9 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, onTestFinished } from "vitest";
 
+import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
 import { longTest } from "../ci/test-if.ts";
+import { cutOff } from "../faults/partition.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 const MAIN = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
@@ -106,9 +108,10 @@ longTest("a paused container runs no instruction through a new agent, a fence an
   await cluster.must("commit", "still", "still-image");
   process.kill(await cluster.dev.node("n1").agentPid(), "SIGKILL");
   await until("the new agent", async () => (await cluster.cli(["exec", "witness", "true"])).code === 0);
-  await cluster.dev.killNats();
-  await until("the fence", () => cluster.runningOn(witness.id).length === 0);
-  await cluster.dev.startNats();
+  {
+    await using _ = await cutOff(cluster, "n1", [CONTROL_ADDRESS, cluster.dev.node("n2").underlayAddress]);
+    await until("the fence", () => cluster.runningOn(witness.id).length === 0);
+  }
   await until("the thaw", async () => (await cluster.cli(["exec", "witness", "true"])).code === 0);
   expect(cluster.runningOn(id)).toEqual([]);
   expect(await cluster.must("logs", "still")).toBe(log);

@@ -376,12 +376,6 @@ export class ContainerRuntime {
     return isAlive(init.pid, init.startTicks);
   }
 
-  /** Halts the container and tears it down. Its files stay. */
-  async stop(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
-    await this.halt(record, init, signal);
-    await this.tearDown();
-  }
-
   /** Sends the stop signal, and SIGKILL after the grace period. Resolves when none of its processes runs. */
   async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + stopGraceMs(record.spec);

@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
+import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { hasRecovered, restartDelayMs } from "../../model/restart-policy.ts";
 import type { RecordedContainer } from "./container.ts";
 import { exitCodeFrom } from "./exit-code.ts";
@@ -66,7 +67,7 @@ export class Lifecycle {
     const again = previous?.status.kind === "stopped";
     // An earlier agent died while it was stopping the container.
     if (previous?.status.kind === "halted" && runtime.isRunning(previous.status.init))
-      await runtime.stop(previous, previous.status.init, signal);
+      await this.#end(previous, previous.status.init, signal);
     // A restart that a user asked for resets the backoff.
     const isWanted = desired.restartGeneration > (previous?.restartGeneration ?? 0);
     const record = this.#container.begin(desired, {
@@ -111,8 +112,7 @@ export class Lifecycle {
     if (status.kind === "running" || status.kind === "halted") {
       if (kills) await runtime.cgroup.killAll();
       if (this.#container.isPaused) this.#container.setPaused(false);
-      await runtime.stop(record, status.init, signal);
-      exitCode = (await this.#exitCode(status.init.pid)) ?? (kills ? KILLED : 0);
+      exitCode = (await this.#end(record, status.init, signal)) ?? (kills ? KILLED : 0);
     } else await runtime.tearDown();
     this.#container.recover();
     this.#container.found({ kind: "stopped", exitCode, failed: false, message: "stopped", startAtMs: 0 });
@@ -120,12 +120,11 @@ export class Lifecycle {
 
   /** Stops an unhealthy container, so that it is restarted as if it had failed by itself. */
   async giveUp(why: string, signal: AbortSignal): Promise<void> {
-    const { logger, record, runtime } = this.#container;
+    const { logger, record } = this.#container;
     if (record?.status.kind !== "running") return;
     const { init, startedAtMs } = record.status;
     logger.warn({ why }, "restarting the unhealthy container");
-    await runtime.stop(record, init, signal);
-    const exitCode = (await this.#exitCode(init.pid)) ?? -1;
+    const exitCode = (await this.#end(record, init, signal)) ?? -1;
     this.#noticeRecovery(startedAtMs);
     this.#container.found({
       kind: "stopped",
@@ -134,6 +133,15 @@ export class Lifecycle {
       message: `unhealthy: ${why}`,
       startAtMs: this.#startAgainAtMs(),
     });
+  }
+
+  /** Ends the processes and tears the container down. The shim forgets their exit code then, so it is read between. */
+  async #end(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<number | undefined> {
+    const { runtime } = this.#container;
+    await runtime.halt(record, init, signal);
+    const exitCode = await this.#exitCode(init.pid);
+    await runtime.tearDown();
+    return exitCode;
   }
 
   #noticeRecovery(startedAtMs: number): void {

@@ -33,7 +33,7 @@ const REMOVE_ENDED =
 const forImages = {
   build: BUILD,
   push: "Godwit pushes no images: 'godwit image export NAME FILE' writes an archive, which skopeo can copy to a registry",
-  tag: "an image gets its name when it is imported: 'godwit image import NAME FILE', or 'godwit image pull REFERENCE NAME'",
+  tag: "an image gets its name when it is imported: 'godwit image import NAME FILE', or 'godwit image pull REFERENCE --name NAME'",
   save: "'godwit image export NAME FILE' writes an image's archive",
   load: "'godwit image import NAME FILE' reads the archives of 'docker save'",
   history:
@@ -57,7 +57,7 @@ export const COMMAND_HINTS: Readonly<Record<string, string>> = {
   search: "Godwit searches no registries; 'skopeo list-tags docker://IMAGE' lists an image's tags",
   swarm: "'godwit init' makes a cluster, and 'godwit join' adds a machine to it",
   prune: REMOVE_ENDED,
-  system: `'godwit status' describes the cluster, 'godwit image prune' removes unused images, and ${REMOVE_ENDED}`,
+  system: `'godwit status' describes the cluster, 'godwit image prune -y' removes unused images, and ${REMOVE_ENDED}`,
   ls: "'godwit ps' lists containers",
   list: "'godwit ps' lists containers",
   scale: "'godwit service scale' changes the number of a service's replicas",
@@ -111,8 +111,11 @@ export const FLAG_HINTS: Readonly<Record<string, string>> = {
   ),
   ...Object.fromEntries(["-a", "-i", "-ai", "-ia", "--attach"].map((flag) => [`start ${flag}`, ATTACH])),
   "rm -v": "volumes are only removed by name, with 'godwit volume rm'",
-  "exec -d": "a command ends with its session, unless it leaves it: exec NAME -- setsid -f COMMAND",
+  "exec -d":
+    "a command ends with its session, unless it leaves it: exec NAME -- sh -c 'setsid COMMAND >/dev/null 2>&1 &'",
   "ps --no-trunc": "nothing is cut short; -o wide shows more columns",
   "ps -s": "-o wide shows more columns, and 'godwit stats' what containers use",
+  "stats --no-stream": "use --once",
+  "image prune -f": "use --yes",
   "image ls -q": "use -o json",
 };

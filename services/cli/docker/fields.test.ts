@@ -76,6 +76,13 @@ describe("--filter", () => {
     expect(left.map(({ spec }) => spec?.name).join(" ")).toBe(names);
   });
 
+  it("does not count a container that is about to restart as exited", () => {
+    expect([once, { ...once, restartInMs: 500 }].map(containerFilter(["status=exited"]))).toEqual([
+      true,
+      false,
+    ]);
+  });
+
   it.each(["web", "colour=red", "status=up", "name=(", "exited=x"])("refuses %s", (filter) => {
     expect(() => containerFilter([filter])).toThrow("invalid --filter");
   });

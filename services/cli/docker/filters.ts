@@ -47,7 +47,8 @@ const FILTERS: Readonly<Record<string, (value: string) => Test>> = {
     Object.entries(info.spec?.labels ?? {}).some(([key, one]) => value === key || value === `${key}=${one}`),
   status: (value) => {
     const state = oneOf(value, STATES);
-    return (info) => info.state === state || statusOf(info) === state;
+    // Scripts remove what has "exited", so that leaves out containers that are about to restart.
+    return (info) => statusOf(info) === state || (info.state === state && state !== "exited");
   },
   exited: (value) => {
     const code = numberOf(value);

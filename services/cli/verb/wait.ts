@@ -1,7 +1,9 @@
 /** `wait`: hands the exit codes of containers to a script. */
 
+import { shortName } from "../../../proto/contract/full-names.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
+import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { remark, say } from "../say.ts";
@@ -39,10 +41,19 @@ export function remarkOnEnd(info: ContainerInfo): void {
   if (info.message !== "" && info.message !== "stopped") remark(`godwit: ${nameOf(info)}: ${info.message}`);
 }
 
-/** Prints each exit code on a line, and ends with the first that is not 0. */
-export async function wait(names: readonly string[], options: { readonly api?: string }): Promise<never> {
+/** Prints each exit code on a line, and ends with the first that is not 0. A job's name means `job wait`. */
+export async function wait(names: readonly string[], options: { readonly api?: string }): Promise<void> {
   using api = await connectApi(options.api);
-  const containers = await found(api, names);
+  let containers: ContainerInfo[];
+  try {
+    containers = await found(api, names);
+  } catch (error) {
+    const [name = ""] = names;
+    const mayBeJob = names.length === 1 && isCallFailure(error) && error.code === GRPC.notFound;
+    const job = mayBeJob ? await api.call("inspectJob", { name }).catch(() => undefined) : undefined;
+    if (job === undefined || ![job.name, shortName(job.name)].includes(name)) throw error;
+    return await (await import("./job.ts")).wait(job.name, { ...options, output: "table", detach: false });
+  }
   // All are watched at once, because one with --rm is gone soon after its end.
   const ends = await waitInterruptibly(
     () => "",

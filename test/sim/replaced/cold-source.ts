@@ -32,7 +32,10 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
       throw new GodwitError("refused", "the container ended before it was stopped");
     halted("no");
     progress.enter(MigrationPhase.FROZEN);
-    if (running !== undefined) await runtime.stop(record, running.init, signal);
+    if (running !== undefined) {
+      await runtime.halt(record, running.init, signal);
+      await runtime.tearDown();
+    }
     signal.throwIfAborted();
     await sleep(random.between(1, 50), signal);
     await volumes?.sendLast();

@@ -146,11 +146,11 @@ export class ContainerRuntime {
     return this.#machine.copies.get(this.id)?.init.pid === init.pid;
   }
 
-  async stop(_record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
+  async halt(_record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     const { random } = context();
     this.cgroup.thaw();
     if (this.isRunning(init)) await sleep(random.between(1, 300), signal).catch(() => undefined);
-    await this.tearDown();
+    context().kernel.kill(this.#machine, this.id);
   }
 
   async tearDown(): Promise<void> {
