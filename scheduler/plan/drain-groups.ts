@@ -17,9 +17,16 @@ function rankOf(container: Container): number {
 
 function leadersCourse(options: CourseOptions, leader: Container, sharers: readonly Container[]): Course {
   const { cluster, disruptions, force, hasDeadline, isLate } = options;
-  const busy = sharers.find((one) => idleness(one)?.kind === "wait");
-  if (busy !== undefined && idleness(leader) === undefined && !(force && isLate))
-    return { kind: "wait", why: `shares a volume with ${nameOf(busy)}, which ${idleness(busy)?.why}` };
+  const busy = sharers.find((one) => ["wait", "failed"].includes(idleness(one)?.kind ?? ""));
+  const idle = busy && idleness(busy);
+  // With --force, a container that does not get to run is stopped, and the others can then move.
+  const isStopped = force && isLate;
+  if (busy !== undefined && idleness(leader) === undefined && (idle?.kind === "wait" || isStopped))
+    return {
+      kind: "wait",
+      why: `shares a volume with ${nameOf(busy)}, which ${idle?.why}`,
+      ...(isStopped && { patient: true }),
+    };
   const course = courseOf(options, leader);
   if ((course.kind !== "live" && course.kind !== "cold") || (force && hasDeadline && isLate)) return course;
   const refused = groupDisruptionCheck(cluster, disruptions, leader, modeOf(course));
@@ -38,7 +45,7 @@ function companionsCourse(
     return { ...course, kind: stopped ? "copy" : mode === MigrationMode.COLD ? "cold" : "live" };
   const idle = idleness(container);
   if (idle?.kind === "stay" && (!options.all || course.kind === "later")) return idle;
-  if (course.kind !== "stop") return course;
+  if (course.kind !== "stop" && idle === undefined) return course;
   const own = courseOf(options, container);
   return "to" in own ? { kind: "wait", why: course.why } : own;
 }

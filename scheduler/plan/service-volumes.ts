@@ -68,3 +68,11 @@ export function planVolumes(
   }
   return plan;
 }
+
+/** Makes one change of those that several services ask of a shared volume. The largest size wins. */
+export const joinedChanges = (changes: readonly VolumeChanged[]): VolumeChanged[] =>
+  [...Map.groupBy(changes, ({ name }) => name).values()].map((same) =>
+    same
+      .toSorted((a, b) => (a.sizeBytes ?? 0) - (b.sizeBytes ?? 0))
+      .reduce((all, one) => ({ ...all, ...one })),
+  );

@@ -22,6 +22,7 @@ import { planDrains } from "../plan/drain.ts";
 import { planMigrations } from "../plan/migrations.ts";
 import { MoveLimits } from "../plan/move-limits.ts";
 import { choosePlacement } from "../plan/placement/choose-node.ts";
+import { joinedChanges } from "../plan/service-volumes.ts";
 import { volumeOrdersOf } from "../plan/volume-orders.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
@@ -92,6 +93,15 @@ class Group extends Drive {
     );
     this.observe(number, AllocationState.EXITED, 3);
   }
+  /** Drains n1 for one round. */
+  drain(force: boolean): (string | undefined)[] {
+    const { cluster, seen } = this;
+    this.try(command("drainStarted", { node: "n1", drainId: "d", deadlineMs: 0, parallel: 4, force }));
+    const [disruptions, limits] = [new PlannedDisruptions(cluster), new MoveLimits(cluster)];
+    const commands = planDrains(cluster, seen, { newId: () => MOVE, nowMs: 1_000, disruptions, limits });
+    for (const one of commands) this.must(one);
+    return commands.map((one) => one.command?.$case);
+  }
   switched(): this {
     this.startMove(70, 1, "n2");
     this.must(command("migrationSwitched", { id: MOVE }));
@@ -122,6 +132,15 @@ describe("mounting", () => {
     expect(() => checkVolumeMounts(sampleSpec("a", { volumes: [{ ...mount("data"), ...rest }] }))).toThrow(
       why,
     );
+  });
+
+  test("services that ask different things of a volume give it the most", () => {
+    const changes = [{ sizeBytes: 3 }, { sizeBytes: 2, copies: 2 }].map((one) => ({
+      name: "v",
+      imported: false,
+      ...one,
+    }));
+    expect(joinedChanges(changes)).toEqual([{ name: "v", imported: false, sizeBytes: 3, copies: 2 }]);
   });
 
   test("the volumes of a service without containers stay together", () => {
@@ -188,15 +207,17 @@ describe("moving", () => {
 
   test("a drain starts one move for all, and only a cold policy's own container is restarted", () => {
     const group = new Group({ migration: MigrationPolicy.COLD });
-    const { cluster, seen } = group;
-    group.must(
-      command("drainStarted", { node: "n1", drainId: "d", deadlineMs: 0, parallel: 4, force: false }),
-    );
-    const [disruptions, limits] = [new PlannedDisruptions(cluster), new MoveLimits(cluster)];
-    const commands = planDrains(cluster, seen, { newId: () => MOVE, nowMs: 1_000, disruptions, limits });
-    expect(commands).toHaveLength(1);
-    for (const one of commands) group.must(one);
+    expect(group.drain(false)).toEqual(["migrationStarted"]);
     expect(group.moves.map(({ mode }) => mode)).toEqual([MigrationMode.PRECOPY, MigrationMode.COLD]);
+  });
+
+  test("a forced drain stops only the one that does not run, and then moves all", () => {
+    const group = new Group();
+    group.observe(2, AllocationState.FAILED, 127);
+    expect(group.drain(true)).toEqual(["containerDesiredSet"]);
+    expect(group.container(1).desired).toBe(DesiredState.RUNNING);
+    expect(group.drain(true)).toEqual(["migrationStarted"]);
+    expect(group.moves).toMatchObject([{ mode: MigrationMode.PRECOPY }, { stoppedWith: 127 }]);
   });
 
   test("the source keeps a stopped one for as long as the others may return", () => {

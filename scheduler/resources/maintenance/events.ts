@@ -1,6 +1,6 @@
 /** The events of drains and returns. */
 
-import { event, type Events } from "../event.ts";
+import { containerName, event, type Events } from "../event.ts";
 import { abortedFor } from "../migrations/events.ts";
 import { drainAbortReason } from "./commands.ts";
 
@@ -13,7 +13,11 @@ export const events: Events = {
         node,
         evacuate === true ? `"godwit node return ${node}" moves its containers back` : "",
       ),
-      ...arriving.flatMap((id) => abortedFor(cluster, id, drainAbortReason(node))),
+      ...arriving.flatMap((id) =>
+        abortedFor(cluster, id, drainAbortReason(node)).filter(
+          ({ subject }) => subject === containerName(cluster, id),
+        ),
+      ),
     ];
   },
   drainEnded: ({ node, outcome }) => event("drain.ended", node, outcome),

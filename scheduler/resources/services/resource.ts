@@ -18,7 +18,7 @@ import { checkServiceSpec } from "../../model/service-check.ts";
 import { sameValue, templateChange, updateRules } from "../../model/service-policy.ts";
 import { command } from "../../plan/command.ts";
 import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts";
-import { planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
+import { joinedChanges, planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
 import { creationRefusal, holdUpOf, isOverdue, isRollingOut } from "../../plan/service-waits.ts";
 import { outageOf } from "../../plan/service-outage.ts";
 import { gateOf } from "../../plan/service-gate.ts";
@@ -205,7 +205,7 @@ export class ServiceOperations extends Operations {
         ? []
         : [{ spec: after, expectedVersion, ...(replicas.length > 0 && { restored }) }];
     });
-    const list = plans.flatMap(({ volumes }) => volumes);
+    const list = joinedChanges(plans.flatMap(({ volumes }) => volumes));
     const applied = { services, ...(list.length > 0 && { volumes: { list } }), checksPorts: true };
     // A repeated request would be refused because of the versions that it has raised itself.
     if (services.length > 0 && !this.isRequestDone) {

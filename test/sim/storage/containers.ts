@@ -67,6 +67,8 @@ export async function sendVolumes(
     onProgress();
   }
   await volumes.meet("copied");
+  // The containers of a group need different times for their last rounds of memory.
+  if (move.order.group !== undefined) await sleep(random.pick([0, 2_000]), move.signal);
   await volumes.catchUp();
   if (random.chance(0.7)) await volumes.prepareLast();
   const opened = undo.move();
