@@ -20,7 +20,8 @@ export const digestOf = (text: string): string => createHash("sha256").update(te
 export function nameOfPath(path: string): string {
   const name = plainName(path);
   if (name !== "" && name.length <= LONGEST_OF_A_PATH) return name;
-  return plainName(`${name.slice(7 - LONGEST_OF_A_PATH)}-${digestOf(path).slice(0, 6)}`);
+  const lastWords = name.slice(6 - LONGEST_OF_A_PATH).replace(/^[^-]*-|^./, "");
+  return plainName(`${lastWords}-${digestOf(path).slice(0, 6)}`);
 }
 
 /** Holds the things of one kind, and keeps two of the file from becoming one because their names are alike. */

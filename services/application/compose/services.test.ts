@@ -272,6 +272,15 @@ volumes: {db_data: {x-godwit: {size: 1g, copies: 2}}, unused: {driver: nfs}}`,
     });
   });
 
+  test("a long path keeps its last words, and a digest that tells it from others", () => {
+    const { volumes } = web(
+      "volumes: [./one/application/data/wireguard/config:/a, ./two/application/data/wireguard/config:/b]",
+    );
+    expect(volumes.map(({ name }) => name)).toEqual(
+      Array(2).fill(expect.stringMatching(/^data-wireguard-config-[0-9a-f]{6}$/)),
+    );
+  });
+
   test("what exists outside the folder is copied only with a waiver", () => {
     const files = { "/mnt/photos/a": "" };
     expect(web("volumes: [/mnt/photos:/p]", { files }).mistakes).toEqual([
