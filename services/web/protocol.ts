@@ -6,8 +6,41 @@
 export const UI_CALLS = [
   ...["whoAmI", "overview", "history", "why", "events", "logs", "exec"],
   ...["move", "setDesired", "setSchedulable", "drain", "cancelDrain"],
+  ...["containerHistory", "inspectVolume", "inspectService", "readServiceFailure", "rollBackService"],
+  ...["inspectJob", "jobLogs", "runJob", "stopJob"],
 ] as const;
 export type UiCall = (typeof UI_CALLS)[number];
+
+/** The JSON of a `FilesRequest` may have this many characters. It is sent in pieces, because messages are short. */
+export const MAX_UPLOAD_LENGTH = 512 * 1024;
+
+/** Asks for the diff of an application's files, or applies them. */
+export interface FilesRequest {
+  readonly files: readonly { readonly name: string; readonly text: string }[];
+  /** The text of a .env file. The files see these variables and no others. */
+  readonly variables: string;
+  /** If these are empty, the files decide. */
+  readonly name: string;
+  readonly project: string;
+  readonly profiles: readonly string[];
+  readonly waived: readonly string[];
+  readonly adopt: boolean;
+  readonly prune: boolean;
+  /** The digest of a `FilesAnswer`. The files are applied if their diff is still that one. */
+  readonly confirmed?: string;
+}
+
+export interface FilesAnswer {
+  /**
+   * "outdated" means that the confirmed diff no longer holds, and that this is the new one. After "pruning", the changes
+   * are made, and another answer follows the removals.
+   */
+  readonly outcome: "refused" | "unchanged" | "planned" | "outdated" | "pruning" | "applied";
+  readonly mistakes: readonly string[];
+  readonly remarks: readonly string[];
+  readonly diff: readonly string[];
+  readonly digest: string;
+}
 
 export interface Hello {
   readonly token: string;
@@ -28,9 +61,10 @@ export interface Refreshed {
   readonly refreshToken: string;
 }
 
-/** The web UI chooses the id of each call. */
+/** The web UI chooses the id of each call. Pieces make up a `FilesRequest`, which gets a `FilesAnswer`. */
 export type FromUi = { readonly id: number } & (
   | { readonly call: UiCall; readonly request: object }
+  | { readonly piece: string; readonly isLast: boolean }
   | { readonly input: string }
   | { readonly resize: { readonly rows: number; readonly columns: number } }
   | { readonly cancel: true }

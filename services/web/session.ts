@@ -14,7 +14,7 @@ import { apiAddress } from "../client/address.ts";
 import { ApiClient, messagesOf } from "../client/api-client.ts";
 import { connectWith, type Godwit, rethrow } from "../client/calls.ts";
 import { type AnswerTexts, jsonOf } from "./answer-texts.ts";
-import { type FromUi, type Hello, UI_CALLS, type UiCall, type ToUi } from "./protocol.ts";
+import { type FromUi, type Hello, MAX_UPLOAD_LENGTH, UI_CALLS, type UiCall, type ToUi } from "./protocol.ts";
 
 const HELLO_MS = 10_000;
 const PING_MS = 30_000;
@@ -64,6 +64,9 @@ export class UiSession {
   readonly #texts: AnswerTexts;
   #client: Promise<Client> | undefined;
   #newestToken: string | undefined;
+  #upload = "";
+  /** The id of the last request with files. Only one of those may be open, because reading them takes time. */
+  #filesId = 0;
 
   /** @param from the browser's address */
   constructor(socket: WebSocket, place: ApiPlace, texts: AnswerTexts, from: string | undefined) {
@@ -122,6 +125,7 @@ export class UiSession {
     const { id } = message;
     const known = this.#calls.get(id);
     if ("cancel" in message) return known?.cancelled.abort();
+    if ("piece" in message) return this.#takePiece(message, client);
     if (!("call" in message)) {
       const part =
         "input" in message
@@ -131,24 +135,46 @@ export class UiSession {
       if ((known?.terminal?.writableLength ?? 0) > MAX_WAITING_INPUT) known?.cancelled.abort();
       return;
     }
-    if (!Number.isInteger(id) || known !== undefined || this.#calls.size >= MAX_CALLS)
+    this.#begin(id, client, async ({ api, godwit }, call) => {
+      if (message.call === "overview" || message.call === "history") {
+        const request = OverviewRequest.create(message.request);
+        const answer = await api.callEncoded(message.call, request).catch(rethrow);
+        const head = Buffer.from(`{"id":${id},"message":`);
+        await this.#write(Buffer.concat([head, this.#texts.of(message.call, answer), MESSAGE_END]));
+      } else for await (const one of answers(godwit, message, call)) await this.#send({ id, message: one });
+    });
+  }
+
+  #takePiece({ id, isLast, piece }: Extract<FromUi, { piece: string }>, client: Promise<Client>): void {
+    this.#upload += piece;
+    if (this.#upload.length > MAX_UPLOAD_LENGTH) throw new Error("too long");
+    if (!isLast) return;
+    const [request, isBusy] = [JSON.parse(this.#upload) as unknown, this.#calls.has(this.#filesId)];
+    this.#upload = "";
+    if (!isBusy) this.#filesId = id;
+    this.#begin(id, client, async ({ api }, { cancelled }) => {
+      if (isBusy) throw new GodwitError("refused", "the files before these are still being worked on");
+      const { answersToFiles } = await import("./files.ts");
+      try {
+        for await (const message of answersToFiles(api, request, cancelled.signal))
+          await this.#send({ id, message });
+      } catch (error) {
+        rethrow(error);
+      }
+    });
+  }
+
+  #begin(id: number, client: Promise<Client>, work: (client: Client, call: OpenCall) => Promise<void>): void {
+    if (!Number.isInteger(id) || this.#calls.has(id) || this.#calls.size >= MAX_CALLS)
       throw new Error("wrong id");
     const call: OpenCall = { cancelled: new AbortController() };
     this.#calls.set(id, call);
-    void (async () => {
-      try {
-        const { api, godwit } = await client;
-        if (message.call === "overview" || message.call === "history") {
-          const request = OverviewRequest.create(message.request);
-          const answer = await api.callEncoded(message.call, request).catch(rethrow);
-          const head = Buffer.from(`{"id":${id},"message":`);
-          await this.#write(Buffer.concat([head, this.#texts.of(message.call, answer), MESSAGE_END]));
-        } else for await (const one of answers(godwit, message, call)) await this.#send({ id, message: one });
-        await this.#end(id);
-      } catch (error) {
-        await this.#end(id, error);
-      }
-    })();
+    void client
+      .then((opened) => work(opened, call))
+      .then(
+        () => this.#end(id),
+        (error: unknown) => this.#end(id, error),
+      );
   }
 
   #end(id: number, thrown?: unknown): Promise<void> {

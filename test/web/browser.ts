@@ -25,7 +25,15 @@ export async function openTab(url: string, options: BrowserContextOptions = {}):
     if (line.type() === "error" && !line.text().startsWith("WebSocket")) faults.push(line.text());
   });
   await page.goto(url);
-  return { page, faults, [Symbol.asyncDispose]: () => browser.close() };
+  if (faults.length > 0) {
+    await browser.close();
+    throw new Error(`the page does not start: ${faults.join("; ")}`);
+  }
+  const close = async (): Promise<void> => {
+    // The last picture shows what a failed test was looking at.
+    await screenshot(page, `end-${Date.now()}`, { forManual: false }).finally(() => browser.close());
+  };
+  return { page, faults, [Symbol.asyncDispose]: close };
 }
 
 export async function expectAccessible(page: Page): Promise<void> {
@@ -42,8 +50,13 @@ export async function expectAccessible(page: Page): Promise<void> {
   ).toBeLessThanOrEqual(0);
 }
 
-/** With GODWIT_SCREENSHOTS=1, replaces a picture of the manual. */
-export async function screenshot(page: Page, name: string): Promise<void> {
-  if (process.env["GODWIT_SCREENSHOTS"] === "1")
+/** With GODWIT_SCREENSHOTS=1, replaces a picture of the manual. If that variable is an absolute path, all pictures go there. */
+export async function screenshot(page: Page, name: string, { forManual = true } = {}): Promise<void> {
+  const wanted = process.env["GODWIT_SCREENSHOTS"] ?? "";
+  if (wanted.startsWith("/")) await page.screenshot({ path: `${wanted}/${name}.png` });
+  else if (wanted === "1" && forManual)
     await page.screenshot({ path: `${import.meta.dirname}/../../docs/pictures/${name}.png` });
 }
+
+export const press = (page: Page, name: string): Promise<void> =>
+  page.getByRole("button", { name, exact: true }).click();

@@ -40,6 +40,13 @@ test("a person logs in with the company's account, pages through the hosts and f
   ).containers.toSorted((a, b) => (b.spec?.name.length ?? 0) - (a.spec?.name.length ?? 0));
   await page.getByLabel("Search").pressSequentially(spec?.name ?? "");
   await expect.poll(() => page.locator(".tile").allTextContents()).toContain(spec?.name);
+  await page.getByRole("link", { name: "Applications" }).click();
+  await page.getByText("100 of 100 services steady").waitFor();
+  await page.getByLabel("Search").fill("app99");
+  await expect.poll(() => page.getByRole("row").count()).toBe(2);
+  await page.getByRole("link", { name: "app99" }).click();
+  await page.getByText("and 450 more").waitFor();
+  expect(await page.locator("*").count()).toBeLessThan(3_000);
   // The browser reports only tasks of over 50 ms.
   process.stdout.write(`longest task of the page: ${await page.evaluate<number>("longestTaskMs")} ms\n`);
   await expectAccessible(page);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { uiAddress } from "../../services/dev/web-relay.ts";
 import { REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
-import { expectAccessible, openTab, screenshot } from "./browser.ts";
+import { expectAccessible, openTab, press, screenshot } from "./browser.ts";
 
 const MARKUP = `<img src=x onerror=alert(1)><b id=injected>`;
 
@@ -38,7 +38,6 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const tileOn = (page: Page, node: string, name: string) =>
   page.getByRole("article", { name: node }).getByRole("link", { name });
 
@@ -72,6 +71,20 @@ test("an admin logs in, watches a move, drains a host after reading its plan, an
     .waitFor();
 
   await page.getByRole("heading", { name: "n2" }).getByRole("link").click();
+  const [, n2] = await cluster.json<{ address: string; godwit: string }[]>("node", "ls");
+  await page
+    .getByRole("definition")
+    .getByText(n2?.address ?? "?", { exact: true })
+    .waitFor();
+  await page
+    .getByRole("definition")
+    .getByText(/GiB, of which .* reserved/)
+    .first()
+    .waitFor();
+  await page
+    .getByRole("definition")
+    .getByText(n2?.godwit ?? "?", { exact: true })
+    .waitFor();
   await press(page, "Plan a drain");
   await page.getByRole("row", { name: /cache moves live to n[13] \d/ }).waitFor();
   expect(await cluster.must("node", "ls")).not.toContain("drain");

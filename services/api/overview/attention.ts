@@ -19,10 +19,17 @@ export function attentionOf(workloads: readonly WorkloadRow[], warnings: readonl
   const own = workloads.filter(({ project }) => sees(project));
   const troubled = own.filter((row) => row.troubled);
   const services = own.filter(({ kind }) => kind === "service");
-  const texts = visibleTexts(warnings);
+  const shown = troubled.slice(0, MAX_TROUBLED);
+  // A row has the reason too, so the warning about it would only repeat that.
+  const isRepeat = (text: string): boolean =>
+    shown.some(
+      ({ kind, message, name }) =>
+        text.startsWith(`${kind} ${name} `) && message !== "" && text.endsWith(message),
+    );
+  const texts = visibleTexts(warnings).filter((text) => !isRepeat(text));
   const lines = summedUp([...new Set(texts.slice(0, MAX_SUMMED))]);
   return {
-    troubled: troubled.slice(0, MAX_TROUBLED),
+    troubled: shown,
     troubledTotal: troubled.length,
     warnings: lines.slice(0, MAX_LINES),
     warningsLeftOut: Math.max(0, lines.length - MAX_LINES) + Math.max(0, texts.length - MAX_SUMMED),

@@ -30,6 +30,7 @@ const MOVES_FRESH_MS = 200;
 const FRESH_MS = 500;
 /** The census of a large cluster is kept longer, so that its leader has time for its work. */
 const FRESH_MS_PER_CONTAINER = 0.2;
+const FRESH_MS_PER_WORKLOAD = 1;
 /** While such a census is under way, the one before is shown, unless it has been due for longer than this. */
 const OVERDUE_MS = 5_000;
 
@@ -119,7 +120,10 @@ export class OverviewService {
     ];
     const keptMs = census.ofProject
       .values()
-      .reduce((sum, { total }) => sum + total * FRESH_MS_PER_CONTAINER, 0);
+      .reduce(
+        (sum, { total }) => sum + total * FRESH_MS_PER_CONTAINER,
+        workloads.length * FRESH_MS_PER_WORKLOAD,
+      );
     const untilMs = performance.now() + Math.max(FRESH_MS, keptMs);
     const found = { census, workloads, warnings, untilMs, isLarge: keptMs > FRESH_MS };
     return (this.#round = { ...found, attention: new Map(), views: new Map() });

@@ -2,6 +2,7 @@
 
 import { setImmediate as turn } from "node:timers/promises";
 
+import { partKey } from "../../../proto/contract/applications.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { OverviewRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import { type WorkloadList, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
@@ -14,6 +15,8 @@ import { byNumbers, SLICE } from "./census.ts";
 const ROWS_PER_SCREEN = 100;
 /** A row's message comes from the first few containers that are not available. */
 const MAX_EXAMINED = 5;
+/** A row takes as long as this many containers. */
+const COST_OF_A_ROW = 10;
 const TROUBLES = new Set(["degraded", "paused", "rolled-back", "rolling-back"]);
 
 function serviceRow(scheduler: Scheduler, name: string): WorkloadRow | undefined {
@@ -49,6 +52,23 @@ function serviceRow(scheduler: Scheduler, name: string): WorkloadRow | undefined
   });
 }
 
+function jobRow(scheduler: Scheduler, name: string): WorkloadRow | undefined {
+  const job = scheduler.jobs.view(name);
+  if (job === undefined) return undefined;
+  return WorkloadRow.create({
+    kind: "job",
+    name,
+    project: projectOfSpec(job.spec?.template) ?? "",
+    state: job.state,
+    message: job.message,
+    troubled: job.state === "failed" || job.runs.some(({ stuck }) => stuck),
+    image: job.spec?.template?.image ?? "",
+    revision: job.revision,
+    schedule: job.spec?.schedule ?? "",
+    startedAtMs: job.runs.at(-1)?.createdAtMs ?? 0,
+  });
+}
+
 /** Services and jobs without an application are grouped by their project. */
 const groupOf = ({ application, project }: WorkloadRow): string => `${project}/${application}`;
 
@@ -56,14 +76,22 @@ const groupOf = ({ application, project }: WorkloadRow): string => `${project}/$
 export async function takeWorkloads(scheduler: Scheduler): Promise<WorkloadRow[]> {
   const rows: WorkloadRow[] = [];
   let looked = 0;
-  for (const name of Object.keys(scheduler.state().services)) {
-    const row = serviceRow(scheduler, name);
-    if (row === undefined) continue;
-    rows.push(row);
-    if ((looked += 1 + row.replicas) < SLICE) continue;
-    looked = 0;
-    await turn();
-  }
+  const { applications, jobs, services } = scheduler.state();
+  const owners = new Map<string, string>();
+  for (const { name, parts, project } of Object.values(applications))
+    for (const part of parts) owners.set(`${project} ${partKey(part)}`, name);
+  for (const [all, rowOf] of [
+    [services, serviceRow],
+    [jobs, jobRow],
+  ] as const)
+    for (const name of Object.keys(all)) {
+      const row = rowOf(scheduler, name);
+      if (row === undefined) continue;
+      rows.push({ ...row, application: owners.get(`${row.project} ${partKey(row)}`) ?? "" });
+      if ((looked += COST_OF_A_ROW + row.replicas) < SLICE) continue;
+      looked = 0;
+      await turn();
+    }
   return [...Map.groupBy(rows, groupOf)]
     .map(([key, own]) => ({ key, own, isCalm: !own.some(({ troubled }) => troubled) }))
     .sort((a, b) => Number(a.isCalm) - Number(b.isCalm) || byNumbers(a.key, b.key))

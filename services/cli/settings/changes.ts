@@ -3,7 +3,7 @@
 import type { Option } from "commander";
 import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import { rangeText } from "../shape/placement.ts";
+import { rangeText } from "../shape/port-range.ts";
 import { parseRestart } from "../shape/words.ts";
 import { CONTAINER } from "./container.ts";
 import { bareFlag, flag, type Flag, type GivenFlags } from "./field.ts";

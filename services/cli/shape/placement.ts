@@ -8,17 +8,15 @@ import type {
   ReasonCount,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Constraint, LabelMatch, Pressure, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { Column } from "../output.ts";
+import { type Column } from "../output.ts";
 import { formatBytes, formatCpus } from "../quantity.ts";
+import { rangeText } from "./port-range.ts";
 import { textOrNull } from "./words.ts";
 import { oneLine } from "../say.ts";
 
 export const constraintText = ({ key, unequal, value }: Constraint): string =>
   `${key}${unequal ? "!=" : "="}${value}`;
 export const matchText = ({ key, value }: LabelMatch): string => `${key}=${value}`;
-/** Writes the port or the range of ports that begins with `first`, on either side of a published port. */
-export const rangeText = (first: number, { hostPort, lastHostPort }: PublishedPort): string =>
-  lastHostPort === undefined ? String(first) : `${first}-${first + lastHostPort - hostPort}`;
 export const portText = (port: PublishedPort): string => {
   const { containerPort, hostAddress, hostPort, protocol } = port;
   const sides = [hostAddress, rangeText(hostPort, port), rangeText(containerPort, port)];

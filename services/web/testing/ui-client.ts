@@ -17,7 +17,7 @@ export class UiClient implements Disposable {
   #lastId = 0;
 
   private constructor(socket: WebSocket) {
-    this.#socket = socket;
+    this.#socket = socket.setMaxListeners(0);
     socket.on("message", (data: Buffer) => {
       const { id, ...answer } = JSON.parse(data.toString()) as ToUi;
       this.#waiting.get(id)?.(answer);
@@ -42,10 +42,26 @@ export class UiClient implements Disposable {
     return new Promise((resolve) => this.#waiting.set(id, resolve));
   }
 
+  /** Resolves with the last answer. */
+  sendFiles(request: object): Promise<UiAnswer> {
+    const id = (this.#lastId += 1);
+    const pieces = JSON.stringify(request).match(/.{1,10000}/gs) ?? [];
+    for (const [at, piece] of pieces.entries())
+      this.#socket.send(JSON.stringify({ id, piece, isLast: at === pieces.length - 1 }));
+    let message: unknown;
+    const closed = once(this.#socket, "close").then(() => ({ error: { code: "closed", message: "" } }));
+    const ended = this.#until(id, (one) => (message = one)).then(({ error }) => ({ message, error }));
+    return Promise.race([ended, closed]);
+  }
+
   /** Opens a stream that stays open. Resolves with its end. */
   follow(call: string, request: object, onMessage: (message: unknown) => void): Promise<UiAnswer> {
     const id = (this.#lastId += 1);
     this.#socket.send(JSON.stringify({ id, call, request }));
+    return this.#until(id, onMessage);
+  }
+
+  #until(id: number, onMessage: (message: unknown) => void): Promise<UiAnswer> {
     return new Promise((resolve) =>
       this.#socket.on("message", (data: Buffer) => {
         const answer = JSON.parse(data.toString()) as ToUi;

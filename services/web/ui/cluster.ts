@@ -1,13 +1,15 @@
 /** The main view: hosts in their racks, the containers in them, and the moves. */
 
 import { type ComponentChildren, h } from "preact";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 
 import type { ContainerTile, HostOverview, OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
-import { Chart } from "./chart.ts";
-import { usePolled, useVisit } from "./hooks.ts";
-import { isUnderWay, Moves } from "./moves.ts";
-import { button, meter } from "./parts.ts";
+import { formatBytes, formatCpus } from "../../cli/quantity.ts";
+import { ClusterChart } from "./chart.ts";
+import { useVisit } from "./hooks.ts";
+import { Moves } from "./moves.ts";
+import { linkTo, meter, stateWord } from "./parts.ts";
+import { useScreen } from "./screen.ts";
 
 const FLIGHT_MS = 700;
 
@@ -47,15 +49,12 @@ export const hostState = ({ schedulable, stats }: HostOverview): string =>
 
 function hostCard(host: HostOverview): ComponentChildren {
   const [node, state] = [host.stats?.node ?? "", hostState(host)];
+  const size = `${formatCpus(host.stats?.cpuMillis ?? 0)} CPUs, ${formatBytes(host.stats?.memoryBytes ?? 0)}`;
   return h(
     "article",
     { key: node, class: `host ${state}`, "aria-label": node, "data-node": node },
-    h(
-      "div",
-      { class: "title" },
-      h("h3", null, h("a", { href: `#/host/${node}` }, node)),
-      h("span", { class: `state ${state}` }, state),
-    ),
+    h("div", { class: "title" }, h("h3", null, linkTo("host", node)), stateWord(state)),
+    h("p", { class: "quiet about" }, [host.address, size, host.godwitVersion].filter(Boolean).join(" · ")),
     loads(host),
     tiles(host.containers, host.containersMatching),
   );
@@ -82,51 +81,13 @@ function useFlights(page: OverviewPage | undefined): void {
   }, [page]);
 }
 
-function pager(
-  { hosts, hostsMatching, hostsPerPage }: OverviewPage,
-  skip: number,
-  go: (skip: number) => void,
-): ComponentChildren {
-  if (hostsMatching <= hostsPerPage && skip === 0) return undefined;
-  return h(
-    "p",
-    { class: "actions" },
-    button("Previous", () => go(Math.max(0, skip - hostsPerPage))),
-    button("Next", () => go(skip + hostsPerPage < hostsMatching ? skip + hostsPerPage : skip)),
-    `Hosts ${skip + 1} to ${skip + hosts.length} of ${hostsMatching}`,
-  );
-}
-
 export function Cluster(): ComponentChildren {
-  const { connection, may } = useVisit();
-  const [wanted, setWanted] = useState({ search: "", skip: 0 });
-  const { answer: page, error } = usePolled(connection, "overview", wanted, (last) =>
-    last.migrations.some(isUnderWay) ? 250 : 1_000,
-  );
+  const { may } = useVisit();
+  const { head, page, pager } = useScreen(undefined, "Host, rack, container or project");
   useFlights(page);
-  if (page === undefined) return h("p", null, error ?? "Loading…");
-  const onInput = ({ target }: Event): void =>
-    setWanted({ search: (target as HTMLInputElement).value, skip: 0 });
-  const figure = (part: number, whole: number, label: string) =>
-    h(
-      "p",
-      { class: "figure" },
-      h("strong", null, part.toLocaleString("en")),
-      ` of ${whole.toLocaleString("en")} ${label}`,
-    );
+  if (page === undefined) return head;
   return [
-    h(
-      "div",
-      { class: "summary" },
-      figure(page.hostsReady, page.hostsTotal, "hosts ready"),
-      figure(page.containersRunning, page.containersTotal, "containers running"),
-      h("input", {
-        type: "search",
-        "aria-label": "Search",
-        placeholder: "Host, rack, container or project",
-        onInput,
-      }),
-    ),
+    head,
     h(
       "div",
       { class: "columns" },
@@ -147,8 +108,8 @@ export function Cluster(): ComponentChildren {
         ),
         page.hostsMatching === 0 &&
           h("p", null, page.hostsTotal === 0 ? "No host has joined yet." : "Nothing matches."),
-        pager(page, wanted.skip, (skip) => setWanted({ ...wanted, skip })),
-        may("view") && h(Chart, null),
+        pager("Hosts", page.hostsMatching, page.hostsPerPage),
+        may("view") && h(ClusterChart, null),
       ),
       h(Moves, { moves: page.migrations }),
     ),

@@ -1,10 +1,20 @@
 /** The web UI's connection to its server. It is opened again whenever it breaks. */
 
 import type { GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
-import type { Failure, FromUi, UiCall, ToUi } from "../protocol.ts";
+import {
+  type Failure,
+  type FilesAnswer,
+  type FilesRequest,
+  type FromUi,
+  MAX_UPLOAD_LENGTH,
+  type UiCall,
+  type ToUi,
+} from "../protocol.ts";
 import type { Login } from "./login.ts";
 
 const AGAIN_MS = 1_000;
+/** JSON takes up to six bytes for a character, and a message may have 64 KiB. */
+const PIECE_LENGTH = 10_000;
 
 type Methods = typeof GodwitService;
 export type RequestOf<C extends UiCall> = Partial<Parameters<Methods[C]["requestSerialize"]>[0]>;
@@ -65,6 +75,29 @@ export class Connection {
       let last: AnswerOf<C>;
       const onEnd = (error?: Failure): void => (error ? reject(new Error(error.message)) : resolve(last));
       this.stream(call, request as never, (answer) => (last = answer), onEnd);
+    });
+  }
+
+  sendFiles(request: FilesRequest, onMessage: (answer: FilesAnswer) => void): Promise<void> {
+    const text = JSON.stringify(request);
+    if (text.length > MAX_UPLOAD_LENGTH)
+      return Promise.reject(
+        new Error(
+          `the web UI takes files of up to ${MAX_UPLOAD_LENGTH / 1024} KiB together; use "godwit apply"`,
+        ),
+      );
+    const id = (this.#lastId += 1);
+    return new Promise((resolve, reject) => {
+      this.#listeners.set(id, {
+        onMessage,
+        onEnd: (error) => (error ? reject(new Error(error.message)) : resolve()),
+      });
+      for (let at = 0; at < text.length; at += PIECE_LENGTH)
+        this.#send({
+          id,
+          piece: text.slice(at, at + PIECE_LENGTH),
+          isLast: at + PIECE_LENGTH >= text.length,
+        });
     });
   }
 

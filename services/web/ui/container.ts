@@ -1,45 +1,70 @@
-/** The panel of one container: why it is where it is, its output, and a terminal. */
+/** The panel of one container: its ports, limits and use, why it is where it is, its output, and a terminal. */
 
 import { type ComponentChildren, h } from "preact";
 import { useState } from "preact/hooks";
 
+import { limitsInForce } from "../../../proto/contract/limits-in-force.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
+import { volumeNameOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo, WhyReport } from "../../../proto/gen/godwit/v1/api.ts";
-import { formatBytes } from "../../cli/quantity.ts";
+import { harmless } from "../../../shared/text/harmless.ts";
+import { formatCpus } from "../../cli/quantity.ts";
+import { diskAndRateFields, memoryLimitText, processLimitFields } from "../../cli/shape/limits.ts";
+import { ContainerCharts } from "./chart.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { Logs } from "./logs.ts";
-import { button, facts, Panel, table } from "./parts.ts";
+import {
+  button,
+  Confirm,
+  facts,
+  labelsText,
+  lines,
+  linkTo,
+  Panel,
+  portsOf,
+  stateWord,
+  table,
+} from "./parts.ts";
 import { Terminal } from "./terminal.ts";
 
 const MAX_HOSTS = 12;
 
-function about({
-  address,
-  blockers,
-  health,
-  memoryBytes,
-  message,
-  node,
-  restarts,
-  service,
-  spec,
-  state,
-}: ContainerInfo): ComponentChildren {
-  const labels = Object.entries(spec?.labels ?? {}).map(([key, value]) => `${key}=${value}`);
+function about(container: ContainerInfo): ComponentChildren {
+  const { address, blockers, health, message, node, restarts, service, serviceRevision, spec, state } =
+    container;
+  const mounts = spec?.volumes.map(({ folder, name, path, readOnly, shared }) => [
+    folder === "" ? linkTo("volume", volumeNameOf(container, { name, shared })) : `${name}:${folder}`,
+    ` at ${path}${readOnly ? ", read-only" : ""}`,
+  ]);
   return facts([
-    [
-      "State",
-      [h("span", { class: `state ${state}` }, state), ` ${[health, message].filter(Boolean).join(": ")}`],
-    ],
-    ["Host", node && h("a", { href: `#/host/${node}` }, node)],
+    ["State", [stateWord(state), ` ${harmless([health, message].filter(Boolean).join(": "))}`]],
+    ["Host", node && linkTo("host", node)],
     ["Project", spec?.project || DEFAULT_PROJECT],
-    ["Service", service],
+    ["Service", service && [linkTo("service", service), `, revision ${serviceRevision}`]],
     ["Image", spec?.image],
-    ["Address", address],
-    ["Memory", memoryBytes > 0 && formatBytes(memoryBytes)],
+    ["Address", address.split("/")[0]],
+    ["Ports", portsOf(spec)],
+    ["Volumes", lines(mounts)],
     ["Restarts", restarts > 0 && restarts],
-    ["Labels", labels.join(", ")],
+    ["Labels", labelsText(spec?.labels)],
     ["Cannot move", blockers.map(({ reason }) => reason).join("; ")],
+  ]);
+}
+
+function limits(container: ContainerInfo): ComponentChildren {
+  const cpuMillis = container.spec?.limits?.cpuMillis ?? 0;
+  const kills = container.memoryKills?.count ?? 0;
+  return facts([
+    ["CPUs", cpuMillis === 0 ? "none" : formatCpus(cpuMillis)],
+    [
+      "Memory",
+      [
+        memoryLimitText(container),
+        kills > 0 && h("span", { class: "bad" }, `, ${kills} killed for lack of memory`),
+      ],
+    ],
+    ...processLimitFields(container),
+    ...diskAndRateFields(container),
   ]);
 }
 
@@ -70,7 +95,7 @@ function why(
   ];
 }
 
-export function ContainerPanel({ id: nameOrId }: { id: string }): ComponentChildren {
+export function ContainerPanel({ name: nameOrId }: { name: string }): ComponentChildren {
   const { connection, may } = useVisit();
   const { answer: report, error } = usePolled(connection, "why", { nameOrId }, () => 2_000);
   const [act, outcome] = useAction();
@@ -99,10 +124,11 @@ export function ContainerPanel({ id: nameOrId }: { id: string }): ComponentChild
   };
   const actions =
     asked !== undefined
-      ? [
-          button(`Yes, ${asked} ${spec?.name}`, () => order(asked), "main"),
-          button("No", () => setAsked(undefined)),
-        ]
+      ? h(Confirm, {
+          label: `Yes, ${asked} ${spec?.name}`,
+          onYes: () => order(asked),
+          onNo: () => setAsked(undefined),
+        })
       : desired === "stopped"
         ? [button("Start", () => order("start"))]
         : [button("Restart", () => setAsked("restart")), button("Stop", () => setAsked("stop"))];
@@ -119,8 +145,22 @@ export function ContainerPanel({ id: nameOrId }: { id: string }): ComponentChild
       may("run", project) && actions,
     ),
     h("p", { role: "status", class: "bad" }, outcome || error),
-    tab === "Overview" && [about(container), why(report, may("move", project) ? moveTo : undefined)],
-    tab === "Logs" && h(Logs, { id }),
+    tab === "Overview" && [
+      h(
+        "div",
+        { class: "pair" },
+        h("div", null, h("h3", null, "Facts"), about(container)),
+        h("div", null, h("h3", null, "Limits"), limits(container)),
+      ),
+      h("h3", null, "Use, up to an hour"),
+      h(ContainerCharts, {
+        id,
+        cpuLimitMillis: spec?.limits?.cpuMillis ?? 0,
+        memoryLimitBytes: limitsInForce(spec?.limits, container.defaultLimits).memoryBytes.value,
+      }),
+      why(report, may("move", project) ? moveTo : undefined),
+    ],
+    tab === "Logs" && h(Logs, { call: "logs", of: { nameOrId: id } }),
     tab === "Terminal" && h(Terminal, { id }),
   );
 }

@@ -4,14 +4,27 @@ import { type ComponentChildren, h } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
 import { harmless } from "../../../shared/text/harmless.ts";
-import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
+import type { Event, EventGap } from "../../../proto/gen/godwit/v1/api.ts";
 import { useVisit } from "./hooks.ts";
-import { table } from "./parts.ts";
+import { count, table } from "./parts.ts";
 
 const KEPT = 200;
 const PAST_MS = 24 * 3_600_000;
 const SHOW_EVERY_MS = 300;
 const AGAIN_MS = 2_000;
+
+/** The event's own message has its time in UTC, unlike the rest of the page. */
+function gapNote({ events, fromMs }: EventGap, untilMs: number, subject: string): ComponentChildren {
+  const [from, until] = [fromMs, untilMs].map((ms) => new Date(ms).toLocaleString());
+  const span = fromMs === 0 ? `before ${until}` : `between ${from} and ${until}`;
+  const whose = subject === "cluster" ? "the cluster and its hosts" : `project ${harmless(subject)}`;
+  return [
+    h("strong", null, "Gap: "),
+    events === undefined
+      ? `events ${span} may be missing.`
+      : `${count(events, "event")} of ${whose} ${span} had to make room for newer ones.`,
+  ];
+}
 
 export function Events(): ComponentChildren {
   const { connection } = useVisit();
@@ -33,15 +46,15 @@ export function Events(): ComponentChildren {
       stream.cancel();
     };
   }, [attempt]);
-  const rows = events.map(({ atMs, by, gap, kind, message, subject }) => [
-    new Date(atMs).toLocaleTimeString(),
-    gap ? h("strong", { class: "bad" }, harmless(kind)) : harmless(kind),
-    ...[subject, message, by ?? ""].map(harmless),
-  ]);
+  const rows = events.map(({ atMs, by, gap, kind, message, subject }) =>
+    gap === undefined
+      ? [new Date(atMs).toLocaleTimeString(), ...[kind, subject, message, by ?? ""].map(harmless)]
+      : { note: gapNote(gap, atMs, subject) },
+  );
   return h(
     "section",
     null,
-    h("h2", null, "Events of the last day"),
-    table("Events", ["Time", "Kind", "Subject", "Message", "By"], rows),
+    h("h2", null, events.length < KEPT ? "Events of the last day" : `The last ${KEPT} events`),
+    h("div", { class: "card events" }, table("Events", ["Time", "Kind", "Subject", "Message", "By"], rows)),
   );
 }

@@ -13,6 +13,8 @@ const SILENCE_MS = 8_000;
 
 export interface Visit {
   readonly connection: Connection;
+  /** The view to which a panel returns when it is closed. */
+  readonly behind: string;
   /** Only decides which buttons are shown. The API makes the real check. */
   readonly may: (right: Right, project?: string) => boolean;
 }

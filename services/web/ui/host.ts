@@ -3,11 +3,11 @@
 import { type ComponentChildren, h } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
-import type { DrainPlanItem, DrainStatus } from "../../../proto/gen/godwit/v1/api.ts";
-import { formatBytes, formatDuration } from "../../cli/quantity.ts";
+import type { DrainPlanItem, DrainStatus, NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
+import { formatBytes, formatCpus, formatDuration } from "../../cli/quantity.ts";
 import { hostState, loads, tiles } from "./cluster.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
-import { button, Panel, table } from "./parts.ts";
+import { button, facts, labelsText, Panel, stateWord, table } from "./parts.ts";
 
 const ACTIONS: Readonly<Record<string, string>> = {
   live: "moves live",
@@ -45,7 +45,25 @@ const progressOf = ({ error, failed, moved, notices, remaining, state }: DrainSt
   ),
 ];
 
-export function HostPanel({ node }: { node: string }): ComponentChildren {
+function about(node: NodeSummary): ComponentChildren {
+  const size = (all: number, reserved: number, format: (value: number) => string): string =>
+    `${format(all)}, of which ${format(reserved)} reserved`;
+  return facts([
+    ["Address", node.address],
+    ["CPUs", size(node.cpuMillis, node.cpuReservedMillis, formatCpus)],
+    ["Memory", size(node.memoryBytes, node.memoryReservedBytes, formatBytes)],
+    ["Disk", node.diskBytes > 0 && size(node.diskBytes, node.diskReservedBytes, formatBytes)],
+    ["Godwit", node.godwitVersion],
+    ["Kernel", `${node.kernel}${node.cgroupMode ? `, cgroup ${node.cgroupMode}` : ""}`],
+    ["CRIU", node.criuVersion],
+    ["runc", node.runcVersion],
+    ["Fence", node.fence],
+    ["Trust zone", node.zone],
+    ["Labels", labelsText(node.labels)],
+  ]);
+}
+
+export function HostPanel({ name: node }: { name: string }): ComponentChildren {
   const { connection, may } = useVisit();
   const { answer, error } = usePolled(connection, "overview", { node }, () => 1_000);
   const [act, outcome] = useAction();
@@ -83,7 +101,7 @@ export function HostPanel({ node }: { node: string }): ComponentChildren {
   return h(
     Panel,
     { title: node },
-    h("p", null, h("span", { class: `state ${hostState(host)}` }, hostState(host))),
+    h("p", null, stateWord(hostState(host))),
     loads(host),
     h(
       "p",
@@ -106,6 +124,7 @@ export function HostPanel({ node }: { node: string }): ComponentChildren {
       may("hosts") && h("p", null, button(`Drain ${node}`, begin, "main")),
     ],
     drain && drain.state !== "planned" && progressOf(drain),
+    host.details && [h("h3", null, "Machine"), about(host.details)],
     h("h3", null, "Containers"),
     tiles(host.containers, host.containersMatching),
   );

@@ -1,10 +1,10 @@
-/** Follows a container's output. */
+/** Follows the output of a container, or of a job's run. */
 
 import { type ComponentChildren, h } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { harmless } from "../../../shared/text/harmless.ts";
-import { bytesOf } from "./connection.ts";
+import { bytesOf, type RequestOf } from "./connection.ts";
 import { useVisit } from "./hooks.ts";
 
 const KEPT_LETTERS = 100_000;
@@ -12,7 +12,11 @@ const SHOW_EVERY_MS = 200;
 // oxlint-disable-next-line no-control-regex
 const COLOURS = /\u001b\[[0-9;]*m/g;
 
-export function Logs({ id }: { id: string }): ComponentChildren {
+export const withoutColours = (text: string): string => harmless(text.replace(COLOURS, ""));
+
+type Call = "jobLogs" | "logs";
+
+export function Logs({ call, of }: { call: Call; of: RequestOf<Call> }): ComponentChildren {
   const { connection } = useVisit();
   const [text, setText] = useState("");
   const [end, setEnd] = useState("");
@@ -22,8 +26,8 @@ export function Logs({ id }: { id: string }): ComponentChildren {
     const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
     let all = "";
     const stream = connection.stream(
-      "logs",
-      { nameOrId: id, follow: true, tail: 500 },
+      call,
+      { ...of, follow: true, tail: 500 },
       (message) => {
         for (const name of ["stdout", "stderr"] as const)
           all += decoders[name].decode(bytesOf(message[name]), { stream: true });
@@ -36,7 +40,7 @@ export function Logs({ id }: { id: string }): ComponentChildren {
       clearInterval(showing);
       stream.cancel();
     };
-  }, [id]);
+  }, []);
   useLayoutEffect(() => {
     if (isAtEnd.current) box.current?.scrollTo(0, box.current.scrollHeight);
   }, [text]);
@@ -47,8 +51,15 @@ export function Logs({ id }: { id: string }): ComponentChildren {
   return [
     h(
       "pre",
-      { ref: box, class: "output", tabIndex: 0, role: "log", "aria-label": "Output", onScroll },
-      harmless(text.replace(COLOURS, "")),
+      {
+        ref: box,
+        class: call === "logs" ? "output" : "output short",
+        tabIndex: 0,
+        role: "log",
+        "aria-label": "Output",
+        onScroll,
+      },
+      withoutColours(text),
     ),
     h("p", { role: "status" }, end),
   ];

@@ -1,21 +1,43 @@
 /** Starts the web UI: asks for a token, and then shows the view that the address names. */
 
-import { type ComponentChildren, h, render } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { type ComponentChildren, type FunctionComponent, h, render } from "preact";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 
-import { grantsText, hasRight } from "../../../proto/contract/rights.ts";
+import { grantsText, hasRight, projectsWith } from "../../../proto/contract/rights.ts";
+import { Applications } from "./applications.ts";
+import { ApplyFile } from "./apply.ts";
 import { Cluster } from "./cluster.ts";
 import { Connection } from "./connection.ts";
 import { ContainerPanel } from "./container.ts";
 import { Events } from "./events.ts";
 import { usePolled, type Visit, VisitContext } from "./hooks.ts";
 import { HostPanel } from "./host.ts";
+import { JobPanel } from "./job.ts";
 import { Login } from "./login.ts";
 import { button } from "./parts.ts";
+import { ServicePanel } from "./service.ts";
+import { VolumePanel, Volumes } from "./volumes.ts";
 
 const HEARTBEAT_MS = 2_000;
 /** Roles only decide which buttons are shown, so they may be this old. */
 const ROLES_FRESH_MS = 15_000;
+
+/** An address is "#/VIEW", or "#/PANEL/NAME" for a panel in front of the last view. */
+const VIEWS = new Map<string, { label: string; show: FunctionComponent }>([
+  ["", { label: "Hosts", show: Cluster }],
+  ["applications", { label: "Applications", show: Applications }],
+  ["volumes", { label: "Volumes", show: Volumes }],
+  ["events", { label: "Events", show: Events }],
+  ["apply", { label: "Apply a file", show: ApplyFile }],
+]);
+/** `behind` is the view for somebody who opens the panel's address directly. */
+const PANELS = new Map<string, { behind: string; show: FunctionComponent<{ name: string }> }>([
+  ["container", { behind: "", show: ContainerPanel }],
+  ["host", { behind: "", show: HostPanel }],
+  ["service", { behind: "applications", show: ServicePanel }],
+  ["job", { behind: "applications", show: JobPanel }],
+  ["volume", { behind: "volumes", show: VolumePanel }],
+]);
 
 /** Returns the login that the address brings, in place of `former`. */
 function loginFromAddress(former: Login | undefined): Login | undefined {
@@ -72,13 +94,21 @@ function Views({
     ageMs > ROLES_FRESH_MS || Date.now() - connection.answeredAtMs > HEARTBEAT_MS + 1.25 * connection.pauseMs;
   const { answer: identity, error } = usePolled(connection, "whoAmI", {}, () => HEARTBEAT_MS, isDue);
   const roles = grantsText(identity?.grants ?? []);
+  const [, place = "", name = ""] = route.split("/");
+  const panel = PANELS.get(place);
+  const lastView = useRef(panel?.behind ?? "");
+  if (panel === undefined) lastView.current = VIEWS.has(place) ? place : "";
+  const behind = lastView.current;
   const visit = useMemo<Visit>(
-    () => ({ connection, may: (right, project) => hasRight(identity?.grants ?? [], right, project) }),
-    [connection, roles],
+    () => ({ connection, behind, may: (right, project) => hasRight(identity?.grants ?? [], right, project) }),
+    [connection, behind, roles],
   );
-  const [, view, name = ""] = route.split("/");
-  const link = (href: string, label: string, isHere: boolean) =>
-    h("a", { href, "aria-current": isHere ? "page" : undefined }, label);
+  const mayApply = projectsWith(identity?.grants ?? [], "run").length > 0;
+  const links = [...VIEWS]
+    .filter(([view]) => view !== "apply" || mayApply)
+    .map(([view, { label }]) =>
+      h("a", { href: `#/${view}`, "aria-current": view === behind ? "page" : undefined }, label),
+    );
   const known = identity && new Date(connection.answeredAtMs).toLocaleTimeString();
   const since = known === undefined ? "" : ` This is what was known at ${known}.`;
   return h(
@@ -88,7 +118,7 @@ function Views({
       "header",
       null,
       h("h1", null, "Godwit"),
-      h("nav", null, link("#/", "Hosts", view !== "events"), link("#/events", "Events", view === "events")),
+      h("nav", null, links),
       h("span", { class: "quiet who" }, identity && `${identity.name} (${roles})`),
       button("Log out", () => logOut("")),
     ),
@@ -96,9 +126,8 @@ function Views({
       "main",
       { class: error === undefined ? "" : "stale" },
       h("p", { role: "alert", class: "banner" }, error && `No connection: ${error}.${since} Trying again…`),
-      identity && (view === "events" ? h(Events, null) : h(Cluster, null)),
-      identity && view === "container" && h(ContainerPanel, { key: name, id: name }),
-      identity && view === "host" && h(HostPanel, { key: name, node: name }),
+      identity && h(VIEWS.get(behind)?.show ?? Cluster, null),
+      identity && panel && h(panel.show, { key: name, name }),
     ),
   );
 }

@@ -4,6 +4,7 @@ import { type ComponentChildren, h } from "preact";
 
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { formatAge, formatBytes, formatDuration } from "../../cli/quantity.ts";
+import { linkTo } from "./parts.ts";
 
 const PHASES = ["freeze", "dump", "transfer", "restore", "resume"] as const;
 
@@ -48,12 +49,7 @@ export function Moves({ moves }: { moves: readonly MigrationInfo[] }): Component
       h(
         "div",
         { class: "title" },
-        h(
-          "span",
-          null,
-          h("a", { href: `#/container/${move.containerId}` }, move.container),
-          ` ${move.from} → ${move.to}`,
-        ),
+        h("span", null, linkTo("container", move.containerId, move.container), ` ${move.from} → ${move.to}`),
         h("small", { class: "quiet" }, `${move.reason}, ${formatAge(Date.now() - move.startedAtMs)}`),
       ),
       isUnderWay(move) ? progress(move) : outcome(move),

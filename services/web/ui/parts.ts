@@ -3,10 +3,58 @@
 import { type ComponentChildren, h, type VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { formatAge } from "../../cli/quantity.ts";
+import { rangeText } from "../../cli/shape/port-range.ts";
+import { useVisit } from "./hooks.ts";
+
 export const button = (label: string, onClick: () => void, kind = ""): VNode =>
   h("button", { type: "button", class: kind, onClick }, label) as VNode;
 
 export const percent = (share: number): string => `${Math.round(100 * share)} %`;
+
+export const count = (number: number, thing: string): string =>
+  `${number.toLocaleString("en")} ${thing}${number === 1 ? "" : "s"}`;
+
+/** Links to the panel of a container, host, service, job or volume. */
+export const linkTo = (kind: string, name: string, label = name): ComponentChildren =>
+  h("a", { href: `#/${kind}/${name}` }, label);
+
+export const stateWord = (state: string): ComponentChildren => h("span", { class: `state ${state}` }, state);
+
+export const ago = (atMs: number, word = "ago"): ComponentChildren =>
+  h("span", { title: new Date(atMs).toLocaleString() }, `${formatAge(Date.now() - atMs)} ${word}`);
+
+export const labelsText = (labels: Readonly<Record<string, string>> = {}): string =>
+  Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(", ");
+
+export const lines = (items: readonly ComponentChildren[] = []): ComponentChildren =>
+  items.length > 0 && items.map((item) => h("div", null, item));
+
+export const portsOf = (spec: ContainerSpec | undefined): ComponentChildren =>
+  lines(
+    spec?.ports.map((port) => {
+      const [outer, inner] = [port.hostPort, port.containerPort].map((first) => rangeText(first, port));
+      return `${port.hostAddress ? `${port.hostAddress}:` : ""}${outer} → ${inner}/${port.protocol || "tcp"}`;
+    }),
+  );
+
+/** The focus goes to "No", so that the question is in sight and a second Enter changes nothing. */
+export function Confirm({
+  label,
+  onNo,
+  onYes,
+}: {
+  label: string;
+  onYes: () => void;
+  onNo: () => void;
+}): ComponentChildren {
+  const no = useRef<HTMLButtonElement>(null);
+  useEffect(() => no.current?.focus(), []);
+  return [button(label, onYes, "main"), h("button", { ref: no, type: "button", onClick: onNo }, "No")];
+}
 
 export const meter = (label: string, share: number): ComponentChildren =>
   h(
@@ -24,10 +72,11 @@ export const facts = (rows: readonly (readonly [string, ComponentChildren])[]): 
     rows.flatMap(([name, value]) => (value ? [h("dt", null, name), h("dd", null, value)] : [])),
   );
 
+/** A row that is a note spans all columns. */
 export const table = (
   caption: string,
   titles: readonly string[],
-  rows: readonly (readonly ComponentChildren[])[],
+  rows: readonly (readonly ComponentChildren[] | { readonly note: ComponentChildren })[],
 ): ComponentChildren =>
   h(
     "div",
@@ -48,11 +97,13 @@ export const table = (
         "tbody",
         null,
         rows.map((row) =>
-          h(
-            "tr",
-            null,
-            row.map((cell) => h("td", null, cell)),
-          ),
+          "note" in row
+            ? h("tr", { class: "gap" }, h("td", { colSpan: titles.length }, row.note))
+            : h(
+                "tr",
+                null,
+                row.map((cell) => h("td", null, cell)),
+              ),
         ),
       ),
     ),
@@ -66,11 +117,12 @@ export function Panel({
   title: string;
   children?: ComponentChildren;
 }): ComponentChildren {
+  const { behind } = useVisit();
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   return h(
     "dialog",
-    { ref: dialog, "aria-label": title, onClose: () => (location.hash = "/") },
+    { ref: dialog, "aria-label": title, onClose: () => (location.hash = `/${behind}`) },
     h(
       "div",
       { class: "title" },

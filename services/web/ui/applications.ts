@@ -1,0 +1,52 @@
+/** The list of applications, each with its services and jobs. */
+
+import { type ComponentChildren, h } from "preact";
+
+import type { WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
+import { harmless } from "../../../shared/text/harmless.ts";
+import { ago, linkTo, stateWord, table } from "./parts.ts";
+import { useScreen } from "./screen.ts";
+
+const row = (one: WorkloadRow): ComponentChildren[] => [
+  linkTo(one.kind, one.name),
+  [stateWord(one.state), one.message && h("div", { class: "quiet" }, harmless(one.message))],
+  one.kind === "service"
+    ? `${one.available} of ${one.replicas} replicas`
+    : ["job", one.schedule && [", ", h("code", null, one.schedule)]],
+  one.image,
+  one.revision,
+  one.startedAtMs > 0 && ago(one.startedAtMs),
+];
+
+function card(key: string, rows: readonly WorkloadRow[]): ComponentChildren {
+  const { application = "", project = "" } = rows[0] ?? {};
+  const title = application || `Other services and jobs of ${project}`;
+  return h(
+    "section",
+    { key, class: "card application", "aria-label": application ? `${application} of ${project}` : title },
+    h(
+      "div",
+      { class: "title" },
+      h("h2", null, title),
+      application && h("span", { class: "quiet" }, `project ${project}`),
+    ),
+    table(`Parts of ${title}`, ["Name", "State", "Runs as", "Image", "Revision", "Started"], rows.map(row)),
+  );
+}
+
+export function Applications(): ComponentChildren {
+  const { head, isSearching, page, pager } = useScreen("workloads", "Application, service, job or project");
+  const list = page?.workloads;
+  return [
+    head,
+    list && [
+      Array.from(
+        Map.groupBy(list.rows, ({ application, project }) => `${project}/${application}`),
+        ([key, rows]) => card(key, rows),
+      ),
+      list.matching === 0 &&
+        h("p", { class: "note" }, isSearching ? "Nothing matches." : "There are no services or jobs yet."),
+      pager("Services and jobs", list.matching, list.perPage),
+    ],
+  ];
+}

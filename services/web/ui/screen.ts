@@ -1,0 +1,134 @@
+/** What the lists of hosts, applications and volumes share: the totals, the failures and warnings, the search and the pages. */
+
+import { type ComponentChildren, h } from "preact";
+import { useState } from "preact/hooks";
+
+import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
+import type { Attention, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
+import { harmless } from "../../../shared/text/harmless.ts";
+import { usePolled, useVisit } from "./hooks.ts";
+import { isUnderWay } from "./moves.ts";
+import { button, count, linkTo } from "./parts.ts";
+
+const OPEN_WARNINGS = 4;
+const TROUBLES: Readonly<Record<string, string>> = {
+  "rolled-back": "Roll-out failed and was rolled back",
+  "rolling-back": "Roll-out failed and is being rolled back",
+  paused: "Roll-out failed and is paused",
+  "rolling-out": "Roll-out is overdue",
+};
+
+function trouble({ available, kind, message, name, replicas, state }: WorkloadRow): ComponentChildren {
+  const what =
+    kind === "job"
+      ? state === "failed"
+        ? "Last run failed"
+        : "A run is stuck"
+      : (TROUBLES[state] ?? `${available} of ${replicas} replicas are available`);
+  return h(
+    "li",
+    { key: kind + name },
+    linkTo(kind, name),
+    " ",
+    h("strong", null, what),
+    message && `: ${harmless(message)}`,
+  );
+}
+
+function attention({ troubled, troubledTotal, warnings, warningsLeftOut }: Attention): ComponentChildren {
+  const lines = (texts: readonly string[]) =>
+    h(
+      "ul",
+      null,
+      texts.map((text) => h("li", null, harmless(text))),
+    );
+  const [others, rest] = [troubledTotal - troubled.length, warnings.slice(OPEN_WARNINGS)];
+  return [
+    troubledTotal > 0 &&
+      h(
+        "section",
+        { class: "notice failures", "aria-label": "Failures" },
+        h("h2", null, count(troubledTotal, "failure")),
+        h(
+          "ul",
+          null,
+          troubled.map(trouble),
+          others > 0 &&
+            h("li", null, h("a", { href: "#/applications" }, `and ${others.toLocaleString("en")} more`)),
+        ),
+      ),
+    warnings.length > 0 &&
+      h(
+        "section",
+        { class: "notice", "aria-label": "Warnings" },
+        h("h2", null, count(warnings.length + warningsLeftOut, "warning")),
+        lines(warnings.slice(0, OPEN_WARNINGS)),
+        rest.length > 0 && h("details", null, h("summary", null, `${rest.length} more`), lines(rest)),
+        warningsLeftOut > 0 &&
+          h("p", null, h("code", null, "godwit status"), " has those that are not listed here."),
+      ),
+  ];
+}
+
+const figure = (part: number, whole: number, label: string, isBad = false): ComponentChildren =>
+  h(
+    "p",
+    { class: "figure" },
+    h("strong", { class: isBad && part < whole ? "bad" : "" }, part.toLocaleString("en")),
+    ` of ${whole.toLocaleString("en")} ${label}`,
+  );
+
+export interface Screen {
+  readonly page: OverviewPage | undefined;
+  readonly isSearching: boolean;
+  /** This goes above the list. Until the first answer, it says that the page is loading. */
+  readonly head: ComponentChildren;
+  readonly pager: (things: string, matching: number, perPage: number) => ComponentChildren;
+}
+
+/** @param searched tells the user what the search looks at */
+export function useScreen(list: "volumes" | "workloads" | undefined, searched: string): Screen {
+  const [{ search, skip }, setWanted] = useState({ search: "", skip: 0 });
+  const { answer: page, error } = usePolled(
+    useVisit().connection,
+    "overview",
+    { list, search, skip },
+    (last) => (list === undefined && last.migrations.some(isUnderWay) ? 250 : 1_000),
+  );
+  const onInput = ({ target }: Event): void =>
+    setWanted({ search: (target as HTMLInputElement).value, skip: 0 });
+  const pager: Screen["pager"] = (things, matching, perPage) =>
+    (matching > perPage || skip > 0) &&
+    h(
+      "p",
+      { class: "actions" },
+      button("Previous", () => setWanted({ search, skip: Math.max(0, skip - perPage) })),
+      button("Next", () => setWanted({ search, skip: skip + perPage < matching ? skip + perPage : skip })),
+      `${things} ${Math.min(skip + 1, matching)} to ${Math.min(skip + perPage, matching)} of ${matching}`,
+    );
+  const { servicesSteady = 0, servicesTotal = 0 } = page?.attention ?? {};
+  const head =
+    page === undefined
+      ? h("p", null, error ?? "Loading…")
+      : [
+          h(
+            "div",
+            { class: "summary" },
+            figure(page.hostsReady, page.hostsTotal, "hosts ready", true),
+            figure(page.containersRunning, page.containersTotal, "containers running"),
+            servicesTotal > 0 &&
+              figure(servicesSteady, servicesTotal, "services steady", page.attention?.troubledTotal !== 0),
+            h("input", { type: "search", "aria-label": "Search", placeholder: searched, onInput }),
+          ),
+          page.attention === undefined
+            ? h(
+                "p",
+                { class: "notice" },
+                "The leading scheduler is too old to list warnings, applications and volumes here. Use ",
+                h("code", null, "godwit status"),
+                " until it is upgraded.",
+              )
+            : attention(page.attention),
+        ];
+  return { page, isSearching: search.trim() !== "", head, pager };
+}
