@@ -124,7 +124,7 @@ export function addServiceVerbs(program: Command): void {
     .argument("<name>")
     .option(
       "--to <revision>",
-      "revision to return to, from 'service history' (default: the previous one)",
+      "revision to return to, from 'service history' (default: the last earlier one that has not failed)",
       (text: string) => parseCount(text, "revision", 1),
       0,
     )

@@ -278,6 +278,8 @@ export const serviceRolloutEnded = (
     change(cluster, service, () => {
       const isBack = state === RolloutState.ROLLING_BACK;
       service.stableRevision = revision;
+      const succeeded = service.history.find((one) => one.revision === revision);
+      if (succeeded?.failure !== undefined) succeeded.recovered = true;
       service.rollout = {
         ...current,
         state: isBack ? RolloutState.ROLLED_BACK : RolloutState.DONE,

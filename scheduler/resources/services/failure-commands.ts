@@ -26,6 +26,7 @@ export const recordFailure = (
   };
   failed.awaitedContainer = allocation === undefined ? undefined : containerId;
   failed.output = undefined;
+  failed.recovered = undefined;
 };
 
 export const serviceOutputKept = (

@@ -251,14 +251,17 @@ export class ServiceOperations extends Operations {
     await this.propose(command("serviceScaled", { name, replicas }));
   }
 
-  /** Revision 0 means the one before the present one. */
+  /** Revision 0 means the last one before the present one that has not failed. */
   async rollBack(name: string, revision: number): Promise<void> {
     const service = this.#service(name);
     // After a rollback there may be no earlier revision left, so a repeated request must not look for one.
     if (this.isRequestDone) return;
-    const earlier = service.history.findLast((one) => one.revision < service.revision)?.revision;
-    const to = revision === 0 ? earlier : revision;
-    if (to === undefined) throw new GodwitError("refused", `the service ${name} has no earlier revision`);
+    const earlier = service.history.filter((one) => one.revision < service.revision);
+    const to = revision || earlier.findLast(({ failure, recovered }) => !failure || recovered)?.revision;
+    if (to === undefined) {
+      const rest = earlier.length === 0 ? "" : " that has not failed: choose one with --to";
+      throw new GodwitError("refused", `the service ${name} has no earlier revision${rest}`);
+    }
     // The log checks the ports only once all schedulers are upgraded.
     const template = service.history.find((one) => one.revision === to)?.template;
     allow(portsCheck(this.cluster, { kind: "service", id: name }, template));

@@ -60,6 +60,28 @@ async function steady(value: string | Buffer = "good", logVersion: number = SINC
   return world;
 }
 
+describe("a rollback without a number", () => {
+  test("passes over a revision that has failed", async () => {
+    const world = await steady();
+    world.behaviour.set("b", "crashes");
+    for (const value of ["b", "c"]) await world.deploy(value);
+    await world.on.services.rollBack("web", 0);
+    expect(world.cluster.state.services["web"]?.revision).toBe(1);
+  });
+
+  test("returns to one that has worked since its failure", async () => {
+    const world = await steady();
+    world.behaviour.set("b", "crashes");
+    await world.deploy("b");
+    world.behaviour.delete("b");
+    await world.on.services.rollBack("web", 2);
+    world.settle();
+    await world.deploy("c");
+    await world.on.services.rollBack("web", 0);
+    expect(world.cluster.state.services["web"]?.revision).toBe(2);
+  });
+});
+
 describe("the configs of a revision", () => {
   test("change with the next revision, and come back with a rollback", async () => {
     const world = await steady();

@@ -1816,7 +1816,11 @@ export interface ServiceRevision {
    * The last restart among the revisions from which this one was made, itself included. A container is replaced to
    * get from one value to another. Absent: there was none.
    */
-  restartRevision?: number | undefined;
+  restartRevision?:
+    | number
+    | undefined;
+  /** A roll-out of it has succeeded since its last failure. */
+  recovered?: boolean | undefined;
 }
 
 export interface Rollout {
@@ -20372,6 +20376,7 @@ function createBaseServiceRevision(): ServiceRevision {
     awaitedContainer: undefined,
     output: undefined,
     restartRevision: undefined,
+    recovered: undefined,
   };
 }
 
@@ -20397,6 +20402,9 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     }
     if (message.restartRevision !== undefined) {
       writer.uint32(16024).uint32(message.restartRevision);
+    }
+    if (message.recovered !== undefined) {
+      writer.uint32(18400).bool(message.recovered);
     }
     return writer;
   },
@@ -20470,6 +20478,14 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
             message.restartRevision = reader.uint32();
             continue;
           }
+          case 2300: {
+            if (tag !== 18400) {
+              break;
+            }
+
+            message.recovered = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20503,6 +20519,7 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
         : isSet(object.restart_revision)
         ? globalThis.Number(object.restart_revision)
         : undefined,
+      recovered: isSet(object.recovered) ? globalThis.Boolean(object.recovered) : undefined,
     };
   },
 
@@ -20529,6 +20546,9 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
     if (message.restartRevision !== undefined) {
       obj.restartRevision = Math.round(message.restartRevision);
     }
+    if (message.recovered !== undefined) {
+      obj.recovered = message.recovered;
+    }
     return obj;
   },
 
@@ -20550,6 +20570,7 @@ export const ServiceRevision: MessageFns<ServiceRevision> = {
       ? FailureOutput.fromPartial(object.output)
       : undefined;
     message.restartRevision = object.restartRevision ?? undefined;
+    message.recovered = object.recovered ?? undefined;
     return message;
   },
 };
