@@ -62,6 +62,10 @@ export function readOrder(args: readonly string[], options: readonly Option[]): 
   if (second !== undefined && third === undefined && unknown === undefined && hasDashes) return as("godwit");
   if (leansToDocker) return as("unsure");
   if (second !== undefined && WITH_TAG.test(second.text)) return as("godwit");
+  // Two plain words stay a name and an image, whichever images exist. Earlier versions had no -d.
+  const hasShortDetach = words.some(({ at, text }) => at < firstOperand && /^-[A-Za-z]*d/.test(text));
+  if (second !== undefined && third === undefined && after.length === 0 && !hasShortDetach)
+    return as(COMMANDS.test(second.text) ? "unsure" : "godwit");
   if (unknown === undefined) return as(after.length > 0 || hasDashes ? "godwit" : "unsure");
   // An unknown flag belongs to the container's command, as in "ls -la", or is a typing mistake.
   const isCommands =
