@@ -20,11 +20,15 @@ export function checkDependencies(waiter: string, after: readonly Dependency[]):
   }
 }
 
-/** Refuses the settings by which a container would start again. Only the job's retries may do that. */
+/** Refuses the settings by which something other than the job would start or remove its containers. */
 function checkTemplate(name: string, template: ContainerSpec): void {
   const { backupEverySeconds, checkpointEverySeconds, preemption, restart } = template;
   if (restart !== RestartPolicy.NEVER && restart !== RestartPolicy.UNSPECIFIED)
     throw invalid(`the container of the job ${name} is not restarted: give the job retries`);
+  if (template.autoRemove === true || template.sandbox?.attached === true)
+    throw invalid(
+      `the job ${name} starts and removes its containers itself, so they cannot have --rm or --attach`,
+    );
   if (preemption === PreemptionPolicy.STOP)
     throw invalid(`the container of the job ${name} may be moved to make room, but not stopped`);
   if (checkpointEverySeconds > 0 || backupEverySeconds > 0)

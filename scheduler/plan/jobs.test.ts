@@ -292,6 +292,7 @@ describe("the operations", () => {
     [{ retries: 21 }, "use 0 to 20"],
     [{ template: { restart: RestartPolicy.ALWAYS } }, "give the job retries"],
     [{ template: { preemption: PreemptionPolicy.STOP } }, "but not stopped"],
+    [{ template: { autoRemove: true } }, "removes its containers itself"],
     [{ template: { image: "none" } }, "there is no image none"],
     [{ template: { project: "other" } }, "belongs to the project default"],
   ])("refuse %j", (spec, message) => {

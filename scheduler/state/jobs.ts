@@ -86,9 +86,10 @@ export function endingOf({ state }: Cluster, attempt: JobAttempt): Ending | unde
     return isStopped || removing ? gone("it was stopped before it had a node") : undefined;
   if (isOver(allocation.state)) {
     const { exitCode, message } = allocation;
-    if (isStopped) return { failure: failed("it was stopped"), ...(attempt.startedAtMs > 0 && { exitCode }) };
-    if (allocation.state === AllocationState.FAILED) return { failure: message || "it failed", exitCode };
     const said = message === "" ? "" : `: ${message}`;
+    if (isStopped)
+      return { failure: failed(`it was stopped${said}`), ...(attempt.startedAtMs > 0 && { exitCode }) };
+    if (allocation.state === AllocationState.FAILED) return { failure: message || "it failed", exitCode };
     return { failure: exitCode === 0 ? "" : `it exited with code ${exitCode}${said}`, exitCode };
   }
   const node = state.nodes[allocation.node];

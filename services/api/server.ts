@@ -176,7 +176,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const backups = new BackupService(copying, repository, sealKey);
   const overview = new OverviewService(scheduler, new BackupTimes(repository, stopping.signal, nowMs));
   const feeds = new LogFeeds();
-  const jobOutput = { scheduler, connection, store: outputStore(connection) };
+  const jobOutput = { scheduler, connection, store: outputStore(connection), readers: new Map() };
   // The compiler names a call that is missing here, so no call can be served without a right.
   const handlers: Required<Handlers> = {
     commitContainer: [

@@ -271,6 +271,7 @@ export const replaceCheck = (cluster: Cluster, container: Container, epoch: numb
   const { allocation } = container;
   if (container.removing || container.retiring) return reject("refused", `${name} is being removed`);
   if (container.migrationId !== "") return reject("refused", `${name} is being moved`);
+  if (container.job !== undefined) return reject("refused", `${name} belongs to a job, and runs only once`);
   if (epoch !== nextEpoch(container))
     return reject("refused", `epoch ${epoch} is not the next one of ${name}: try again`);
   // The container must have ended, so that two copies never run at the same time.

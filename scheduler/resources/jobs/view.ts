@@ -69,7 +69,7 @@ export function jobInfo(cluster: Cluster, job: Job, clock: JobClock): JobInfo {
     ...{ version, revision, runs, suspended, createdAtMs, skipped },
     succeeded: succeededRevision === revision,
     state: removing ? "removing" : (shown?.state ?? "idle"),
-    message: shown?.message ?? "",
+    message: removing && shown?.stuck !== true ? "" : (shown?.message ?? ""),
     nextRunAtMs: nextRunAtMs(job) ?? 0,
   };
 }

@@ -17,6 +17,8 @@ import { ATTEMPT_BYTES, type LogEnd, neededPieces, pieceName, withPiece } from "
 const ROUND_MS = 200;
 const RETRY_MS = 2_000;
 const FETCH_MS = 30_000;
+/** A client that has stopped reading keeps a container for at most this long. */
+const READERS_MS = 30_000;
 const SWEEP_MS = 30_000;
 const AT_ONCE = 16;
 /** With its stream and its time, no line of a log is shorter than 16 bytes. */
@@ -26,6 +28,8 @@ export interface JobOutput {
   readonly scheduler: Scheduler;
   readonly connection: NatsConnection;
   readonly store: MessageStore;
+  /** The clients that are reading the log of a job's container, each with the container's id. */
+  readonly readers: Map<{ readonly next: number | undefined }, string>;
 }
 
 export const outputStore = (connection: NatsConnection): MessageStore =>
@@ -96,7 +100,16 @@ export class OutputKeeper {
       await this.#open();
       await store.put(pieceName(id, output), end.data);
     }
+    await this.#untilRead(id, output.offset);
     await scheduler.jobs.noteOutput({ name: job, containerId: id, output });
+  }
+
+  /** Lets those who are reading the log reach its kept end, because the lines before that go with the container. */
+  async #untilRead(id: string, offset: number): Promise<void> {
+    const isBehind = (): boolean =>
+      this.#parts.readers.entries().some(([{ next = 0 }, of]) => of === id && next < offset);
+    for (let leftMs = READERS_MS; leftMs > 0 && isBehind(); leftMs -= ROUND_MS)
+      await delay(ROUND_MS, undefined, { ref: false });
   }
 
   async #open(): Promise<void> {

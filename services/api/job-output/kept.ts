@@ -5,8 +5,8 @@ import type { KeptOutput } from "../../../proto/gen/godwit/v1/job.ts";
 import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
 import type { LogPiece } from "../session/log-source.ts";
 
-/** Of each attempt, the end of its log is kept, with the times of its lines. */
-export const ATTEMPT_BYTES = 2 ** 20;
+/** Of each attempt, the end of its log is kept, with the times of its lines. It fits one message of any nats-server. */
+export const ATTEMPT_BYTES = 1_000_000;
 /** The control machines store the output, so no project may fill their disks. */
 export const PROJECT_BYTES = 128 * 2 ** 20;
 const NEWLINE = 10;

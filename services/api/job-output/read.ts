@@ -25,7 +25,7 @@ function findAttempt(scheduler: Scheduler, { attempt, name, run: number }: JobLo
 
 /** @param request has the job's full name, and the caller may read its output */
 export async function* readJobOutput(
-  { connection, scheduler, store }: JobOutput,
+  { connection, readers, scheduler, store }: JobOutput,
   request: JobLogsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<LogsResponse> {
@@ -46,12 +46,14 @@ export async function* readJobOutput(
       for await (const _ of scheduler.changes(until)) if (attemptNow()?.output !== undefined) left.abort();
     })();
     const source = { id, name: runContainerName(name, run), follow, waits: follow, tail, fromOffset };
+    readers.set(reader, id);
     try {
       for await (const piece of new LogSource(scheduler, connection, source).pieces(until))
         yield* reader.take(piece);
     } catch (error) {
       if (!until.aborted) throw error;
     } finally {
+      readers.delete(reader);
       left.abort();
     }
   }

@@ -111,8 +111,8 @@ async function finish(
   let printed = 0;
   let said = "";
   const ended = await waitInterruptibly(hint, (signal) =>
-    untilEnded(api, name, number, signal, async ({ attempts, endedAtMs, message, stuck }) => {
-      if (endedAtMs === 0 && message !== "" && message !== said)
+    untilEnded(api, name, number, signal, async ({ attempts, message, state, stuck }) => {
+      if ((state === "waiting" || stuck) && message !== "" && message !== said)
         remark(oneLine(`godwit: ${(said = message)}`));
       // A container that waits for a node has no output to follow yet.
       for (; prints && !stuck && printed < attempts.length; printed += 1)
