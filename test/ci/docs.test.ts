@@ -75,7 +75,8 @@ describe.each(pages)("%s", (page) => {
       const program = makeProgram();
       doNothing(program);
       await program.parseAsync(wordsOf(command), { from: "user" }).catch((error: unknown) => {
-        if (!isComplete && error instanceof CommanderError && error.code === "commander.missingArgument")
+        const cause = error instanceof Error ? error.cause : undefined;
+        if (!isComplete && cause instanceof CommanderError && cause.code === "commander.missingArgument")
           return;
         wrong.push(`godwit ${command}: ${error instanceof Error ? error.message : String(error)}`);
       });
