@@ -209,7 +209,7 @@ describe("errors", () => {
   test.each([
     [["nope"], 2, "unknown command 'nope'"],
     [["ps", "--bogus"], 2, "unknown option '--bogus'"],
-    [["run", "x", "--memory", "1g"], 2, "missing required argument 'image'"],
+    [["run", "x"], 2, "missing required argument 'image'"],
     [["run", "--memory", "12x", "x", "y"], 2, 'invalid size "12x"'],
     [["ps", "-o", "yaml"], 2, "unknown output format"],
     [["inspect", "nothing"], 1, "there is no container"],

@@ -15,6 +15,7 @@ function orderOf(line: string, images = ""): string {
 describe("the order of run's arguments", () => {
   it.each([
     ["web nginx", ""],
+    ["web", "web"],
     ["redis redis", "redis"],
     ["redis redis:7", "redis"],
     ["debian bash", "debian bash"],

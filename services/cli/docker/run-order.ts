@@ -56,7 +56,8 @@ export function readOrder(args: readonly string[], options: readonly Option[]): 
   // No container has a name with these characters.
   if (has("name") || /[:/@]/.test(first.text)) return as("docker");
   const after = words.filter(({ at, flags }) => at > firstOperand && flags.length > 0);
-  if (second === undefined && after.length === 0) return as("docker");
+  // One plain word without any flag stays a name whose image is missing.
+  if (second === undefined && after.length === 0) return as(args.length === 1 ? "godwit" : "docker");
   const unknown = after.find(({ flags }) => flags.includes(undefined));
   const hasDashes = args.includes("--", firstOperand);
   if (second !== undefined && third === undefined && unknown === undefined && hasDashes) return as("godwit");

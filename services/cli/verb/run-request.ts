@@ -85,7 +85,10 @@ export async function requestOf(api: ApiClient, given: RunArguments, flags: RunF
   const isDockers = (await orderOf(api, given)) === "docker";
   if (!isDockers && flags.name !== undefined) throw invalid("with --name, all flags stand before the image");
   const [image, ...rest] = operands.slice(isDockers ? 0 : 1);
-  if (image === undefined) throw invalid("missing required argument 'image'; see 'godwit --help'");
+  if (image === undefined)
+    throw invalid(
+      "missing required argument 'image'; use 'run NAME IMAGE', or -d, --rm or --name before an image",
+    );
   const name = isDockers ? (flags.name ?? generatedName(image, randomBytes(3).toString("hex"))) : operands[0];
   const words = isDockers && rest[0] === "--" ? rest.slice(1) : rest;
   const { autoRemove = false, sandbox } = settings;
