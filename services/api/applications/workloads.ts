@@ -2,7 +2,7 @@
 
 import { partKey } from "../../../proto/contract/applications.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isWithin } from "../../../scheduler/model/volume-check.ts";
+import { isWithin } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { seesImage } from "../access/images.ts";
 import { withFullNames } from "../access/own-names.ts";
