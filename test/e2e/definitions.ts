@@ -22,7 +22,8 @@ container:
 name: idle
 replicas: 0
 container: {image: redis}`;
-const withServices = (verb: string): string => `godwit ${verb} - <<'END'\n${SERVICES}\nEND`;
+const withServices = (verb: string, rest = ""): string =>
+  `godwit ${verb} - <<'END' ${rest}\n${SERVICES}\nEND`;
 const JOB = `application: seed
 jobs:
   once: {container: {image: redis, command: [echo]}}`;
@@ -34,6 +35,7 @@ export async function define(sh: Shell): Promise<void> {
     printf ${SECRET} | godwit secret set --project shop key
     printf hello | godwit config set --project shop motd
     ${withServices("apply")}
+    printf newer | godwit config set --project shop motd
     godwit apply - <<'END'\n${JOB}\nEND`);
   for (const name of REPLICAS)
     await sh(
@@ -62,6 +64,10 @@ export async function expectDefined(sh: Shell, said: string): Promise<void> {
     );
   expect(await sh("godwit project ls")).toMatch(/^shop .*2 ?(of|\/) ?5/m);
   expect(JSON.parse(await sh("godwit job ls -o json"))).toMatchObject([{ succeeded: true, lastRun: null }]);
-  await sh(withServices("diff")); // fails if anything differs
+  // The replicas have the config of their revision, so the newer one is the only change.
+  expect(await sh("godwit config cat --project shop motd")).toBe("newer");
+  expect(await sh(withServices("diff", "|| true"))).toBe(
+    "~ store: containers replaced\n    ~ container.configs.motd.version: 2 → 1\n= idle: no change\n",
+  );
   expect(withOutcome(await sh("godwit backup restore --all"), "left alone: it exists$")).toEqual(things);
 }
