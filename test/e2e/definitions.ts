@@ -53,6 +53,7 @@ export async function expectDefined(sh: Shell, said: string): Promise<void> {
     "service idle",
     "service store",
     "job once.seed",
+    "application seed.seed",
   ];
   const withOutcome = (output: string, outcome: string) =>
     [...output.matchAll(new RegExp(`^(.*) ${outcome}`, "gm"))].map(([, thing]) => thing);
