@@ -197,3 +197,17 @@ longTest("file locks and shared mappings hold between them through live moves", 
     expect(new Set(counts).size).toBe(counts.length);
   }
 });
+
+longTest("their backups bring all of them back, with the newest files of the volume", async () => {
+  await godwit("backup init");
+  for (const name of ["a", "b"]) {
+    await run(name, "sleep 9999");
+    await cluster.sh(name, `echo ${name} >/own; echo ${name} >/data/last`);
+    await godwit(`backup create ${name}`);
+  }
+  await godwit("rm -f a b");
+  await godwit("volume rm --now data");
+  const { stderr } = await cluster.cli(["backup", "restore", "--all"]);
+  expect(stderr).toContain("the shared volume data exists");
+  for (const name of ["a", "b"]) expect(await cluster.sh(name, "cat /own /data/last")).toBe(`${name}\nb\n`);
+});
