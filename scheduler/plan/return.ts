@@ -97,6 +97,12 @@ export const viewReturn = (
       put(view.failed, why, { migrationId: last.id });
       continue;
     }
+    const sharers = sharersOf(cluster, container);
+    const busy = sharers.find((one) => one.migrationId !== "" || idleness(one)?.kind === "wait");
+    if (busy !== undefined) {
+      put(view.waiting, `shares a volume with ${nameOf(busy)}, which ${idleness(busy)?.why ?? "is moving"}`);
+      continue;
+    }
     const mode = usualMode(container);
     const refused =
       stayCheck(cluster, seen, container, false, mode) ??
@@ -105,7 +111,6 @@ export const viewReturn = (
       put(view.failed, refused.message);
       continue;
     }
-    const sharers = sharersOf(cluster, container);
     const goesAlong = view.arrivals.some((one) => sharers.includes(one.container));
     const disrupts = goesAlong
       ? undefined

@@ -22,6 +22,7 @@ import { planDrains } from "../plan/drain.ts";
 import { planMigrations } from "../plan/migrations.ts";
 import { MoveLimits } from "../plan/move-limits.ts";
 import { choosePlacement } from "../plan/placement/choose-node.ts";
+import { viewReturn } from "../plan/return.ts";
 import { joinedChanges } from "../plan/service-volumes.ts";
 import { volumeOrdersOf } from "../plan/volume-orders.ts";
 import { Drive, idOf } from "../testing/drive.ts";
@@ -218,6 +219,28 @@ describe("moving", () => {
     expect(group.container(1).desired).toBe(DesiredState.RUNNING);
     expect(group.drain(true)).toEqual(["migrationStarted"]);
     expect(group.moves).toMatchObject([{ mode: MigrationMode.PRECOPY }, { stoppedWith: 127 }]);
+  });
+
+  test("a return waits for one that is starting, and then takes it along", () => {
+    const group = new Group();
+    group.must(
+      command("drainStarted", {
+        node: "n1",
+        drainId: "d",
+        deadlineMs: 0,
+        parallel: 4,
+        force: false,
+        evacuate: true,
+      }),
+    );
+    group.drain(false);
+    group.must(command("migrationSwitched", { id: MOVE }));
+    for (const { id } of group.moves) group.must(command("migrationFinished", { id, figures: undefined }));
+    const view = () => viewReturn(group.cluster, group.seen, "n1", {});
+    group.observe(1, AllocationState.RUNNING);
+    expect(view()).toMatchObject({ failed: [], waiting: [{ container: "a" }, { container: "b" }] });
+    group.observe(2, AllocationState.RUNNING);
+    expect(view().arrivals.map(({ goesAlong }) => goesAlong)).toEqual([undefined, true]);
   });
 
   test("the source keeps a stopped one for as long as the others may return", () => {

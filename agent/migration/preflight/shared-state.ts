@@ -4,9 +4,11 @@
  * no such care: the restored containers find them in the one volume again.
  */
 
+import { dirname } from "node:path";
+
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import type { Blocker, ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Blocker, ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { namesIn, readLink } from "../../../shared/linux/proc.ts";
 import { statOf } from "../../native/cached-status.ts";
 import type { Gathering } from "../../volumes/gathering.ts";
@@ -50,19 +52,31 @@ export async function refuseSharedState(
 ): Promise<void> {
   const connection = await connectionBlocker(initPid, pids);
   if (connection !== undefined) throw new GodwitError("refused", connection.reason);
-  const folders = volumes.filter(({ shared }) => shared).map(({ path }) => `${path}/`);
   const turn = fairTurns();
   for (const pid of pids)
     for (const [place, link] of linksOf(pid)) {
       await turn();
-      const file = folders.some((folder) => link.startsWith(folder)) ? statOf(place) : undefined;
-      const isRemoved = link.endsWith(DELETED) && file?.nlink === 0;
-      if (file === undefined || (file.kind !== "fifo" && !isRemoved)) continue;
-      const other = gathering.hold(name, `${file.dev} ${file.ino}`);
-      const what = isRemoved
-        ? `the removed file ${link.slice(0, -DELETED.length)}`
-        : `the named pipe ${link}`;
-      if (other !== undefined)
-        throw new GodwitError("refused", `${name} and ${other} both have ${what} open; ${ADVICE}`);
+      const mount = volumes.find(({ path, shared }) => shared && link.startsWith(`${path}/`));
+      const state = mount && exclusiveState(mount, place, link);
+      const other = state && gathering.hold(name, state.key);
+      if (state !== undefined && other !== undefined)
+        throw new GodwitError("refused", `${name} and ${other} both have ${state.what} open; ${ADVICE}`);
     }
+}
+
+/** Names an open file that can move live only if no other container has one with the same key. */
+function exclusiveState(
+  { name, path }: VolumeMount,
+  place: string,
+  link: string,
+): { readonly key: string; readonly what: string } | undefined {
+  const file = statOf(place);
+  if (file === undefined) return undefined;
+  const key = `${file.dev} ${file.ino}`;
+  if (file.kind === "fifo") return { key, what: `the named pipe ${link}` };
+  if (!link.endsWith(DELETED)) return undefined;
+  if (file.nlink === 0) return { key, what: `the removed file ${link.slice(0, -DELETED.length)}` };
+  // CRIU links a file that has another name into the folder of its removed one, and two CRIUs choose the same names.
+  const folder = dirname(link);
+  return { key: name + folder.slice(path.length), what: `a removed hard link in ${folder}` };
 }
