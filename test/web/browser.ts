@@ -30,8 +30,9 @@ export async function openTab(url: string, options: BrowserContextOptions = {}):
     throw new Error(`the page does not start: ${faults.join("; ")}`);
   }
   const close = async (): Promise<void> => {
+    await using _ = { [Symbol.asyncDispose]: () => browser.close() };
     // The last picture shows what a failed test was looking at.
-    await screenshot(page, `end-${Date.now()}`, { forManual: false }).finally(() => browser.close());
+    await screenshot(page, `end-${Date.now()}`, { forManual: false });
   };
   return { page, faults, [Symbol.asyncDispose]: close };
 }

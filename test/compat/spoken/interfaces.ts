@@ -78,9 +78,9 @@ async function page(tree: string): Promise<string[]> {
   await once(socket, "open");
   socket.terminate();
   server.closeAllConnections();
-  // Only a browser can follow these links, so they are read from the page's router.
+  // Only a browser can follow these links, so they are read from the page's router. Version 0.2 has no table of them.
   const router = await readFile(join(tree, "services/web/ui/main.ts"), "utf8");
-  const views = [...router.matchAll(/view === "(\w+)"/g)].map(([, view]) => `#/${view}`);
+  const views = [...router.matchAll(/(?:view === |^  \[)"(\w+)"/gm)].map(([, view]) => `#/${view}`);
   return [
     ...lines,
     ...UI_CALLS.map((call) => `WebSocket /calls: ${call}`),
