@@ -14,14 +14,7 @@ export { requestId, withAuthor, withRequest } from "./leader/requests/request.ts
 export { imageOf } from "./state/image-of.ts";
 export { isReplicaVolume, ownerOf } from "./state/ownership.ts";
 export { placeOf } from "./state/fit/spread-demand.ts";
-export {
-  refOf,
-  refsOf,
-  secretOf,
-  versionKey,
-  withoutVersions,
-  withVersions,
-} from "./state/secret-versions.ts";
+export { refOf, refsOf, secretOf, versionKey, withoutVersions } from "./state/secret-versions.ts";
 export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
 export { verificationOf } from "./state/verification.ts";
