@@ -6,6 +6,7 @@ export { rewriteState } from "./log/rewrite.ts";
 export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
 export { portsOverlap, portText } from "./model/placement-check.ts";
 export { isLan } from "./model/network-check.ts";
+export { isWithin } from "./model/volume-check.ts";
 export { changedFields, sameValue, templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./resources/limits/commands.ts";
 export { formatBytes, someOf } from "./model/quantity.ts";
