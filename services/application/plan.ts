@@ -114,14 +114,20 @@ function placeOf(application: Application, { kind, message, name }: PartRemark):
 async function planServices(api: ApiClient, application: Application, pull: boolean) {
   const { services } = application;
   const assumedImages = new Set<string>();
-  for (const [project, list] of Map.groupBy(pull ? services : [], ({ spec }) => spec.template?.project)) {
-    const names = list.map(({ spec }) => spec.template?.image ?? "").filter(mayPull);
-    for (const name of await missingImages(api, names, project)) assumedImages.add(name);
-  }
   const dryRun = async (some: typeof services): Promise<ServiceChange[]> => {
     const list = some.map(({ spec }) => ({ spec, expectedVersion: undefined }));
     const request = { services: list, dryRun: true, assumed: { images: [...assumedImages] } };
     return (await api.call("applyServices", request)).services;
+  };
+  // Images are listed only after a refusal, so a file whose images are there needs the same calls as ever.
+  const assumeMissingImages = async (error: unknown): Promise<ServiceChange[]> => {
+    if (!pull || !isCallFailure(error) || isUnreachable(error)) throw error;
+    for (const [project, list] of Map.groupBy(services, ({ spec }) => spec.template?.project)) {
+      const names = list.map(({ spec }) => spec.template?.image ?? "").filter(mayPull);
+      for (const name of await missingImages(api, names, project)) assumedImages.add(name);
+    }
+    if (assumedImages.size === 0) throw error;
+    return await dryRun(services);
   };
   const plan = ApplicationPlan.create();
   const refuse = (name: string, error: unknown): void => {
@@ -135,7 +141,7 @@ async function planServices(api: ApiClient, application: Application, pull: bool
     });
   };
   try {
-    const changes = await dryRun(services);
+    const changes = await dryRun(services).catch(assumeMissingImages);
     plan.changes = [
       ...[...assumedImages].map((name) => PartChange.create({ kind: "image", name, action: "create" })),
       ...changes.map((service) => ({ ...PartChange.create({ ...service, kind: "service" }), service })),

@@ -68,7 +68,7 @@ export async function* speak(
   if (files !== undefined) await cp(files, scratch.path, { recursive: true });
   using command = new CommandProcess(tree, {
     cwd: scratch.path,
-    env: { PATH: process.env["PATH"], GODWIT_API: address, GODWIT_TOKEN: token },
+    env: { PATH: process.env["PATH"], GODWIT_API: address, GODWIT_TOKEN: token, GODWIT_PULL: "never" },
   });
   for (const line of lines) {
     const { code, stdout } = await command.run(words(line), COMMAND_MS);
