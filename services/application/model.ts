@@ -82,8 +82,6 @@ export interface Finding {
   readonly column?: number;
   /** The text of the line, which is shown with a mark under the column. */
   readonly excerpt?: string;
-  /** The file is well-formed, but the scheduler would refuse this value. */
-  readonly isRefusal?: boolean;
 }
 
 /** The result of a reader. The application must not be used while there are mistakes. */

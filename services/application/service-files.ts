@@ -13,10 +13,11 @@ export function readServiceFiles(inputs: readonly Input[]): Reading {
   const mistakes: Finding[] = [];
   for (const { name: file, text } of inputs) {
     const { services: found, source } = readManifest(file, text);
-    const isRefusal = source.problems.length === 0;
+    // The API judges a file that reads well, as in released versions. Other files never get that far.
+    const hasMistakes = source.problems.length > 0;
     const earlier = new Map(services.map(({ place, spec }) => [spec.name, place]));
     for (const { line, map, spec } of found) {
-      reportServiceRefusals(spec, map);
+      if (hasMistakes) reportServiceRefusals(spec, map);
       const other = spec.name === "" ? undefined : earlier.get(spec.name);
       if (other !== undefined)
         map.report("name", `service ${spec.name} is already defined in ${placeText(other)}`);
@@ -31,7 +32,7 @@ export function readServiceFiles(inputs: readonly Input[]): Reading {
         imagePlace: { file, line: map.lineAt(["container", "image"]) },
       });
     }
-    for (const finding of findingsOf(source)) mistakes.push({ ...finding, isRefusal });
+    for (const finding of findingsOf(source)) mistakes.push(finding);
   }
   return { application: { ...EMPTY_APPLICATION, services }, mistakes };
 }

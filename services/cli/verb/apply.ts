@@ -82,7 +82,7 @@ async function load(paths: readonly string[], options: ReadOptions): Promise<App
   const [file, other] = new Set(mistakes.map(({ place }) => place.file));
   const count = mistakes.length === 1 ? "an error" : `${mistakes.length} errors`;
   throw new ExitWith(
-    mistakes.every(({ isRefusal }) => isRefusal) ? EXIT.failed : EXIT.usage,
+    EXIT.usage,
     `${other === undefined ? `${file} has` : "the files have"} ${count}; nothing was changed`,
   );
 }
