@@ -20,8 +20,15 @@ const commaSeparated = (text: string, before: readonly string[] = []): string[] 
 export function addComposeFlags(command: Command, { deploys = true } = {}): Command {
   command
     .option("--profile <name>", "compose: also use the services of this profile; can be repeated", repeated)
-    .option("--env-file <file>", "compose: read variables from this file instead of .env; can be repeated", repeated)
-    .option("-p, --project-name <name>", "compose: the application's name (default: the file's, or its folder's)");
+    .option(
+      "--env-file <file>",
+      "compose: read variables from this file instead of .env; can be repeated",
+      repeated,
+    )
+    .option(
+      "-p, --project-name <name>",
+      "compose: the application's name (default: the file's, or its folder's)",
+    );
   return deploys
     ? command.option(
         "--waive <keys>",

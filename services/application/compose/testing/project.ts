@@ -45,13 +45,11 @@ export function project(
   texts: string | readonly string[],
   { environment = {}, files = {}, ...compose }: Beside = {},
 ): Project {
-  const inputs = [texts]
-    .flat()
-    .map((text, at) => ({
-      name: at === 0 ? "compose.yaml" : `${at}.yaml`,
-      text: cleanText(text),
-      folder: FOLDER,
-    }));
+  const inputs = [texts].flat().map((text, at) => ({
+    name: at === 0 ? "compose.yaml" : `${at}.yaml`,
+    text: cleanText(text),
+    folder: FOLDER,
+  }));
   const { application, mistakes } = readCompose(inputs, { environment, compose }, filesOf(files));
   const lines = (findings: typeof mistakes): string[] =>
     findings.map(({ message, place }) => `${place.file}:${place.line}: ${message}`);
