@@ -234,8 +234,8 @@ describe("mistakes", () => {
     // What a broken document defines is unknown, so nothing is reported as missing.
     [`${withWeb("container: {image: a, secrets: [s]}")}\n---\nsecrets: {s: [}`, ["f:6: ", "f:6: "]],
     [
-      "name: web\ncontainer:\n  image: a\n  limits:\n    memory: 128",
-      ["f:5: memory: a memory limit of 128 B"],
+      "name: web\ncontainer:\n  image: a\n  limits:\n    memory: 128\nreplica: 2",
+      ["f:5: memory: a memory limit of 128 B", 'f:6: unknown key "replica"'],
     ],
     ["name: web.shop\ncontainer: {image: a, volumes: ['data.shop:/d:shared']}", []],
   ] as const)("of %j", async ([text, expected]) => {
