@@ -33,6 +33,7 @@ import { BackupReader } from "../backup/parts.ts";
 import type { Repository } from "../backup/repository.ts";
 import { restoreBackup } from "../backup/restore.ts";
 import { takeBackup } from "../backup/take.ts";
+import { RepositoryTurns } from "../backup/turns.ts";
 import { Upkeep } from "../backup/upkeep.ts";
 import { removeScratch } from "../backup/verify.ts";
 import { findContainer, findNode } from "../find.ts";
@@ -54,11 +55,10 @@ export class BackupService {
   readonly definitions: DefinitionService;
   readonly #copying: Copying;
   readonly #configured: Repository | undefined;
-  #jobs = 0;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turns = new RepositoryTurns();
 
   constructor(copying: Copying, repository: Repository | undefined, sealKey?: string) {
-    const shared = { repository: () => this.#repository, inTurn: this.#inTurn.bind(this) };
+    const shared = { repository: () => this.#repository, turns: this.#turns };
     this.definitions = new DefinitionService(copying, shared, sealKey);
     this.#copying = copying;
     this.#configured = repository;
@@ -74,21 +74,6 @@ export class BackupService {
 
   get #upkeep(): Upkeep {
     return new Upkeep(this.#copying, this.#repository);
-  }
-
-  /** Runs one job at a time, because deleting a backup rewrites data that others share. */
-  #inTurn<T>(job: () => Promise<T>): Promise<T> {
-    this.#jobs += 1;
-    const result = this.#last.then(job).finally(() => (this.#jobs -= 1));
-    this.#last = result.catch(() => undefined);
-    return result;
-  }
-
-  /** Call this before a job is added. */
-  #waitNotices(): string[] {
-    return this.#jobs === 0
-      ? []
-      : [`waiting: the backup repository has ${this.#jobs} earlier job${this.#jobs === 1 ? "" : "s"}`];
   }
 
   async init(signal: AbortSignal): Promise<void> {
@@ -133,7 +118,7 @@ export class BackupService {
     });
     const noteEnd = (backupId: string, error: string): Promise<void> =>
       scheduler.backups.noteEnd({ containerId, backupId, error, series: BackupSeries.create() });
-    const done = this.#inTurn(async () => {
+    const done = this.#turns.run(signal, async () => {
       try {
         await this.definitions.saveWithBackup(signal);
         backup.takenAtMs = settings.nowMs();
@@ -152,7 +137,7 @@ export class BackupService {
   }
 
   async *create(container: string, signal: AbortSignal): AsyncGenerator<BackupProgress> {
-    const waits = this.#waitNotices();
+    const waits = this.#turns.notices();
     const { backup, done } = this.#begin(container, false, signal);
     for await (const _ of ticksUntil(done))
       yield { bytes: backup.bytes, backup: undefined, notices: waits.splice(0) };
@@ -164,8 +149,8 @@ export class BackupService {
     const { backup, notices } = await this.#find(request.backup, signal);
     yield { bytes: 0, backup: undefined, notices };
     const reader = new BackupReader(this.#repository, backup.id, signal);
-    const waits = this.#waitNotices();
-    const done = this.#inTurn(async () => {
+    const waits = this.#turns.notices();
+    const done = this.#turns.run(signal, async () => {
       try {
         waits.push(...(await restoreBackup(this.#copying, reader, { ...request, node }, signal)));
       } catch (error) {
@@ -215,7 +200,7 @@ export class BackupService {
         hintFor(catalog),
       ).id,
     ];
-    return this.#inTurn(async () => {
+    return this.#turns.run(signal, async () => {
       await this.#repository.unlock(signal);
       const left = await this.#repository.remove(choose, settings.nowMs(), signal);
       if (scheduler.leads) await this.#upkeep.noteDamage(left);
@@ -259,19 +244,21 @@ export class BackupService {
     signal: AbortSignal,
   ): AsyncGenerator<VerifyProgress, { backup: BackupInfo; error: string }> {
     let reader: BackupReader | undefined;
-    const done = this.#inTurn(async () => {
-      // If it has expired in the meantime, a later one of its identity has taken its place.
-      const { backups } = await this.#repository.list(signal);
-      const backup =
-        backups.find(({ id }) => id === chosen.id) ??
-        backups.findLast(({ identity }) => identity !== "" && identity === chosen.identity);
-      if (backup === undefined) throw new GodwitError("not-found", "it was removed in the meantime");
-      reader = this.#upkeep.readerOf(backup, signal);
-      return { backup: await this.#upkeep.verify(backup, reader, signal), error: "" };
-    }).catch((error: unknown) => {
-      signal.throwIfAborted();
-      return { backup: chosen, error: messageOf(error) };
-    });
+    const done = this.#turns
+      .run(signal, async () => {
+        // If it has expired in the meantime, a later one of its identity has taken its place.
+        const { backups } = await this.#repository.list(signal);
+        const backup =
+          backups.find(({ id }) => id === chosen.id) ??
+          backups.findLast(({ identity }) => identity !== "" && identity === chosen.identity);
+        if (backup === undefined) throw new GodwitError("not-found", "it was removed in the meantime");
+        reader = this.#upkeep.readerOf(backup, signal);
+        return { backup: await this.#upkeep.verify(backup, reader, signal), error: "" };
+      })
+      .catch((error: unknown) => {
+        signal.throwIfAborted();
+        return { backup: chosen, error: messageOf(error) };
+      });
     for await (const _ of ticksUntil(done)) yield VerifyProgress.fromPartial({ bytes: reader?.bytes ?? 0 });
     return await done;
   }
@@ -283,7 +270,7 @@ export class BackupService {
 
   async #verifyIfDue(signal: AbortSignal): Promise<void> {
     const { scheduler } = this.#copying;
-    await this.#inTurn(() => removeScratch(this.#copying));
+    await this.#turns.run(signal, () => removeScratch(this.#copying));
     const sinceMs = scheduler.backups.dueVerification();
     if (sinceMs === undefined) return;
     try {

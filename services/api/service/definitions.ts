@@ -15,6 +15,7 @@ import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { imageOf } from "../../../scheduler/mod.ts";
 import { BackupReader } from "../backup/parts.ts";
 import type { Repository } from "../backup/repository.ts";
+import type { RepositoryTurns } from "../backup/turns.ts";
 import { byPrecedence, countsOf, definitionsOf } from "../definitions/content.ts";
 import { restoreDefinitions, type Source } from "../definitions/restore.ts";
 import { fingerprintOf, keyOfPassword, resealed } from "../definitions/seal.ts";
@@ -32,7 +33,7 @@ const newId = (): string => randomBytes(6).toString("hex");
 interface Backups {
   /** Throws if there is none. */
   repository(): Repository;
-  inTurn<T>(job: () => Promise<T>): Promise<T>;
+  readonly turns: RepositoryTurns;
 }
 
 export class DefinitionService {
@@ -162,7 +163,9 @@ export class DefinitionService {
   }
 
   save(signal: AbortSignal): Promise<DefinitionsInfo> {
-    return this.#backups.inTurn(() => this.#save(definitionsOf(this.#copying.scheduler.state()), signal));
+    return this.#backups.turns.run(signal, () =>
+      this.#save(definitionsOf(this.#copying.scheduler.state()), signal),
+    );
   }
 
   async list(signal: AbortSignal): Promise<DefinitionsInfo[]> {
@@ -176,7 +179,7 @@ export class DefinitionService {
         "refused",
         "the repository is append-only: delete with restic, where that is allowed",
       );
-    await this.#backups.inTurn(async () => {
+    await this.#backups.turns.run(signal, async () => {
       const shelf = await this.#shelf(signal);
       const doomed = lookUp(shelf.stored, id, "backup of definitions", HINT);
       await repository.unlock(signal);
@@ -250,7 +253,7 @@ export class DefinitionService {
       while (sent < progress.outcomes.length) yield { bytes, outcome: progress.outcomes[sent++] };
       yield { bytes, outcome: undefined };
     }
-    const done = this.#backups.inTurn(() => this.#restore(id, progress, signal));
+    const done = this.#backups.turns.run(signal, () => this.#restore(id, progress, signal));
     for await (const _ of ticksUntil(done)) yield* news();
     yield* news();
   }
