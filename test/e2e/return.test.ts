@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
 import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
@@ -18,8 +18,12 @@ describe("a container that is moved back to a host that it left a minute ago", (
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await TestCluster.start(2);
-    await cluster.must("run", "--node", "n1", "--memory", "512m", "there", "redis", "--", ...REDIS_COMMAND);
   });
+  beforeEach(async () => {
+    await cluster.must("run", "--node", "n1", "--memory", "512m", "there", "redis", "--", ...REDIS_COMMAND);
+    await inside("sh", "-c", fill(1, KEYS));
+  });
+  afterEach(() => cluster.cli(["rm", "--force", "there"]));
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
   });
@@ -38,7 +42,6 @@ describe("a container that is moved back to a host that it left a minute ago", (
   longTest(
     "sends almost nothing if it was idle, and otherwise little more than what it has written",
     async () => {
-      await inside("sh", "-c", fill(1, KEYS));
       const digest = await digestNow();
       const away = await move("n2");
       expect(away).toMatchObject({ state: "finished", reusedBytes: 0 });
@@ -76,6 +79,7 @@ describe("a container that is moved back to a host that it left a minute ago", (
   );
 
   test("leaves nothing in the hosts' page caches when it is removed", async () => {
+    await move("n2");
     await until("the memory that n1 holds", () => heldOn("n1").length > 0);
     await cluster.must("rm", "--force", "there");
     await until("its memory to be gone", () => heldOn("n1").length + heldOn("n2").length === 0);
