@@ -246,7 +246,7 @@ agent_flags=$("$node" --input-type=module -e \
 # shellcheck disable=SC2086 # they are several words
 for program in agent/main agent/agent agent/fence/thread; do precompile "$program" $agent_flags; done
 precompile agent/shim/main
-precompile services/api/main
+precompile services/api/main --external-memory-accounted-in-global-limit
 
 # --- the command -----------------------------------------------------------------------------------
 # Compiled code is kept between runs, but not in Node's default folder below /tmp, where another user could

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { type Column, table } from "./output.ts";
+import { type Column, jsonText, table } from "./output.ts";
 
 test("columns line up, also with characters of double width", async () => {
   const columns: Column<string>[] = [
@@ -12,3 +12,11 @@ test("columns line up, also with characters of double width", async () => {
     "NAME    SIZE  NOTE\na          1\n日本語     3\n",
   );
 });
+
+test.each(["plain", "\u001b[2J", "\u007f", "\u009b", "ü\u202e"])(
+  "JSON keeps %j, without anything that a terminal would obey",
+  (text) => {
+    expect(JSON.parse(jsonText([text]))).toEqual([text]);
+    expect(jsonText([text])).toMatch(/^[ -~ü]+$/);
+  },
+);

@@ -29,8 +29,11 @@ export function printJson(document: unknown): void {
 }
 
 /** @param indent Spaces for each level; 0 puts everything on one line. */
-export const jsonText = (document: unknown, indent = 0): string =>
-  harmlessJson(JSON.stringify(document, null, indent));
+export function jsonText(document: unknown, indent = 0): string {
+  const json = JSON.stringify(document, null, indent);
+  // In ASCII, only DEL is left to escape. This check takes a tenth of the time of the search.
+  return Buffer.byteLength(json) === json.length && !json.includes("\u007f") ? json : harmlessJson(json);
+}
 
 export async function printList<T>(
   format: OutputFormat,

@@ -48,6 +48,8 @@ export const CONTROL_GROUP = "ctl";
 export const UPLINK = "uplink";
 /** A shim has to stay small, because each host always has one. */
 const SHIM_FLAGS = ["--max-old-space-size=32", "--max-semi-space-size=1"];
+/** As in deploy/systemd/godwit-api.service, which has the reason. */
+const API_FLAGS = ["--external-memory-accounted-in-global-limit"];
 
 export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   const { leaseMs, snapshotEvery, logLevel = "info" } = settings;
@@ -118,7 +120,7 @@ export function launchApi(
   { configPath, name }: SchedulerPlan,
 ): Launched {
   const program = record.apiMain ?? join(repository, "services/api/main.ts");
-  const argv = [process.execPath, program, "--config", configPath];
+  const argv = [process.execPath, ...API_FLAGS, program, "--config", configPath];
   const order = control(plan, record);
   const [server] = plan.servers;
   const environment = { ...order.environment, GODWIT_NATS_STORE: server?.storeDir ?? "" };
