@@ -115,9 +115,11 @@ test("a volume is converted to XFS, and is copied, moved and replicated while it
     writer,
   );
   const mounted = "grep -o ' /data [a-z]*' /proc/mounts";
-  const replica = await until("its replica", async () => {
+  // The replica's copy from before the conversion is no base for a move.
+  const startedAtMs = Date.now();
+  const replica = await until("a new copy on its replica", async () => {
     const { copiedAt, node } = (await volume("data")).replica ?? {};
-    return copiedAt ? node : undefined;
+    return copiedAt && Date.parse(copiedAt) > startedAtMs ? node : undefined;
   });
   for (const node of [replica, replica === "n2" ? "n3" : "n2"]) {
     const { filesystemBytes } = await move(`second ${node}`);
