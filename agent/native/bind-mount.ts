@@ -31,7 +31,7 @@ export interface BindOptions {
   readonly isRecursive?: boolean;
 }
 
-/** Mounts a folder at `target`. Later mounts and unmounts at either place do not reach the other. */
+/** Mounts a folder or a file at `target`. Later mounts and unmounts at either place do not reach the other. */
 export function bindMount(
   source: string,
   target: string,

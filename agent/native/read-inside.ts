@@ -28,6 +28,7 @@ const SYS_OPENAT2 = 437;
 const RESOLVE_NO_XDEV = 0x01n;
 const RESOLVE_NO_MAGICLINKS = 0x02n;
 const RESOLVE_NO_SYMLINKS = 0x04n;
+const RESOLVE_BENEATH = 0x08n;
 const RESOLVE_IN_ROOT = 0x10n;
 const ON_ITS_DISK = RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV;
 /** Type of the /proc file system (linux/magic.h). */
@@ -169,6 +170,13 @@ export const mountedInside = (root: string, path: string): FolderInside | undefi
 export const folderOfStorage = (root: string, path: string): FolderInside | undefined =>
   // The dot makes an automounter mount the folder.
   held(locate(root, `${path}/.`, RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS), () => true);
+
+/** Opens a regular file or a folder of a volume. Returns undefined if there is none, or if a link leads out of the volume. */
+export const entryOfVolume = (root: string, path: string): FolderInside | undefined =>
+  held(locate(root, path, RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV), (entry) => {
+    const status = fstatSync(entry);
+    return status.isFile() || status.isDirectory();
+  });
 
 /** Opens a container's folder of POSIX message queues. Returns undefined when something else is at that path. */
 export const queuesInside = (root: string, path: string): FolderInside | undefined =>

@@ -16,6 +16,7 @@ import { statEntry } from "../runtime/layer/scan.ts";
 import { bind } from "./bind.ts";
 import { claim, isTaken } from "./claim.ts";
 import type { LocalVolume } from "./local-volume.ts";
+import { mountSubpath } from "./subpath.ts";
 
 const COPY_MS = 3_600_000;
 
@@ -53,7 +54,8 @@ export async function mountVolumes(host: VolumeHost, container: Container): Prom
     await volume.change(async () => {
       claim(volume, target, wanted);
       bind(volume.files.live, { target, paths: container.paths, isGuest: isGuest(container.spec) });
-      if (volume.notes?.isUnused === true || (wanted.shared && isStillEmpty(volume)))
+      if (wanted.subpath !== undefined) await mountSubpath(container.spec, container.paths, index);
+      else if (volume.notes?.isUnused === true || (wanted.shared && isStillEmpty(volume)))
         await fillFromImage(volume, wanted, target, container);
       if (volume.order.role === VolumeRole.HOME) await volume.enforce();
     });

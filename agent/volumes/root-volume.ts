@@ -93,15 +93,17 @@ export async function mountRootVolume(
 }
 
 /**
- * Returns the spec for the placeholder of a container whose volume is still on its way. runc looks for the command
- * and the user, which may both be in that volume.
+ * Returns the spec for the placeholder of a container whose volumes are still on their way. runc looks for the command
+ * and the user. Both may be in a root volume, and the command may be a subpath of another one.
  *
  * @param upper the placeholder's writable layer, before it is mounted
  */
 export function placeholderOf(spec: ContainerSpec, upper: string): ContainerSpec {
+  const hasRoot = spec.volumes.some(isRootVolume);
+  if (!hasRoot && spec.volumes.every(({ subpath }) => subpath === undefined)) return spec;
   mkdirSync(upper, { recursive: true });
   writeFileSync(`${upper}/.placeholder`, "", { mode: 0o755 });
-  return { ...spec, command: ["/.placeholder"], user: "0", workingDir: "/" };
+  return { ...spec, command: ["/.placeholder"], user: hasRoot ? "0" : spec.user, workingDir: "/" };
 }
 
 /** Returns a read-only copy of the container's layer as it is now; undefined if no volume has one. */

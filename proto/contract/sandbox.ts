@@ -18,6 +18,10 @@ export const Feature = {
   xfsVolumes: "xfs-volumes",
   /** The agent mounts a volume in several containers, and follows MigrationOrder.group. */
   sharedVolumes: "shared-volumes",
+  /** The agent follows VolumeMount.subpath. */
+  subpaths: "volume-subpaths",
+  /** The agent follows Sandbox.seccompUnconfined. */
+  unconfined: "seccomp-unconfined",
   secrets: "secrets",
   /** The agent follows SecretMount.bound, with the mode and the owner. */
   secretFiles: "secret-files",
@@ -75,6 +79,7 @@ export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
         ...(sandbox.lxcfs ? [Feature.lxcfs] : []),
         ...(sandbox.nameServers.length > 0 ? [Feature.nameServers] : []),
         ...(hasRelay(sandbox) ? [Feature.relay] : []),
+        ...(sandbox.seccompUnconfined === true ? [Feature.unconfined] : []),
       ];
 
 /** The devices that a container may ask for. They have the same numbers on every host, and no hardware behind them. */
@@ -82,6 +87,10 @@ export const OPTIONAL_DEVICES = [
   { path: "/dev/net/tun", major: 10, minor: 200 },
   { path: "/dev/fuse", major: 10, minor: 229 },
 ] as const;
+
+/** With one of these capabilities, only the seccomp filter keeps a container from taking over its host. */
+export const CAPABILITIES_NEEDING_FILTER: readonly string[] =
+  "BPF DAC_READ_SEARCH PERFMON SYS_ADMIN SYS_BOOT SYS_MODULE SYS_PACCT SYS_RAWIO SYS_TIME".split(" ");
 
 /** Stands for every capability in Sandbox.capDrop. */
 export const ALL_CAPABILITIES = "ALL";

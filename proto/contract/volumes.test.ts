@@ -11,6 +11,7 @@ const [root, data] = [
 test.each([
   [{ volumes: [data] }, "/etc/hosts", undefined, "/etc/hosts"],
   [{ volumes: [root, data] }, "/data/a", "data", "/a"],
+  [{ volumes: [{ ...data, subpath: "a/b" }] }, "/data/c", "data", "/a/b/c"],
   [{ volumes: [root, data] }, "/database", "root", "/layer/database"],
   [{ volumes: [root], sandbox: { system: true } }, "/etc/hosts", "root", "/system-layer/etc/hosts"],
 ])("in %j, %s is in the volume %s at %s", (spec, path, name, inner) => {

@@ -54,7 +54,10 @@ export function mountOfPath(
   const below = spec.volumes
     .filter((mount) => `${path}/`.startsWith(`${mount.path}/`) && !isRootVolume(mount))
     .sort((a, b) => b.path.length - a.path.length)[0];
-  if (below !== undefined) return { mount: below, inner: path.slice(below.path.length) };
+  if (below !== undefined) {
+    const top = below.subpath === undefined ? "" : `/${below.subpath}`;
+    return { mount: below, inner: top + path.slice(below.path.length) };
+  }
   const root = spec.volumes.find(isRootVolume);
   return { mount: root, inner: root === undefined ? path : `/${layerFolderOf(spec)}${path}` };
 }
@@ -69,7 +72,7 @@ export const storageFeature = (name: string): string => `storage:${name}`;
 export const fencedStorageFeature = (name: string): string => `fenced-storage:${name}`;
 
 export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[] =>
-  mounts.map((mount) =>
+  mounts.flatMap((mount) => [
     isRootVolume(mount)
       ? Feature.rootVolumes
       : mount.shared
@@ -77,7 +80,8 @@ export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[
         : isVolume(mount)
           ? Feature.volumes
           : storageFeature(mount.name),
-  );
+    ...(mount.subpath === undefined ? [] : [Feature.subpaths]),
+  ]);
 
 interface User {
   readonly service: string;

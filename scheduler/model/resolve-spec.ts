@@ -10,7 +10,8 @@ import {
   Sandbox,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "./invalid.ts";
-import { isWithin } from "./volume-check.ts";
+import { checkUnconfined } from "./sandbox-check.ts";
+import { checkSubpath, isWithin } from "./volume-check.ts";
 
 const INIT = "/sbin/init";
 const INITS = /^(\/usr)?(\/sbin\/(init|openrc-init|runit-init)|\/lib\/systemd\/systemd)$/;
@@ -80,12 +81,16 @@ export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: bo
   const runsInit = INITS.test(command[0] ?? entrypoint[0] ?? cmd[0] ?? "");
   const suitsSystem = !sandbox.init && !given.noCures && given.user === "";
   if (!sandbox.system && !(runsInit && suitsSystem)) return { ...spec, sandbox };
-  return {
+  const resolved = {
     ...spec,
     command: command.length === 0 && !runsInit ? [INIT] : command,
     stopGraceSeconds: given.stopGraceSeconds || SYSTEM_STOP_GRACE_SECONDS,
     sandbox: { ...sandbox, system: true },
   };
+  // Only the image may have shown that this is a system container.
+  checkUnconfined(resolved.sandbox);
+  for (const mount of resolved.volumes) checkSubpath(mount, resolved);
+  return resolved;
 };
 
 /** Gives a system container lxcfs without being asked, unless that would keep it off some node. */

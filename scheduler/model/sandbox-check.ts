@@ -1,7 +1,13 @@
 /** Checks a container's sandbox: its capabilities, mounts and kernel settings. */
 
 import { isIpv4 } from "../../shared/net/ipv4.ts";
-import { ALL_CAPABILITIES, CAPABILITIES, hasRelay, OPTIONAL_DEVICES } from "../../proto/contract/sandbox.ts";
+import {
+  ALL_CAPABILITIES,
+  CAPABILITIES,
+  CAPABILITIES_NEEDING_FILTER,
+  hasRelay,
+  OPTIONAL_DEVICES,
+} from "../../proto/contract/sandbox.ts";
 import {
   type ContainerSpec,
   MigrationPolicy,
@@ -60,6 +66,16 @@ const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
     throw invalid("/dev/fuse is of use only to a container that may mount: add --system --cap-add SYS_ADMIN");
 };
 
+export const checkUnconfined = ({ capAdd, seccompUnconfined, system }: Sandbox): void => {
+  if (seccompUnconfined !== true) return;
+  if (system) throw invalid("a system container needs its seccomp filter: leave out seccomp=unconfined");
+  const name = capAdd.find((one) => CAPABILITIES_NEEDING_FILTER.includes(one));
+  if (name !== undefined)
+    throw invalid(
+      `with ${name} and seccomp=unconfined, a container could take over its host: leave out one of them`,
+    );
+};
+
 /** The C library ignores further ones. */
 const MAX_NAME_SERVERS = 3;
 
@@ -74,6 +90,7 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
   if (sandbox === undefined) return;
   const { init, sysctls, system, tmpfs, ulimits } = sandbox;
   checkCapabilities(sandbox);
+  checkUnconfined(sandbox);
   checkDevices(sandbox);
   checkNameServers(sandbox);
   checkList(

@@ -23,6 +23,17 @@ test.each<[string, Partial<ContainerSpec>, RegExp]>([
     /--read-only/,
   ],
   ["--disk with a volume at /", { volumes: [root], ...limits({ diskBytes: 2 ** 30 }) }, /leave out --disk/],
+  ["a subpath at /", { volumes: [{ ...root, subpath: "a" }] }, /mounted whole/],
+  [
+    "a subpath of storage",
+    { volumes: [{ ...root, path: "/a", folder: "/", subpath: "a" }] },
+    /has no subpath/,
+  ],
+  ...["", "/a", "..", "a/../../b", "a\0"].map((subpath): [string, Partial<ContainerSpec>, RegExp] => [
+    `the subpath ${JSON.stringify(subpath)}`,
+    { volumes: [{ ...root, path: "/a", subpath }] },
+    /not a valid subpath/,
+  ]),
   ["no name", { name: "" }, /not a valid container name/],
   ["capitals", { name: "Web" }, /not a valid container name/],
   ["a dot", { name: "a.b" }, /not a valid container name/],

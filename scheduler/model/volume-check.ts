@@ -57,6 +57,21 @@ const checkMount = (mount: VolumeMount): void => {
   );
 };
 
+export const checkSubpath = (mount: VolumeMount, { sandbox }: ContainerSpec): void => {
+  const { name, subpath } = mount;
+  if (subpath === undefined) return;
+  if (!isVolume(mount)) throw invalid(`the storage ${name} has no subpath: use ${name}:/FOLDER:/PATH`);
+  if (isRootVolume(mount)) throw invalid(`the volume ${name} at / is mounted whole: leave out its subpath`);
+  if (!isPlainPath(`/${subpath}`))
+    throw invalid(
+      `${quoted(subpath)} is not a valid subpath of ${name}: use a relative path of letters, digits and . _ - + @, without ".."`,
+    );
+  if (sandbox?.system === true && sandbox.capAdd.includes("SYS_ADMIN"))
+    throw invalid(
+      `a container that may mount gets all of ${name}: leave out the subpath, and bind it inside`,
+    );
+};
+
 const checkRootVolume = ({ limits, sandbox, volumes }: ContainerSpec): void => {
   const [root, second] = volumes.filter(isRootVolume);
   if (root === undefined) return;
@@ -74,6 +89,7 @@ export const checkVolumeMounts = (spec: ContainerSpec): void => {
   if (volumes.length === 0) return;
   if (volumes.length > MAX_MOUNTS) throw invalid(`a container can have at most ${MAX_MOUNTS} volumes`);
   volumes.forEach(checkMount);
+  for (const mount of volumes) checkSubpath(mount, spec);
   checkRootVolume(spec);
   checkList(
     volumes.filter(isVolume).map(({ name }) => name),

@@ -140,6 +140,8 @@ const UPGRADED = "this version of Godwit";
 const LACKS: ReadonlyMap<string, string> = new Map([
   [Feature.nameServers, `cannot follow --dns, which needs ${UPGRADED}`],
   [Feature.keepUnhealthy, `cannot follow --keep-unhealthy, which needs ${UPGRADED}`],
+  [Feature.subpaths, `cannot mount a subpath of a volume, which needs ${UPGRADED}`],
+  [Feature.unconfined, `cannot follow seccomp=unconfined, which needs ${UPGRADED}`],
   [Feature.loopbackPorts, `cannot publish ports at 127.0.0.1, which needs ${UPGRADED}`],
   [Feature.networks, `cannot follow the container's network settings, which need ${UPGRADED}`],
   [Feature.encryption, `cannot encrypt the container network, which needs ${UPGRADED} and WireGuard`],

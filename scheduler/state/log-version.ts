@@ -103,7 +103,8 @@ export const checkKnownToAll = (
     hasRootVolume({ volumes }) ||
     hasRelay(sandbox) ||
     rest.autoRemove !== undefined ||
-    volumes.some(({ fileSystem, shared }) => fileSystem !== undefined || shared !== undefined) ||
+    sandbox?.seccompUnconfined !== undefined ||
+    volumes.some(({ fileSystem, shared, subpath }) => (fileSystem ?? shared ?? subpath) !== undefined) ||
     rest.keepUnhealthy !== undefined ||
     rest.networking?.aliases[0] !== undefined ||
     rest.ports?.some(isLoopbackPort) ||

@@ -5,7 +5,7 @@ import { shortName } from "../../proto/contract/full-names.ts";
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { importVolume } from "../cli/upload.ts";
+import { importVolume, packForVolume } from "../cli/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { prune } from "./down.ts";
 import { type Plan, planApplication, type Progress, refusalText, requestOf } from "./plan.ts";
@@ -43,11 +43,11 @@ async function withImages(api: ApiClient, plan: Plan, { onStep, signal }: Progre
 
 async function fill(api: ApiClient, plan: Plan, request: CreateVolumeRequest, progress: Progress) {
   const { name } = request;
-  const folder = plan.application.volumes.find((one) => shortName(one.name) === shortName(name))?.fillFrom;
-  if (folder === undefined) throw new GodwitError("internal", `no folder is known for the volume ${name}`);
+  const path = plan.application.volumes.find((one) => shortName(one.name) === shortName(name))?.fillFrom;
+  if (path === undefined) throw new GodwitError("internal", `no files are known for the volume ${name}`);
   progress.signal.throwIfAborted();
-  progress.onStep?.(`filling the volume ${name} from ${folder}`);
-  await importVolume(api, request, folder, progress.signal);
+  progress.onStep?.(`filling the volume ${name} from ${path}`);
+  await importVolume(api, request, await packForVolume(path), progress.signal);
 }
 
 /**

@@ -11,7 +11,7 @@ const settingLine = (one: SettingChange): string =>
 
 function headOf({ action, fill, kind, name }: PartChange): string {
   if (kind === "image") return `+ image ${name}: pulled`;
-  if (action === "create") return `+ ${kind} ${name}: new${fill ? ", filled from its folder" : ""}`;
+  if (action === "create") return `+ ${kind} ${name}: new${fill ? ", filled from this machine" : ""}`;
   if (fill !== undefined) return `~ ${kind} ${name}: filled again, because its import broke off`;
   return action === "none" ? `= ${kind} ${name}: no change` : `~ ${kind} ${name}: changed`;
 }

@@ -51,7 +51,7 @@ export interface DeclaredVolume {
   readonly sizeBytes: number;
   readonly copies: number;
   readonly fileSystem: string | undefined;
-  /** The absolute path of a local folder whose files a new volume gets. */
+  /** The absolute path of a local folder whose files a new volume gets, or of a file that it gets under its name. */
   readonly fillFrom: string | undefined;
   readonly place: Place;
 }

@@ -2,6 +2,7 @@
 
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
+import { basename, dirname } from "node:path";
 import type { ClientWritableStream } from "@grpc/grpc-js";
 import type { CreateVolumeRequest, VolumeInfo } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
@@ -72,15 +73,24 @@ export async function upload<Header extends { readonly name: string }, Answer>(
   return await answered;
 }
 
-/** Creates a volume with the files of a folder or a tar. */
+const VOLUME_FLAGS = ["--one-file-system", "--sparse", "--acls", "--xattrs", "--xattrs-include=*"];
+
+/** Packs what is in a folder, or one file under its name. */
+export async function packForVolume(path: string): Promise<Source> {
+  const chunks =
+    (await openFile(path)) === undefined
+      ? tarOf(path, ".", VOLUME_FLAGS)
+      : tarOf(dirname(path), basename(path), [...VOLUME_FLAGS, "--dereference"]);
+  return { chunks, totalBytes: 0 };
+}
+
+/** Creates a volume with the files of a tar. */
 export async function importVolume(
   api: ApiClient,
   request: CreateVolumeRequest,
-  path: string,
+  source: Source,
   signal?: AbortSignal,
 ): Promise<VolumeInfo> {
-  const flags = ["--one-file-system", "--sparse", "--acls", "--xattrs", "--xattrs-include=*"];
-  const source = (await openFile(path)) ?? { chunks: tarOf(path, ".", flags), totalBytes: 0 };
   async function* chunks(): AsyncGenerator<Buffer> {
     for await (const chunk of source.chunks) {
       signal?.throwIfAborted();

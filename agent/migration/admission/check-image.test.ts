@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 
 import { describe, expect, test } from "vitest";
 
+import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkImage, type Surroundings } from "./check-image.ts";
 import { hostRules } from "./host-rules.ts";
 import { readImage } from "./image.ts";
@@ -15,11 +16,8 @@ const FILES = new Map(readdirSync(FOLDER).map((name) => [name, readFileSync(`${F
 /** An empty list of open files that were deleted. */
 FILES.set("remap-fpath.img", Buffer.from("1943565454391359", "hex"));
 
-const rules = hostRules(usualConfig(), {
-  ioUring: false,
-  label: undefined,
-  limits: { nice: 0, realtime: 0 },
-});
+const HOST = { ioUring: false, label: undefined, limits: { nice: 0, realtime: 0 } };
+const rules = hostRules(usualConfig(), HOST);
 const USUAL: Surroundings = {
   networkKey: "extRootNetNS",
   lookAt: () => ({ isLink: false, major: 1, minor: 3 }),
@@ -47,11 +45,12 @@ function check(
   edits: readonly Edit[] = [],
   surroundings: Partial<Surroundings> = {},
   more: readonly string[] = [],
+  own = rules,
 ): void {
   const files = new Map<string, Uint8Array>(FILES);
   for (const edit of edits) files.set(edit.file, editedFile(files.get(edit.file) ?? new Uint8Array(8), edit));
   const image = readImage([...files.keys(), ...more], (name) => files.get(name) ?? new Uint8Array(0));
-  checkImage(image, rules, { ...USUAL, ...surroundings });
+  checkImage(image, own, { ...USUAL, ...surroundings });
 }
 
 const CAP_SYS_ADMIN = 21;
@@ -71,6 +70,15 @@ const mounts = (message: number, field: number, value: Edit["value"]): Edit => (
   value,
 });
 const ALLOW_ALL = Uint8Array.of(0x06, 0, 0, 0, 0, 0, 0xff, 0x7f);
+
+test("only the host's own configuration of a container lets it go without a seccomp filter", () => {
+  const spec = ContainerSpec.fromPartial({ sandbox: { seccompUnconfined: true } });
+  const unconfined = hostRules(usualConfig(undefined, spec), HOST);
+  const withoutFilter = [core([5, 11], 0)];
+  expect(() => check(withoutFilter)).toThrow("allows system calls");
+  expect(() => check(withoutFilter, {}, [], unconfined)).not.toThrow();
+  expect(() => check([core([5, 11], 2, 8)], {}, [], unconfined)).toThrow("besides the one they share");
+});
 
 test("a dump of an ordinary container is accepted", () => {
   expect(() => check()).not.toThrow();

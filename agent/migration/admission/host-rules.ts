@@ -17,6 +17,7 @@ export interface RuntimeConfig {
   }[];
   readonly linux: {
     readonly namespaces: readonly { readonly type: string }[];
+    readonly seccomp?: object;
     readonly maskedPaths: readonly string[];
     readonly readonlyPaths: readonly string[];
   };
@@ -45,6 +46,8 @@ export interface HostRules {
   readonly mounts: ReadonlyMap<string, MountRule>;
   /** Paths that must be covered if the kernel has them. */
   readonly covers: readonly string[];
+  /** Whether it may run without a seccomp filter. */
+  readonly isUnconfined: boolean;
   /** Whether the container may use io_uring. */
   readonly ioUring: boolean;
   /**
@@ -97,6 +100,7 @@ export function hostRules(
     noNewPrivileges: process.noNewPrivileges,
     hasUserNamespace,
     mayMount: hasUserNamespace && process.capabilities.bounding.includes("CAP_SYS_ADMIN"),
+    isUnconfined: linux.seccomp === undefined,
     mounts: rules,
     covers: [...readonlyPaths, ...maskedPaths],
     ...rest,

@@ -54,7 +54,7 @@ export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> 
     if (threads[0] !== pid) refuse(`the main thread of process ${pid} is not listed first`);
     for (const [index, core] of cores.entries()) checkThread(core, threads[index] ?? pid, rules, surplusIn);
     checkLimits(leader, pid, rules);
-    checkFilters(cores, pid, filters, isStrictAt);
+    checkFilters(cores, pid, filters, (chain) => rules.isUnconfined || chain.some(isStrictAt));
   }
   return alive;
 }
@@ -122,7 +122,7 @@ function checkFilters(
   cores: readonly Core[],
   pid: number,
   filters: readonly SeccompFilter[],
-  isStrictAt: (at: number) => boolean,
+  suffices: (chain: readonly number[]) => boolean,
 ): void {
   const chains = cores.map((core) => chainOf(core, filters));
   const [first = []] = chains;
@@ -132,7 +132,7 @@ function checkFilters(
       // If a thread had a filter of its own, the kernel would silently not set the common one.
       if (chain.length > 0)
         refuse(`threads of process ${pid} have seccomp filters besides the one they share`);
-    } else if (!chain.some(isStrictAt)) {
+    } else if (!suffices(chain)) {
       refuse(`the seccomp filter of process ${pid} allows system calls that containers may not make`);
     } else if (!areShared && chain.some((at) => hasFlag(filters[at], FOR_ALL_THREADS))) {
       refuse(`process ${pid} has seccomp filters for all of its threads and others for a single one`);

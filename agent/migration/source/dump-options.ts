@@ -10,6 +10,7 @@ import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { statOf } from "../../native/cached-status.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
+import { checkSubpathsUnchanged } from "../../volumes/subpath.ts";
 import { boundFilesOf } from "../../runtime/container/bound-files.ts";
 import { BOOT_ID, MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";
@@ -36,6 +37,7 @@ export const dumpOptionsOf = (
 
 /** Lists the mounts that the target creates itself: its own folders, and the masks over this kernel's masked paths. */
 export function providedIn(runtime: ContainerRuntime, spec: ContainerSpec, initPid: number): string[] {
+  checkSubpathsUnchanged(spec, runtime.paths);
   const files = boundFilesOf(spec, runtime.paths);
   if (mayMount(spec)) {
     const volumes = spec.volumes.map(({ path }, index) => ({

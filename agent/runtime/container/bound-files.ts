@@ -15,7 +15,7 @@ import { type FolderInside, mountedInside } from "../../native/read-inside.ts";
 import { reachablePath } from "../guest/staging.ts";
 import type { ProvidedMount } from "./bundle.ts";
 import { boundFolder, memoryMountsOf } from "./memory-mounts.ts";
-import { type ContainerPaths, volumeFolder } from "./paths.ts";
+import { type ContainerPaths, mountSource } from "./paths.ts";
 
 /** The kernel follows as many links in one path. */
 const MAX_LINKS = 40;
@@ -46,7 +46,7 @@ const basesOf = (spec: ContainerSpec, paths: ContainerPaths): Base[] => [
       ? []
       : {
           destination: mount.path,
-          folder: isVolume(mount) && !isGuest(spec) ? volumeFolder(paths, index) : undefined,
+          folder: isVolume(mount) && !isGuest(spec) ? mountSource(paths, mount, index) : undefined,
         },
   ),
 ];

@@ -167,7 +167,7 @@ export function ociConfig(inputs: BundleInputs): object {
       ],
       ...(isGuest(spec) ? { uidMappings: GUEST_ID_MAP, gidMappings: GUEST_ID_MAP } : {}),
       sysctl: Object.fromEntries((sandbox?.sysctls ?? []).map(({ name, value }) => [name, value])),
-      seccomp: seccompProfile(spec),
+      ...(sandbox?.seccompUnconfined === true ? {} : { seccomp: seccompProfile(spec) }),
       maskedPaths: MASKED_PATHS,
       readonlyPaths: READONLY_PATHS,
     },

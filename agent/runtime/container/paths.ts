@@ -86,3 +86,10 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
 
 /** Returns the host's folder that is bound into the container for this entry of its spec's `volumes`. */
 export const volumeFolder = ({ dir }: ContainerPaths, index: number): string => `${dir}/volume-${index}`;
+
+/** Returns the host path that is bound into the container for a mount: its volume's folder, or its subpath. */
+export const mountSource = (
+  paths: ContainerPaths,
+  { subpath }: { readonly subpath?: string | undefined },
+  index: number,
+): string => `${volumeFolder(paths, index)}${subpath === undefined ? "" : "-subpath"}`;

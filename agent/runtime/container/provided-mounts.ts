@@ -15,7 +15,7 @@ import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { LXCFS, LXCFS_FILES } from "./lxcfs.ts";
 import { memoryMountsOf, memoryTreesOf } from "./memory-mounts.ts";
-import { type ContainerPaths, volumeFolder } from "./paths.ts";
+import { type ContainerPaths, mountSource } from "./paths.ts";
 
 interface Place {
   readonly paths: ContainerPaths;
@@ -44,6 +44,17 @@ function cgroupMountsOf(spec: ContainerSpec, { cgroup, paths }: Place): Provided
   ];
 }
 
+const volumeMountsOf = (spec: ContainerSpec, paths: ContainerPaths): ProvidedMount[] =>
+  spec.volumes.map((mount, index) => ({
+    destination: mount.path,
+    source: reachablePath(spec, paths, mountSource(paths, mount, index)),
+    options: ["nodev", ...(mount.readOnly ? ["ro"] : []), ...(isVolume(mount) ? [] : ["rbind"])],
+  }));
+
+/** A placeholder lacks these mounts: until the volume has arrived, nobody knows whether each is a file or a folder. */
+export const subpathMountsOf = (spec: ContainerSpec, paths: ContainerPaths): ProvidedMount[] =>
+  volumeMountsOf(spec, paths).filter((_, index) => spec.volumes[index]?.subpath !== undefined);
+
 export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMount[] {
   const inMemory = memoryMountsOf(spec, place.paths).map(({ destination, folder, options }) => ({
     destination,
@@ -55,14 +66,9 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
     source: LXCFS + destination,
     options: [],
   }));
-  const volumes = spec.volumes.map((mount, index) => ({
-    destination: mount.path,
-    source: reachablePath(spec, place.paths, volumeFolder(place.paths, index)),
-    options: ["nodev", ...(mount.readOnly ? ["ro"] : []), ...(isVolume(mount) ? [] : ["rbind"])],
-  }));
   return [
     ...inMemory,
-    ...volumes.filter(({ destination }) => destination !== "/"),
+    ...volumeMountsOf(spec, place.paths).filter(({ destination }) => destination !== "/"),
     ...ofLxcfs,
     ...cgroupMountsOf(spec, place),
   ];

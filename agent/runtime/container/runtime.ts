@@ -52,7 +52,7 @@ import { findPipe, type OutputNames, readOutputNames, writeOutputNames } from ".
 import { OutputPipes } from "./output-pipes.ts";
 import { type ContainerPaths, containerPaths } from "./paths.ts";
 import { dropPingCapability } from "./ping.ts";
-import { prepareProvidedMounts, providedMountsOf } from "./provided-mounts.ts";
+import { prepareProvidedMounts, providedMountsOf, subpathMountsOf } from "./provided-mounts.ts";
 import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
@@ -168,7 +168,7 @@ export class ContainerRuntime {
     await this.prepareNetwork(record);
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
-    const spec = hasRootVolume(record.spec) ? placeholderOf(record.spec, upper) : record.spec;
+    const spec = placeholderOf(record.spec, upper);
     const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
     mountIt();
     await this.writeBundle({ ...record, spec }, this.paths.placeholderRootfs);
@@ -294,13 +294,16 @@ export class ContainerRuntime {
         `the image ${record.image.name} has no default command; give one after --`,
       );
     }
+    const absent = rootfs === this.paths.placeholderRootfs ? subpathMountsOf(record.spec, this.paths) : [];
     const bundle = ociConfig({
       spec: record.spec,
       isFirstStart: record.epoch === 1 && record.restarts + record.restartGeneration === 0,
       image: config,
       rootfs: reachablePath(record.spec, this.paths, rootfs),
       provided: [
-        ...providedMountsOf(record.spec, this),
+        ...providedMountsOf(record.spec, this).filter(({ source }) =>
+          absent.every((one) => one.source !== source),
+        ),
         ...files.map(({ destination, options, source }) => ({ destination, options, source })),
       ],
       usernsPath: this.paths.userNamespace,

@@ -79,6 +79,8 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
     [Feature.signals]: true,
+    [Feature.subpaths]: true,
+    [Feature.unconfined]: true,
     [Feature.relay]: findOwnProgram("relay") !== undefined,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { Feature } from "../../../proto/contract/sandbox.ts";
+import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
+import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type DeepPartial, Image, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
@@ -7,7 +8,7 @@ import { checkSandbox } from "../../model/sandbox-check.ts";
 import { command } from "../../plan/command.ts";
 import { Drive } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
-import { hasSandboxes, SINCE } from "../../state/log-version.ts";
+import { checkKnownToAll, hasSandboxes, SINCE } from "../../state/log-version.ts";
 import { ServiceOperations } from "../services/resource.ts";
 import { contextOf } from "../../testing/operations-context.ts";
 
@@ -50,8 +51,31 @@ test.each<[DeepPartial<Sandbox>, RegExp]>([
   [{ devices: ["/dev/sda"] }, /cannot have the device/],
   [{ devices: ["/dev/fuse"] }, /may mount/],
   [{ system: true, init: true }, /init of its own/],
+  [{ seccompUnconfined: true, system: true }, /needs its seccomp filter/],
+  [{ seccompUnconfined: true, capAdd: ["SYS_PTRACE", "SYS_MODULE"] }, /with SYS_MODULE/],
 ])("the sandbox %j is refused", (sandbox, reason) => {
   expect(() => checkSandbox(ContainerSpec.fromPartial({ sandbox }))).toThrow(reason);
+});
+
+test.each<[DeepPartial<ContainerSpec>, RegExp]>([
+  [{ sandbox: { seccompUnconfined: true } }, /needs its seccomp filter/],
+  [{ sandbox: { capAdd: ["SYS_ADMIN"] }, volumes: [{ name: "v", path: "/v", subpath: "a" }] }, /may mount/],
+])("%j is refused if the image makes it a system container", (given, reason) => {
+  const image = Image.fromPartial({ config: { cmd: ["/sbin/init"] } });
+  expect(() => resolveSpec(ContainerSpec.fromPartial(given), image, true)).toThrow(reason);
+});
+
+test("earlier schedulers and agents get neither a subpath nor a container without a seccomp filter", () => {
+  const { sandbox, volumes } = ContainerSpec.fromPartial({
+    sandbox: { seccompUnconfined: true },
+    volumes: [{ name: "v", path: "/v", subpath: "a" }],
+  });
+  for (const spec of [{ sandbox }, { volumes }]) {
+    expect(() => checkKnownToAll(spec, SINCE.v0_2)).toThrow("earlier version");
+    expect(() => checkKnownToAll(spec, SINCE.v0_3)).not.toThrow();
+  }
+  expect(featuresOfMounts(volumes)).toEqual([Feature.volumes, Feature.subpaths]);
+  expect(featuresOfSandbox(sandbox)).toEqual([Feature.sandbox, Feature.unconfined]);
 });
 
 test("during an upgrade, a sandbox is no default and keeps a container off earlier agents", () => {

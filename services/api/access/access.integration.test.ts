@@ -300,6 +300,7 @@ describe("projects", () => {
 
   test.each([
     { sandbox: { capAdd: ["SYS_ADMIN"] } },
+    { user: "unconfined", sandbox: { seccompUnconfined: true } },
     { volumes: [{ name: "nas", folder: "/", path: "/nas" }] },
     { ports: [{ hostPort: 22, containerPort: 22 }] },
     { user: "range", ports: [{ hostPort: 7000, lastHostPort: 8000, containerPort: 7000 }] },

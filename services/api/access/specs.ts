@@ -23,6 +23,7 @@ const privilegesOf = (spec: Spec): string[] => {
   const { networking, ports, priority, publishExposed, sandbox, volumes } = spec;
   return [
     ...(sandbox?.capAdd ?? []).map((name) => `the capability ${name}`),
+    ...(sandbox?.seccompUnconfined === true ? ["running without a seccomp filter"] : []),
     ...volumes
       .filter((one) => !isVolume(one))
       .map((one) => `${one.name}:${one.folder}${one.readOnly ? ":ro" : ""}`),

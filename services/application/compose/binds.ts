@@ -1,9 +1,10 @@
-/** Turns bind mounts into what can move between hosts: a file becomes a config, and a folder a volume. */
+/** Turns bind mounts into what can move between hosts: a small file becomes a config, and a large one or a folder a volume. */
 
-import { isAbsolute, relative } from "node:path";
+import { basename, isAbsolute, relative } from "node:path";
 
 import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import { SecretMount, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isPlainPath } from "../../../scheduler/model/sandbox-check.ts";
 import { isWithin } from "../../../scheduler/model/volume-check.ts";
 import { formatBytes } from "../../cli/quantity.ts";
 import type { DeclaredVolume } from "../model.ts";
@@ -28,6 +29,7 @@ export type Mounted = { readonly volume: VolumeMount } | { readonly file: Secret
 const OF_THE_HOST =
   /^\/(|etc|var|usr|var\/log|(dev|proc|sys|run|boot|var\/run|var\/lib\/docker|(usr\/)?lib\/modules|usr\/src)(\/.*)?|.*\.sock(et)?)$/s;
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
+const TOO_LARGE = `is larger than the ${formatBytes(MAX_SECRET_BYTES)} of a config`;
 
 export class Binds {
   readonly #declarations: Declarations;
@@ -59,10 +61,9 @@ export class Binds {
       value.remark(`${source} is copied from this machine, whose time zone so holds on every node`);
       return this.#config({ ...bind, readOnly: true }, local, title, false);
     }
-    if (found.kind === "file" && found.bytes > MAX_SECRET_BYTES)
-      return value.lose(
-        `${source} is larger than the ${formatBytes(MAX_SECRET_BYTES)} of a config; mount its folder`,
-      );
+    const isLarge = found.kind === "file" && found.bytes > MAX_SECRET_BYTES;
+    if (isLarge && !isPlainPath(`/${basename(local)}`))
+      return value.lose(`${source} ${TOO_LARGE}, so it needs a name of letters, digits and . _ - + @`);
     if (found.kind === "missing" && (files === NO_FILES || !bind.creates))
       value.lose(whyMissing(files, source), "it becomes an empty volume");
     else if (found.kind !== "missing" && isOutside)
@@ -70,9 +71,9 @@ export class Binds {
         `${source} is outside the application's folder, and would no longer be shared with this machine`,
         "it is copied",
       );
-    return found.kind === "file"
+    return found.kind === "file" && !isLarge
       ? this.#config(bind, local, title, found.isExecutable)
-      : this.#volume(bind, local, title, found.kind === "folder");
+      : this.#volume(bind, local, title, found.kind);
   }
 
   #config(
@@ -102,19 +103,27 @@ export class Binds {
     { path, readOnly, settings, source, value }: Bind,
     local: string,
     title: string,
-    exists: boolean,
+    kind: "file" | "folder" | "missing",
   ): Mounted {
     const name = title === "./" ? "folder" : nameOfPath(title.replaceAll("../", "up/").replace(/^~/, "home"));
     this.#declarations.volumes.claim(name, title.replace(/(?<=..)\/+$/, ""), value, () => {
-      value.remark(
-        exists
-          ? `${source} becomes the volume ${name}, which gets a copy of its files once, when it is created`
-          : `${source} is not on this machine, and becomes the new volume ${name}`,
-      );
-      return { name, external: false, ...settings, fillFrom: exists ? local : undefined, place: value.place };
+      const remarks = {
+        file: `${TOO_LARGE} and goes into the volume ${name}, which gets a copy of it once, when it is created`,
+        folder: `becomes the volume ${name}, which gets a copy of its files once, when it is created`,
+        missing: `is not on this machine, and becomes the new volume ${name}`,
+      };
+      value.remark(`${source} ${remarks[kind]}`);
+      return {
+        name,
+        external: false,
+        ...settings,
+        fillFrom: kind === "missing" ? undefined : local,
+        place: value.place,
+      };
     });
     this.#folders.set(local, { value, isWritten: !readOnly || this.#folders.get(local)?.isWritten === true });
-    return { volume: VolumeMount.fromPartial({ name, path, readOnly, shared: true }) };
+    const subpath = kind === "file" ? basename(local) : undefined;
+    return { volume: VolumeMount.fromPartial({ name, path, readOnly, shared: true, subpath }) };
   }
 
   /** Reports folders inside each other: as two volumes, neither would show what is written to the other. */
@@ -124,7 +133,7 @@ export class Binds {
         const outer = this.#folders.get(path.slice(0, end));
         if (outer !== undefined && (outer.isWritten || inner.isWritten))
           inner.value.lose(
-            `this folder lies in one that ${outer.value.owner} mounts`,
+            `this lies in a folder that ${outer.value.owner} mounts`,
             "they become separate volumes",
           );
       }

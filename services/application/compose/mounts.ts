@@ -79,14 +79,20 @@ function volumeOf(
 ): VolumeMount {
   const options = long.within("volume");
   options.ignore("labels");
-  options.refuse(["nocopy"], NO_COPY, ["false"]);
-  options.refuse(["subpath"], "a volume is mounted whole");
+  const inner = cleanPath(options.get("subpath").text() ?? "");
+  const subpath = inner === "." ? undefined : inner;
+  if (subpath !== undefined && source === "")
+    value.mistake("a subpath needs a named volume, in which it exists");
+  // A subpath never gets the files of the image.
+  if (subpath === undefined) options.refuse(["nocopy"], NO_COPY, ["false"]);
+  else options.ignore("nocopy");
   if (source !== "")
     return VolumeMount.fromPartial({
       name: declarations.volume(source, value),
       path,
       readOnly,
       shared: true,
+      subpath,
     });
   const settings = volumeSettings(long);
   if (replicas > 1)

@@ -1,6 +1,6 @@
 /** Reads a service's privileges and kernel settings. Pure. */
 
-import { ALL_CAPABILITIES } from "../../../proto/contract/sandbox.ts";
+import { ALL_CAPABILITIES, CAPABILITIES_NEEDING_FILTER } from "../../../proto/contract/sandbox.ts";
 import { Sandbox, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isIpv4 } from "../../../shared/net/ipv4.ts";
 import { sandboxFields } from "../../cli/settings/sandbox.ts";
@@ -43,23 +43,36 @@ function devicesOf(list: Value): string[] {
   return [...new Set(paths)];
 }
 
-/** Without further capabilities, most calls that Godwit's filter denies would fail anyway. */
-function keepFilter(value: Value, hasCapabilities: boolean): undefined {
-  const always = "every container has Godwit's seccomp filter";
-  if (hasCapabilities || !/^seccomp[:=]unconfined$/.test(value.text() ?? "")) return value.lose(always);
-  value.remark(`${always}, so its programs cannot use io_uring, keyrings or namespaces of their own`);
+function unconfine(value: Value, capAdd: readonly string[]): "unconfined" | undefined {
+  const name = capAdd.find((one) => CAPABILITIES_NEEDING_FILTER.includes(one));
+  if (name !== undefined)
+    return value.lose(
+      `with ${name} and no seccomp filter, the container could take over its host`,
+      "Godwit's filter stays",
+    );
+  value.remark(
+    "without a seccomp filter its programs may use io_uring or namespaces, which prevent live moves",
+  );
+  return "unconfined";
 }
 
-function forbidsNewPrivileges(options: Value, hasCapabilities: boolean): boolean {
+function securityOf(
+  options: Value,
+  capAdd: readonly string[],
+): Pick<Sandbox, "noNewPrivileges" | "seccompUnconfined"> {
   const said = each(options, (text, value) => {
     if (/^no-new-privileges([:=](true|false))?$/.test(text)) return String(!text.endsWith("false"));
-    if (text.startsWith("seccomp")) return keepFilter(value, hasCapabilities);
+    if (/^seccomp[:=]unconfined$/.test(text)) return unconfine(value, capAdd);
+    if (text.startsWith("seccomp")) return value.lose("a container has Godwit's seccomp filter or none");
     // Containers have no profile of AppArmor and no label of SELinux anyway.
     if (!/^(apparmor[:=]unconfined|label[:=]disable)$/.test(text))
       value.lose(`Godwit has no option ${quoted(text)}`);
     return undefined;
   });
-  return said.includes("true");
+  return {
+    noNewPrivileges: said.includes("true"),
+    seccompUnconfined: said.includes("unconfined") || undefined,
+  };
 }
 
 /** Docker's resolver passes other names on to these servers, but in Godwit they replace the resolver. */
@@ -91,7 +104,7 @@ export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boole
     tmpfs,
     capAdd,
     capDrop: [...new Set(each(service.get("cap_drop"), capabilityOf)).difference(new Set(capAdd))],
-    noNewPrivileges: forbidsNewPrivileges(service.get("security_opt"), capAdd.length > 0),
+    ...securityOf(service.get("security_opt"), capAdd),
     ulimits: service
       .get("ulimits")
       .entries()

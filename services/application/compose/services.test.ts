@@ -51,6 +51,10 @@ test.each<[string, object]>([
     },
   ],
   [
+    "security_opt: ['seccomp:unconfined'], cap_add: [SYS_PTRACE]",
+    { sandbox: { seccompUnconfined: true, noNewPrivileges: false } },
+  ],
+  [
     "cap_add: [cap_kill], cap_drop: [ALL, KILL], security_opt: ['no-new-privileges:true'], ulimits: {nproc: {soft: 1, hard: 2}, core: -1}, sysctls: [net.a=1], dns: 9.9.9.9, devices: [/dev/net/tun]",
     {
       sandbox: {
@@ -268,6 +272,23 @@ volumes: {db_data: {x-godwit: {size: 1g, copies: 2}}, unused: {driver: nfs}}`,
       },
       c: {
         volumes: ["db-data", "home-new", "opt-new"].map((name) => ({ name, shared: true, readOnly: true })),
+      },
+    });
+  });
+
+  test("a large file is mounted from a volume that gets it once, and a subpath is kept", () => {
+    const read = project(
+      `services: {a: {image: a, volumes: ["./logs/a.log:/in", {type: volume, source: v, target: /v, volume: {subpath: ./b/c/}}]}}
+volumes: {v: {}}`,
+      { files: { "logs/a.log": Buffer.alloc(256 * 1024 + 1) } },
+    );
+    expect(read).toMatchObject({
+      mistakes: [],
+      configs: [],
+      said: [expect.stringContaining("gets a copy of it once")],
+      volumes: [{ name: "logs-a-log", fillFrom: "/srv/My_Shop/logs/a.log" }, { name: "v" }],
+      containers: {
+        a: { volumes: [{ name: "logs-a-log", path: "/in", subpath: "a.log" }, { subpath: "b/c" }] },
       },
     });
   });

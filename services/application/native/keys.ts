@@ -68,7 +68,7 @@ function volumeOf(map: MapReader) {
     sizeBytes,
     copies: map.count("copies", "how many nodes have its files", 1, 2) ?? 0,
     fileSystem: map.choice("fs", Object.fromEntries(FILE_SYSTEMS.map((name) => [name, name]))),
-    from: map.text("from", "the path of a folder"),
+    from: map.text("from", "the path of a folder or a file"),
     external: externalOf(map, "volume", ["size", "copies", "fs", "from"]),
   };
 }

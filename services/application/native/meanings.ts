@@ -35,7 +35,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "volumes.*.size": "its size",
   "volumes.*.copies": "2 keeps a replica on a second node",
   "volumes.*.fs": "its file system",
-  "volumes.*.from": "a folder whose files it gets when it is created",
+  "volumes.*.from": "a folder whose files it gets when it is created, or a single file",
   "volumes.*.external": "it exists already, and the application does not change it",
   networks: "its private [networks](../networks.md) by name",
   "networks.*.range": "its addresses (default: a free /24)",
@@ -81,6 +81,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "container.env": "environment variables",
   "container.labels": "labels, which `affinity` and `antiAffinity` can ask for",
   "container.noNewPrivileges": "setuid programs and file capabilities have no effect",
+  "container.seccompUnconfined": "it has no filter of system calls; this needs the right `hosts`",
   "container.outbound": "false lets it open no connections to the outside",
   "container.cures":
     "false leaves its programs as they are: io_uring, multipath TCP and inode numbers are not adapted to moves",

@@ -157,7 +157,9 @@ async function declaredVolumes(found: readonly FoundOf<"volumes">[]): Promise<De
     if (body === undefined) continue;
     const { from, ...settings } = body.value;
     const fillFrom =
-      from === undefined ? undefined : await reporting(body.map, "from", () => pathOf(input, from, "folder"));
+      from === undefined
+        ? undefined
+        : await reporting(body.map, "from", () => pathOf(input, from, "file or folder"));
     declared.push({ ...settings, name, fillFrom, place });
   }
   return declared;

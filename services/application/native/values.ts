@@ -19,12 +19,17 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the absolute path of a file or a folder that the input names. */
-export async function pathOf({ folder }: Input, given: string, kind: "file" | "folder"): Promise<string> {
+export async function pathOf(
+  { folder }: Input,
+  given: string,
+  kind: "file" | "file or folder",
+): Promise<string> {
   if (folder === undefined) throw mistake(`${given} cannot be read, because only this text was sent`);
   const path = resolve(folder, given);
   const found = await stat(path).catch((error: unknown) => unreadable(given, error));
   // Reading a pipe or a device might never end.
-  if (!(kind === "file" ? found.isFile() : found.isDirectory())) throw mistake(`${given} is not a ${kind}`);
+  if (!found.isFile() && (kind === "file" || !found.isDirectory()))
+    throw mistake(`${given} is not a ${kind}`);
   return path;
 }
 

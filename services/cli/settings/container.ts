@@ -277,7 +277,7 @@ const toSettings = ({ backoff = NO_BACKOFF, restart: policy, ...rest }: Containe
   restart: { policy, ...backoff },
 });
 
-export const containerOptions = optionsOf(CONTAINER);
+export const containerOptions = [...new Set(optionsOf(CONTAINER))]; // settings may share a flag
 export const specFromFlags = (given: GivenFlags): ContainerSpec => toSpec(fromFlags(CONTAINER, given));
 
 /** Reads the `container` section of a service's file. */

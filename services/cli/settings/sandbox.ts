@@ -13,6 +13,7 @@ import {
   toggle,
   toKeys,
   type Field,
+  type GivenFlags,
   type Table,
 } from "./field.ts";
 import { listKey } from "./keys.ts";
@@ -50,10 +51,21 @@ const parseTmpfs = (text: string): Tmpfs => {
 const tmpfsText = ({ path, sizeBytes }: Tmpfs): string =>
   sizeBytes === 0 ? path : `${path}:${sizeText(sizeBytes)}`;
 
-const parseSecurityOption = (text: string): boolean => {
-  if (/^no-new-privileges([:=]true)?$/.test(text)) return true;
-  throw wrong("security option", text, "no-new-privileges");
+type SecurityOption = keyof Pick<Sandbox, "noNewPrivileges" | "seccompUnconfined">;
+
+const parseSecurityOption = (text: string): SecurityOption => {
+  if (/^no-new-privileges([:=]true)?$/.test(text)) return "noNewPrivileges";
+  if (/^seccomp[:=]unconfined$/.test(text)) return "seccompUnconfined";
+  throw wrong("security option", text, "no-new-privileges or seccomp=unconfined");
 };
+
+const SECURITY_OPTIONS = flag<SecurityOption[]>(
+  "--security-opt <option>",
+  "no-new-privileges: setuid programs and file capabilities have no effect; seccomp=unconfined: no filter of system calls; can be repeated",
+  (text, before = []) => [...before, parseSecurityOption(text)],
+);
+const hasSecurityOption = (name: SecurityOption) => (given: GivenFlags) =>
+  SECURITY_OPTIONS.value(given)?.includes(name) || undefined;
 
 const list = <T>(
   [name, expected]: readonly [string, string],
@@ -128,14 +140,14 @@ const SANDBOX: Table<Sandbox> = {
     parseCapability,
     String,
   ),
-  noNewPrivileges: toggle(
-    "noNewPrivileges",
-    flag(
-      "--security-opt <option>",
-      "no-new-privileges: setuid programs and file capabilities have no effect",
-      parseSecurityOption,
-    ),
-  ),
+  noNewPrivileges: toggle("noNewPrivileges", {
+    options: SECURITY_OPTIONS.options,
+    value: hasSecurityOption("noNewPrivileges"),
+  }),
+  seccompUnconfined: optionalToggle("seccompUnconfined", {
+    options: SECURITY_OPTIONS.options,
+    value: hasSecurityOption("seccompUnconfined"),
+  }),
   ulimits: list(
     ["ulimits", "a limit such as nofile=1024:4096"],
     ["--ulimit <name=soft[:hard]>", "set a resource limit of its processes"],

@@ -75,6 +75,11 @@ test.each([
     ["--cap-add", "cap_kill", "--cap-drop", "all", "--ulimit", "core=-1", "--sysctl", "kernel.sem=1 2 3 4"],
     ["capAdd: [KILL]", "capDrop: [ALL]", "ulimits: [core=unlimited]", "sysctls: [kernel.sem=1 2 3 4]"],
   ],
+  [
+    ["--security-opt", "seccomp=unconfined", "--security-opt", "no-new-privileges"],
+    ["seccompUnconfined: true", "noNewPrivileges: true"],
+  ],
+  [["--volume", "data:/a:ro,subpath=b/c/"], ["volumes: ['data:/a:subpath=b/c,ro']"]],
   [["--verify-moves"], ["verifyMoves: true"]],
   [["--no-verify-moves"], ["verifyMoves: false"]],
   [["--hostname", "db.example.org"], ["hostname: db.example.org"]],

@@ -7,7 +7,7 @@ import { type Field, flag } from "./field.ts";
 import { listKey } from "./keys.ts";
 import { sizeText } from "./plain.ts";
 
-const FORM = "NAME:/PATH[:ro,shared,size=10g,copies=2,fs=xfs], or STORAGE:/FOLDER:/PATH[:ro]";
+const FORM = "NAME:/PATH[:ro,shared,subpath=a/b,size=10g,copies=2,fs=xfs], or STORAGE:/FOLDER:/PATH[:ro]";
 
 export function parseVolume(text: string): VolumeMount {
   const wrong = (why: string): GodwitError =>
@@ -17,26 +17,28 @@ export function parseVolume(text: string): VolumeMount {
       `a host's folder needs a name in "storage" of its agent.json, and is then mounted as STORAGE:/FOLDER:/PATH`,
     );
   const [, name, folder = "", path = "", options] =
-    /^([^:]+)(?::(\/[^:]*))?:(\/[^:]*)(?::([^:/]+))?$/.exec(text) ?? [];
+    /^([^:]+)(?::(\/[^:]*))?:(\/[^:]*)(?::([^:/][^:]*))?$/.exec(text) ?? [];
   if (name === undefined) throw wrong(`use ${FORM}`);
   const trimmed = (given: string): string => given.replace(/(.)\/$/, "$1");
   const mount = VolumeMount.fromPartial({ name, folder: trimmed(folder), path: trimmed(path) });
   for (const option of options?.split(",") ?? []) {
     if (option === "ro" || option === "rw") mount.readOnly = option === "ro";
     else if (option === "shared") mount.shared = true;
+    else if (option.startsWith("subpath=")) mount.subpath = trimmed(option.slice("subpath=".length));
     else if (option.startsWith("size=")) mount.sizeBytes = parseBytes(option.slice("size=".length));
     else if (/^copies=\d$/.test(option)) mount.copies = Number(option.at(-1));
     else if (option.startsWith("fs=")) mount.fileSystem = option.slice("fs=".length);
-    else throw wrong("its options are ro, shared, size=SIZE, copies=2 and fs=xfs");
+    else throw wrong("its options are ro, shared, subpath=PATH, size=SIZE, copies=2 and fs=xfs");
   }
   return mount;
 }
 
 export function volumeText(mount: VolumeMount): string {
-  const { copies, fileSystem, folder, name, path, readOnly, shared, sizeBytes } = mount;
+  const { copies, fileSystem, folder, name, path, readOnly, shared, sizeBytes, subpath } = mount;
   const options = [
     readOnly && "ro",
     shared && "shared",
+    subpath !== undefined && `subpath=${subpath}`,
     sizeBytes > 0 && `size=${sizeText(sizeBytes)}`,
     copies > 0 && `copies=${copies}`,
     fileSystem !== undefined && `fs=${fileSystem}`,
@@ -52,7 +54,7 @@ const add = (text: string, before: readonly VolumeMount[] = []): VolumeMount[] =
 export const volumes: Field<VolumeMount[]> = {
   flag: flag<VolumeMount[]>(
     "-v, --volume <name:/path[:options]>",
-    "mount a volume (options: ro; shared lets several containers mount it; size=10g, copies=2 and fs=xfs create it; at / it holds the container's own files), or shared storage as STORAGE:/FOLDER:/PATH; can be repeated",
+    "mount a volume (options: ro; shared lets several containers mount it; subpath=a/b mounts only that file or folder; size=10g, copies=2 and fs=xfs create it; at / it holds the container's own files), or shared storage as STORAGE:/FOLDER:/PATH; can be repeated",
     add,
   ),
   key: listKey("volumes", FORM, add, volumeText),

@@ -17,7 +17,7 @@ import { patiently } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
-import { importVolume } from "../upload.ts";
+import { openFile, packForVolume, importVolume } from "../upload.ts";
 
 const LONGEST_MOVE_MS = 6 * 3_600_000;
 const LOOK_EVERY_MS = 500;
@@ -41,7 +41,11 @@ export async function createVolume(
   const info =
     options.from === undefined
       ? await api.call("createVolume", request)
-      : await importVolume(api, request, options.from);
+      : await importVolume(
+          api,
+          request,
+          (await openFile(options.from)) ?? (await packForVolume(options.from)),
+        );
   const node = info.volume?.node ? ` on ${info.volume.node}` : "";
   tell(info, options, `${info.volume?.name} created${node}: ${formatBytes(request.sizeBytes)}`);
 }

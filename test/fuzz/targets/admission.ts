@@ -22,6 +22,7 @@ const RULES = {
   noNewPrivileges: true,
   hasUserNamespace: false,
   mayMount: false,
+  isUnconfined: false,
   ioUring: false,
   label: undefined,
   limits: { nice: 0, realtime: 0 },

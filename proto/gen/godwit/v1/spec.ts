@@ -777,7 +777,11 @@ export interface VolumeMount {
   /** Absolute path of the folder within the storage. Empty: `name` is a volume. */
   folder: string;
   /** Other containers may mount the volume too, if all of them say this. They run on one node, and move together. */
-  shared?: boolean | undefined;
+  shared?:
+    | boolean
+    | undefined;
+  /** Relative path of a file or folder in the volume, which is mounted instead of all of it. It must exist at each start. */
+  subpath?: string | undefined;
 }
 
 /** Gives the container a secret of its project as /run/secrets/NAME, or a configuration file as /run/configs/NAME. */
@@ -845,7 +849,11 @@ export interface Sandbox {
     | boolean
     | undefined;
   /** The first start waits for a client, which so gets all output. */
-  attached?: boolean | undefined;
+  attached?:
+    | boolean
+    | undefined;
+  /** The container has no seccomp filter. This needs the right `hosts`. */
+  seccompUnconfined?: boolean | undefined;
 }
 
 /** A file system in memory. It moves with the running container, and is empty after each start. */
@@ -3232,6 +3240,7 @@ function createBaseVolumeMount(): VolumeMount {
     fileSystem: undefined,
     folder: "",
     shared: undefined,
+    subpath: undefined,
   };
 }
 
@@ -3260,6 +3269,9 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     }
     if (message.shared !== undefined) {
       writer.uint32(64).bool(message.shared);
+    }
+    if (message.subpath !== undefined) {
+      writer.uint32(74).string(message.subpath);
     }
     return writer;
   },
@@ -3341,6 +3353,14 @@ export const VolumeMount: MessageFns<VolumeMount> = {
             message.shared = reader.bool();
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.subpath = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3375,6 +3395,7 @@ export const VolumeMount: MessageFns<VolumeMount> = {
         : undefined,
       folder: isSet(object.folder) ? globalThis.String(object.folder) : "",
       shared: isSet(object.shared) ? globalThis.Boolean(object.shared) : undefined,
+      subpath: isSet(object.subpath) ? globalThis.String(object.subpath) : undefined,
     };
   },
 
@@ -3404,6 +3425,9 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     if (message.shared !== undefined) {
       obj.shared = message.shared;
     }
+    if (message.subpath !== undefined) {
+      obj.subpath = message.subpath;
+    }
     return obj;
   },
 
@@ -3420,6 +3444,7 @@ export const VolumeMount: MessageFns<VolumeMount> = {
     message.fileSystem = object.fileSystem ?? undefined;
     message.folder = object.folder ?? "";
     message.shared = object.shared ?? undefined;
+    message.subpath = object.subpath ?? undefined;
     return message;
   },
 };
@@ -3631,6 +3656,7 @@ function createBaseSandbox(): Sandbox {
     tty: undefined,
     interactive: undefined,
     attached: undefined,
+    seccompUnconfined: undefined,
   };
 }
 
@@ -3680,6 +3706,9 @@ export const Sandbox: MessageFns<Sandbox> = {
     }
     if (message.attached !== undefined) {
       writer.uint32(16816).bool(message.attached);
+    }
+    if (message.seccompUnconfined !== undefined) {
+      writer.uint32(19200).bool(message.seccompUnconfined);
     }
     return writer;
   },
@@ -3817,6 +3846,14 @@ export const Sandbox: MessageFns<Sandbox> = {
             message.attached = reader.bool();
             continue;
           }
+          case 2400: {
+            if (tag !== 19200) {
+              break;
+            }
+
+            message.seccompUnconfined = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3870,6 +3907,11 @@ export const Sandbox: MessageFns<Sandbox> = {
       tty: isSet(object.tty) ? globalThis.Boolean(object.tty) : undefined,
       interactive: isSet(object.interactive) ? globalThis.Boolean(object.interactive) : undefined,
       attached: isSet(object.attached) ? globalThis.Boolean(object.attached) : undefined,
+      seccompUnconfined: isSet(object.seccompUnconfined)
+        ? globalThis.Boolean(object.seccompUnconfined)
+        : isSet(object.seccomp_unconfined)
+        ? globalThis.Boolean(object.seccomp_unconfined)
+        : undefined,
     };
   },
 
@@ -3920,6 +3962,9 @@ export const Sandbox: MessageFns<Sandbox> = {
     if (message.attached !== undefined) {
       obj.attached = message.attached;
     }
+    if (message.seccompUnconfined !== undefined) {
+      obj.seccompUnconfined = message.seccompUnconfined;
+    }
     return obj;
   },
 
@@ -3943,6 +3988,7 @@ export const Sandbox: MessageFns<Sandbox> = {
     message.tty = object.tty ?? undefined;
     message.interactive = object.interactive ?? undefined;
     message.attached = object.attached ?? undefined;
+    message.seccompUnconfined = object.seccompUnconfined ?? undefined;
     return message;
   },
 };
