@@ -51,7 +51,10 @@ export const membersOf = ({ index, state }: Cluster, name: string, service: Serv
       }
       let change = isRestartBetween(service, serviceRevision) ? "rolling" : changes.get(serviceRevision);
       if (change === undefined && spec !== undefined && template !== undefined)
-        changes.set(serviceRevision, (change = templateChange(asMadeOfTemplate(service, spec), template)));
+        changes.set(
+          serviceRevision,
+          (change = templateChange(asMadeOfTemplate(service, serviceRevision, spec), template)),
+        );
       (change === "rolling" ? old : amendable).push(container);
     }
   }

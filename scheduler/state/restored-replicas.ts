@@ -44,7 +44,19 @@ export const awaitedReplica = (
     : undefined;
 
 /** Returns a replica's specification in the form that can be compared with a template. */
-export const asMadeOfTemplate = ({ restored }: Service, spec: ContainerSpec): ContainerSpec =>
-  restored?.list.some(({ imageDigest }) => imageDigest === spec.imageDigest) === true
-    ? { ...ContainerSpec.fromPartial(spec), imageDigest: restored.templateDigest }
-    : spec;
+export function asMadeOfTemplate(
+  { history, restored }: Service,
+  serviceRevision: number,
+  spec: ContainerSpec,
+): ContainerSpec {
+  const isRestored = restored?.list.some(({ imageDigest }) => imageDigest === spec.imageDigest) === true;
+  // A replica that was restarted by hand has later versions of its secrets than its revision.
+  const hasVersions = spec.secrets[0]?.version !== undefined;
+  if (!isRestored && !hasVersions) return spec;
+  const made = hasVersions ? history.find(({ revision }) => revision === serviceRevision) : undefined;
+  return {
+    ...ContainerSpec.fromPartial(spec),
+    imageDigest: isRestored ? restored.templateDigest : spec.imageDigest,
+    secrets: made?.template?.secrets ?? spec.secrets,
+  };
+}

@@ -14,7 +14,7 @@ import {
   type ContainerRemoved,
   type ContainerRemoveRequested,
 } from "../../../proto/gen/godwit/v1/log.ts";
-import { HealthState, MigrationMode, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, HealthState, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../../model/allocation-state.ts";
 import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../../model/network.ts";
 import { checkSpec } from "../../model/spec-check.ts";
@@ -50,6 +50,7 @@ import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/
 import { sharersOf, volumesWith } from "../../state/sharing.ts";
 import { carryVolumes, createVolumesOf, mountsCheck, noteVolumesMade } from "../../state/volumes.ts";
 import { rememberZone } from "../../state/zones.ts";
+import { presentVersion, withVersions } from "../../state/secret-versions.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
 
@@ -169,6 +170,14 @@ export const containerDesiredSet = (
   reindex(cluster, container, () => {
     container.desired = set.desired;
     container.restartGeneration = set.restartGeneration;
+    // People rotate a secret by setting it and restarting its containers, and that must not keep the old value.
+    if (restarts && container.spec?.secrets[0]?.version !== undefined)
+      container.spec = cluster.index.templates.compact(
+        withVersions(
+          ContainerSpec.fromPartial(container.spec),
+          (ref) => presentVersion(cluster, ref) ?? ref.version,
+        ),
+      );
     const { allocation } = container;
     if (allocation === undefined) return;
     if (set.kill === true) allocation.kill = true;

@@ -64,7 +64,8 @@ export const serviceContainerAmended = (
   if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
   const { imageDigest, name, node } = container.spec;
   const hasOtherVolumes = !amendsVolumes && !sameValue(container.spec.volumes, template.volumes);
-  if (hasOtherVolumes || templateChange(asMadeOfTemplate(service, container.spec), template) === "rolling")
+  const made = asMadeOfTemplate(service, container.serviceRevision, container.spec);
+  if (hasOtherVolumes || templateChange(made, template) === "rolling")
     return reject("refused", `${nameOf(container)} must be replaced to take over the change`);
   reindex(cluster, container, () => {
     container.spec = cluster.index.templates.compact({ ...template, imageDigest, name, node });

@@ -201,6 +201,22 @@ test.each([undefined, "new"])("a restart replaces every container, with the conf
   expect(await world.deploy("a")).toEqual([]);
 });
 
+test("a replica that somebody restarts gets the present value, and the others keep the revision's", async () => {
+  const world = await steady();
+  const ids = world.containers.map(({ id }) => id);
+  await world.set("new");
+  await world.on.containers.setDesired(ids[0] ?? "", "restart");
+  world.settle();
+  expect(world.containers.map(({ id }) => id)).toEqual(ids);
+  expect(world.containers.map(({ spec }) => spec?.env)).toEqual([{ V: "a" }, { V: "a" }]);
+  expect(world.values).toEqual(["new", "good"]);
+  await world.set("newer");
+  expect(world.values).toEqual(["new", "good"]);
+  await world.deploy("a");
+  expect(world.values).toEqual(["newer", "newer"]);
+  expect(world.containers.filter(({ id }) => ids.includes(id))).toEqual([]);
+});
+
 test("a restart that was rolled back does not make a later change replace the containers", async () => {
   const world = await steady();
   await world.on.services.restart("web");
