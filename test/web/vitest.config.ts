@@ -9,6 +9,7 @@ export default defineConfig({
     root: fileURLToPath(new URL("../..", import.meta.url)),
     include: ["test/web/**/*.test.ts"],
     expect: { poll: { timeout: 60_000 } },
+    env: { GODWIT_PULL: "never" },
     testTimeout: 900_000,
     hookTimeout: 600_000,
     globalSetup: ["test/e2e/leftovers.ts"],
