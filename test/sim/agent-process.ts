@@ -140,7 +140,13 @@ const hostOf = (
     kept: { isOn: true, keep: done, follow: () => undefined, load: {}, list: () => [], remove: noSuchCopy },
     volumes:
       context().data === undefined
-        ? { follow: () => undefined, hear: () => undefined, report: () => ({}), bytesToMove: () => 0 }
+        ? {
+            follow: () => undefined,
+            hear: () => undefined,
+            report: () => ({}),
+            bytesToMove: () => 0,
+            gatheringOf: () => undefined,
+          }
         : new VolumeStore(volumesPath(machine), machine.name, loggerOf(owner.name)),
     pageCache: { forget: done, keep: () => undefined, drop: () => undefined },
     identity: undefined,

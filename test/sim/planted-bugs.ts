@@ -88,8 +88,9 @@ export const PLANTED: readonly Planted[] = [
     rewrites: [
       {
         file: "scheduler/plan/migrations.ts",
-        line: `return seen?.target?.phase === MigrationPhase.RESTORED ? command("migrationSwitched", { id }) : undefined;`,
-        instead: `return seen?.target?.phase === MigrationPhase.RECEIVING ? command("migrationSwitched", { id }) : undefined;`,
+        line: "return moves.every(({ id }) => observed.migrations.get(id)?.target?.phase === MigrationPhase.RESTORED)",
+        instead:
+          "return moves.every(({ id }) => observed.migrations.get(id)?.target?.phase === MigrationPhase.RECEIVING)",
       },
     ],
   },
@@ -142,7 +143,7 @@ export const PLANTED: readonly Planted[] = [
     rewrites: [
       {
         file: "scheduler/plan/desired.ts",
-        line: "const held = role === Role.RELEASED && !mayBeReleased(observed, migration) ? Role.SOURCE : role;",
+        line: "const held = role === Role.RELEASED && isNeeded ? Role.SOURCE : role;",
         instead: "const held = role;",
       },
     ],

@@ -12,6 +12,8 @@ const SEEDS = 150;
 const WITH_STORAGE = 30;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
 const FIRST_SEED = 50_001;
+/** Only one seed in hundreds stops a restore. If a change of timing takes that from this one, look for another. */
+const RARE_SEED = 50_321;
 
 /** Number of seeds that are run again, in one thread and in another order. */
 const AGAIN = 6;
@@ -28,7 +30,7 @@ const faultsOf = (outcomes: readonly Outcome[]): string[] =>
     .map(({ seed, violation }) => `npm run sim -- --seed ${seed} --trace: ${violation}`);
 
 describe("simulation", () => {
-  const seeds = Array.from({ length: SEEDS }, (_, at) => FIRST_SEED + at);
+  const seeds = [...Array.from({ length: SEEDS - 1 }, (_, at) => FIRST_SEED + at), RARE_SEED];
   let outcomes: Outcome[] = [];
   beforeAll(async () => {
     outcomes = await run(seeds, 2);
