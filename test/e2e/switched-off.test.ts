@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
+import { LineProcess } from "../bench/line-process.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
@@ -14,6 +15,7 @@ import { PYTHON_IMAGE } from "./workload-program.ts";
 
 const ENTRY = "10.77.0.100";
 const REDIS_CLIENT = `${import.meta.dirname}/../demo/redis-client.ts`;
+const WAITING_CLIENTS = `${import.meta.dirname}/waiting-clients.ts`;
 
 let cluster: TestCluster;
 let outside: Outside;
@@ -148,6 +150,20 @@ test("the entry address leaves a drained host with its connections", async () =>
   for (const key of keys)
     expect([await outside.ask(`read ${key}`), await outside.again(key)]).toEqual(["pushed", answer]);
   expect(readFileSync(cluster.dev.node("n2").logPath, "utf8")).not.toContain("without the list");
+});
+
+longTest("connections that begin while the entry address changes its node get their answers", async () => {
+  await using _ = await startEntry();
+  await using stack = new AsyncDisposableStack();
+  const argv = ["ip", "netns", "exec", outside.namespace, process.execPath, WAITING_CLIENTS, ENTRY];
+  const clients = stack.adopt(new LineProcess("the waiting clients", argv), (one) => one.end(""));
+  for (const node of ["n1", "n2", "n1", "n2"]) {
+    await cluster.must("node", "drain", node);
+    await cluster.must("node", "uncordon", node);
+  }
+  const { answered, unanswered } = (await clients.ask("count")) as { answered: number; unanswered: number };
+  expect(unanswered).toBe(0);
+  expect(answered).toBeGreaterThan(100);
 });
 
 longTest("the entry address leaves a host that is lost, and that host falls silent", async () => {

@@ -163,15 +163,18 @@ export class EntryGateway implements Disposable {
     return { role, migration: `${entry.id}-entry`, node, identity, peerNode, peerKey };
   }
 
-  /** Connections that begin after the export survive too: the next holder chooses the same container for them. */
   async #send(ends: StreamEnds): Promise<void> {
     const { streams } = this.#means;
+    using plug = await NetworkPlug.open(ATTACHMENT, { mac: MAC });
     await using stream = await openSender({
       streams,
       ends,
       signal: this.#end.signal,
       idleTimeoutMs: SENDER_PATIENCE_MS,
     });
+    // The next holder is ready. It would drop the answers on a connection that began after the export, and a client that
+    // only waits for one would wait for ever. Packets that are lost from here on are sent again.
+    plug.unplug();
     await stream.write(exportFlows(ATTACHMENT.namespacePath));
     await stream.finish();
   }
