@@ -11,6 +11,9 @@ export type AuditFormat = "table" | "json" | "csv" | "syslog";
 const FACILITY = 13;
 const [WARNING, NOTICE] = [4, 5];
 
+/** The widths of the columns who, from, result and call. */
+export const TABLE_WIDTHS = [20, 15, 9, 16];
+
 function rowOf(record: AuditRecord) {
   const { about, atMs, call, endedAtMs, error, from, hash, id, number, previousHash, result, who } = record;
   return {
@@ -46,7 +49,8 @@ export const CSV_HEADER = Object.keys(rowOf(AuditRecord.create())).join();
 export function auditLine(format: AuditFormat, record: AuditRecord, host: string): string {
   const { about, atMs, call, error, from, result, who } = record;
   if (format === "table") {
-    const columns = `${isoTime(atMs)}  ${who.padEnd(20)}  ${from.padEnd(15)}  ${(result || "open").padEnd(9)}  ${call.padEnd(16)}`;
+    const cells = [who, from, result || "open", call].map((text, at) => text.padEnd(TABLE_WIDTHS[at] ?? 0));
+    const columns = `${isoTime(atMs)}  ${cells.join("  ")}`;
     return oneLine(`${columns}  ${about}${error && `  (${error})`}`).trimEnd();
   }
   const row = rowOf(record);

@@ -18,6 +18,7 @@ import { followStream } from "../follow.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { type AuditFormat, auditLine, CSV_HEADER, gapText } from "../shape/audit.ts";
+import { type PrintedPage, printedPage } from "../shape/audit-page.ts";
 import { write } from "./stream.ts";
 
 interface Options extends Pick<AuditRequest, "about" | "call" | "follow" | "result" | "who"> {
@@ -44,12 +45,26 @@ function pageOfRecord(record: AuditRecord, request: AuditRequest): AuditPage {
   };
 }
 
-/** Yields records and gaps in their order, many at a time. It continues where it was if the API goes away. */
-async function* entriesOf(api: ApiClient, wish: AuditRequest, signal: AbortSignal): AsyncGenerator<Entry[]> {
+/**
+ * Yields records and gaps in their order, many at a time. It continues where it was if the API goes away.
+ * @param quickly gets each encoded page first; what it returns is yielded instead of the page's entries
+ */
+async function* entriesOf<Page extends PrintedPage = never>(
+  api: ApiClient,
+  wish: AuditRequest,
+  signal: AbortSignal,
+  quickly?: (page: Buffer) => Page | undefined,
+): AsyncGenerator<Entry[] | Page> {
   const request = { ...wish, pages: true };
   /** A gap at the end of a page may go on in the next. */
   let held: Entry[] = [];
   for await (const message of followStream(() => api.stub.audit({ ...request }), signal)) {
+    const printed = message.page === undefined || held.length > 0 ? undefined : quickly?.(message.page);
+    if (printed !== undefined) {
+      request.afterNumber = Math.max(request.afterNumber, printed.lastNumber);
+      yield printed;
+      continue;
+    }
     const { endsAt, gaps, records } =
       message.page === undefined
         ? pageOfRecord(message, request)
@@ -84,13 +99,15 @@ export async function audit({ after, api: address, output, since, ...options }: 
     if (entry.first > 1 || entry.reason !== "age") remark(`godwit: ${gapText(entry)}`);
     return "";
   };
+  const quickly = (page: Buffer): PrintedPage | undefined =>
+    output === "table" || output === "json" ? printedPage(output, page) : undefined;
   if (output === "csv") say(CSV_HEADER);
   const request = { about, afterNumber: after, call, follow, result, sinceMs: since, who };
   await waitInterruptibly(
     () => "",
     async (signal) => {
-      for await (const entries of entriesOf(api, request, signal))
-        await write(process.stdout, entries.map(lineOf).join(""));
+      for await (const part of entriesOf(api, request, signal, quickly))
+        await write(process.stdout, Array.isArray(part) ? part.map(lineOf).join("") : part.text);
     },
   );
 }
