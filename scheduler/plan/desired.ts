@@ -28,6 +28,7 @@ import { addressesOf } from "../state/addresses.ts";
 import { imageOf } from "../state/image-of.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
+import { UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { specWithDefaults } from "../resources/limits/commands.ts";
 import { mayBeReleased } from "./arrived.ts";
@@ -123,6 +124,15 @@ const orderedSpec = (container: Container): ContainerSpec | undefined => {
   return { ...ContainerSpec.fromPartial(spec), volumes };
 };
 
+/** Hosts hear that a replica no longer serves when its own is told to stop it, and they take a moment to change their rules. */
+const WITHDRAWAL_MS = 2_000;
+
+/** Whether it is replaced by an update that is meant to fail no request. */
+const isWithdrawn = ({ state }: Cluster, { retiring, service }: Container): boolean => {
+  const own = retiring ? state.services[service] : undefined;
+  return own?.removing === false && own.spec?.update?.order === UpdateOrder.START_FIRST;
+};
+
 const allocationFor = (
   cluster: Cluster,
   container: Container,
@@ -147,6 +157,7 @@ const allocationFor = (
   ...(role === Role.OWNER ? checkpointOrders(cluster, container) : {}),
   ...(container.allocation?.paused === true && { paused: true }),
   ...(container.allocation?.kill === true && { kill: true }),
+  ...(isWithdrawn(cluster, container) && { stopDelayMs: WITHDRAWAL_MS }),
   discard: false,
   keptCopy: role === Role.OWNER && container.keptOrigin?.epoch === epoch ? container.keptOrigin.copy : "",
 });

@@ -398,7 +398,11 @@ export class Allocation {
         await this.#lifecycle.start(this.#wanted(), this.#currentStep.signal);
         return this.#account.startedAfterSwitch(this.#desired);
       case "stop":
-        return await this.#lifecycle.stop(this.#currentStep.signal, isKilled(this.#desired));
+        return await this.#lifecycle.stop(
+          this.#currentStep.signal,
+          isKilled(this.#desired),
+          this.#desired?.stopDelayMs,
+        );
       case "pause":
         return await this.#lifecycle.pause(this.#currentStep.signal);
       case "unpause":

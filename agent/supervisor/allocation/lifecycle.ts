@@ -1,5 +1,7 @@
 /** Starts and stops a container, and notices when it ends. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
@@ -104,13 +106,14 @@ export class Lifecycle {
   }
 
   /** @param kills whether the processes get SIGKILL at once, without the stop signal */
-  async stop(signal: AbortSignal, kills: boolean): Promise<void> {
+  async stop(signal: AbortSignal, kills: boolean, delayMs = 0): Promise<void> {
     const { record, runtime } = this.#container;
     const status = record?.status;
     if (record === undefined || status === undefined) return;
     let exitCode = 0;
     if (status.kind === "running" || status.kind === "halted") {
       if (kills) await runtime.cgroup.killAll();
+      else if (delayMs > 0) await delay(delayMs, undefined, { signal });
       if (this.#container.isPaused) this.#container.setPaused(false);
       exitCode = (await this.#end(record, status.init, signal)) ?? (kills ? KILLED : 0);
     } else await runtime.tearDown();

@@ -690,7 +690,11 @@ export interface DesiredAllocation {
     | undefined;
   /** For OWNER: see the fields of the same names in Allocation. */
   paused?: boolean | undefined;
-  kill?: boolean | undefined;
+  kill?:
+    | boolean
+    | undefined;
+  /** With STOPPED: it runs for this long before it gets the stop signal. */
+  stopDelayMs?: number | undefined;
 }
 
 export interface MigrationOrder {
@@ -4131,6 +4135,7 @@ function createBaseDesiredAllocation(): DesiredAllocation {
     addresses: undefined,
     paused: undefined,
     kill: undefined,
+    stopDelayMs: undefined,
   };
 }
 
@@ -4192,6 +4197,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     }
     if (message.kill !== undefined) {
       writer.uint32(16808).bool(message.kill);
+    }
+    if (message.stopDelayMs !== undefined) {
+      writer.uint32(16816).uint32(message.stopDelayMs);
     }
     return writer;
   },
@@ -4361,6 +4369,14 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
             message.kill = reader.bool();
             continue;
           }
+          case 2102: {
+            if (tag !== 16816) {
+              break;
+            }
+
+            message.stopDelayMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4410,6 +4426,11 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
       addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
       paused: isSet(object.paused) ? globalThis.Boolean(object.paused) : undefined,
       kill: isSet(object.kill) ? globalThis.Boolean(object.kill) : undefined,
+      stopDelayMs: isSet(object.stopDelayMs)
+        ? globalThis.Number(object.stopDelayMs)
+        : isSet(object.stop_delay_ms)
+        ? globalThis.Number(object.stop_delay_ms)
+        : undefined,
     };
   },
 
@@ -4472,6 +4493,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     if (message.kill !== undefined) {
       obj.kill = message.kill;
     }
+    if (message.stopDelayMs !== undefined) {
+      obj.stopDelayMs = Math.round(message.stopDelayMs);
+    }
     return obj;
   },
 
@@ -4509,6 +4533,7 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
       : undefined;
     message.paused = object.paused ?? undefined;
     message.kill = object.kill ?? undefined;
+    message.stopDelayMs = object.stopDelayMs ?? undefined;
     return message;
   },
 };
