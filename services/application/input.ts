@@ -1,4 +1,4 @@
-/** What a reader of applications is given. */
+/** The readers of applications take these inputs. */
 
 import type { ComposeOptions } from "./compose/options.ts";
 

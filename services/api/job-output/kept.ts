@@ -5,7 +5,7 @@ import type { KeptOutput } from "../../../proto/gen/godwit/v1/job.ts";
 import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
 import type { LogPiece } from "../session/log-source.ts";
 
-/** Of each attempt, the end of its log is kept, with the times of its lines. It fits one message of any nats-server. */
+/** An attempt keeps this much of the end of its log, with the lines' times. That fits one message of any nats-server. */
 export const ATTEMPT_BYTES = 1_000_000;
 /** The control machines store the output, so no project may fill their disks. */
 export const PROJECT_BYTES = 128 * 2 ** 20;

@@ -24,7 +24,7 @@ export function volumeList(
   const rows = found.slice(skip, skip + ROWS_PER_SCREEN).map((volume) => {
     const { copies, name, node, project, replicaNode, sizeBytes } = volume;
     const users = volumes.usersOf(name).flatMap((id) => state.containers[id] ?? []);
-    // Of those that share a volume, the row shows one that backs it up.
+    // If several containers share the volume, the row shows one that backs it up.
     const user = users.find(({ spec }) => spec?.backupEverySeconds) ?? users[0];
     return {
       ...{ copies, name, node, project, replicaNode, sizeBytes },

@@ -179,7 +179,7 @@ function fileOf(value: Value, kind: "config" | "secret", declarations: Declarati
   return { value, path, file };
 }
 
-/** Of several entries with the same target, the last counts. The others are not even looked at. */
+/** The last entry for a target counts, and earlier ones are not checked. */
 const lastOfEach = <T extends { readonly path: string }>(list: readonly T[]): T[] => [
   ...new Map(list.map((one) => [one.path, one])).values(),
 ];

@@ -1,4 +1,4 @@
-/** What the user may say about compose files, besides naming them. */
+/** These options change how compose files are read. */
 
 export interface ComposeOptions {
   /** Services of these profiles are used too. "*" stands for all. */
@@ -7,7 +7,7 @@ export interface ComposeOptions {
   readonly envFiles?: readonly string[] | undefined;
   /** This replaces the name that the files, COMPOSE_PROJECT_NAME or the folder give. */
   readonly projectName?: string | undefined;
-  /** What these keys say is left out with a remark if Godwit cannot keep it. */
+  /** Godwit leaves these keys out with a remark if it cannot keep their meaning. */
   readonly waived?: readonly string[] | undefined;
 }
 

@@ -231,7 +231,7 @@ describe("mistakes", () => {
       ["f:5: after: none of these can start: web waits for web"],
     ],
     [withWeb("container: {image: minio/minio:RELEASE.1}\nafter: {db.shop: started}"), []],
-    // What a broken document defines is unknown, so nothing is reported as missing.
+    // A broken document may define anything, so nothing is reported as missing.
     [`${withWeb("container: {image: a, secrets: [s]}")}\n---\nsecrets: {s: [}`, ["f:6: ", "f:6: "]],
     [
       "name: web\ncontainer:\n  image: a\n  limits:\n    memory: 128\nreplica: 2",

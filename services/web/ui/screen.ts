@@ -1,4 +1,4 @@
-/** What the lists of hosts, applications and volumes share: the totals, the failures and warnings, the search and the pages. */
+/** The lists of hosts, applications and volumes share these parts: totals, failures and warnings, search and paging. */
 
 import { type ComponentChildren, h } from "preact";
 import { useState } from "preact/hooks";
