@@ -24,7 +24,7 @@ import { type DumpSocket, hearDump } from "./dump-listener.ts";
 import { dumpedPages, withRows } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
-import { LAST_ROUND } from "./page-run.ts";
+import { LAST_ROUND, SIBLINGS_ROUND } from "./page-run.ts";
 import type { InTurn } from "../source/freeze.ts";
 import { PageWriter } from "./page-writer.ts";
 
@@ -135,7 +135,9 @@ export class LastRound {
         await this.#sendSibling(sibling, writer, signal);
         await turn();
       }
-      if (writer.hasAny) await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
+      const name = this.siblingPages.length > 0 ? SIBLINGS_ROUND : "";
+      if (writer.hasAny)
+        await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name }));
     });
   }
 

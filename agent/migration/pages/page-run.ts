@@ -24,6 +24,8 @@ export type SentAs = Exclude<PageKind, "gone" | "following">;
 
 /** Name of the ROUND_END record that ends the last round. */
 export const LAST_ROUND = "last";
+/** Name of the ROUND_END record that ends a round with the pages of siblings, which CRIU will not restore. */
+export const SIBLINGS_ROUND = "siblings";
 
 export const PAGE_RUN_HEAD_BYTES = 16;
 /** Largest number of pages in one record, unless it only lists them. */

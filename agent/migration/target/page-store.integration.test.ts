@@ -10,7 +10,7 @@ import { PageFlag } from "../../criu/dump-files/pagemap-image.ts";
 import { IndexReader, readLastIndex } from "../../pager/index-files.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { makeWhole } from "./criu-lists.ts";
-import { encodePageRun, type PageKind } from "../pages/page-run.ts";
+import { encodePageRun, LAST_ROUND, type PageKind, SIBLINGS_ROUND } from "../pages/page-run.ts";
 import { PageStore } from "./page-store.ts";
 
 const PAGES = 12;
@@ -27,6 +27,7 @@ const round = fc.record({
     maxKeys: SPACES.length,
   }),
   sorted: fc.boolean(),
+  name: fc.constantFrom("", SIBLINGS_ROUND),
 });
 
 async function* bodyOf(...pieces: Uint8Array[]): AsyncGenerator<Uint8Array> {
@@ -125,7 +126,7 @@ test("CRIU and the pager find the latest content of every page, and no page that
           };
           for (const one of rounds) {
             await take(one);
-            await store.endRound(false);
+            await store.endRound(one.name);
           }
           for (const space of SPACES) {
             for (const page of gone) {
@@ -136,7 +137,7 @@ test("CRIU and the pager find the latest content of every page, and no page that
               await store.add(space, bodyOf(encodePageRun({ address: 0, pages: 0, kind: "gone" })), 16);
           }
           await take(last);
-          await store.endRound(true);
+          await store.endRound(LAST_ROUND);
           // These files list no mappings, so nothing can be left to the pager, and CRIU finds everything in one list.
           for (const pid of [1, 7]) writeFileSync(join(folder, `mm-${pid}.img`), Buffer.alloc(12));
           const total = expected.values().reduce((sum, { size }) => sum + size, 0);
@@ -168,11 +169,11 @@ test("pages that arrive after the last round are refused", async () => {
   try {
     using store = new PageStore(folder);
     await bring(store, "1-1", 1, "content", Buffer.alloc(PAGE_BYTES, 1));
-    await store.endRound(true);
+    await store.endRound(LAST_ROUND);
     await expect(bring(store, "1-1", 2, "content", Buffer.alloc(PAGE_BYTES, 2))).rejects.toMatchObject({
       code: "corrupt",
     });
-    await expect(store.endRound(false)).rejects.toMatchObject({ code: "corrupt" });
+    await expect(store.endRound()).rejects.toMatchObject({ code: "corrupt" });
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -21,10 +21,12 @@ import { chooseLazyRanges, lazyRangesIn } from "./lazy-ranges.ts";
 import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
 import {
   decodePageRun,
+  LAST_ROUND,
   MAX_RUN_PAGES,
   type PageRun,
   PAGE_RUN_HEAD_BYTES,
   pagemapFileOf,
+  SIBLINGS_ROUND,
 } from "../pages/page-run.ts";
 import { sortContent } from "./sort-content.ts";
 import { Superseded } from "./superseded.ts";
@@ -180,8 +182,9 @@ export class PageStore implements Disposable {
     return folder;
   }
 
-  /** Completes a round. Later rounds build upon it unless it is the last. */
-  async endRound(isLast: boolean, isFrozen = false): Promise<void> {
+  /** Completes the round with this name. Later rounds build upon it unless it is the last. */
+  async endRound(name = "", isFrozen = false): Promise<void> {
+    const isLast = name === LAST_ROUND;
     if (this.#isComplete) throw new GodwitError("corrupt", "a round arrived after the last one");
     const folder = this.#roundFolder();
     for (const { descriptor } of this.#spaces.values()) closeSync(descriptor);
@@ -204,6 +207,8 @@ export class PageStore implements Disposable {
     this.#round += 1;
     const knownBytes = this.#knownPages * PAGE_BYTES;
     if (!isFrozen) this.#superseded.giveBackAbove(knownBytes * SUPERSEDED_SHARE);
+    // Siblings need no pagemaps, and only the dump says which processes they are. `finish` writes those of the others.
+    if (name === SIBLINGS_ROUND) return;
     // Write the pagemaps early for small memory, which CRIU restores without the pager, and for small processes, which
     // probably share much of theirs. Writing a file per process and round later would lengthen the blackout.
     // A round that ends in the freeze continues the lists that were begun, while CRIU is still dumping.

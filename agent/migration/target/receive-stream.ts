@@ -154,7 +154,7 @@ export async function receiveStream(
           break;
         }
         case RecordKind.ROUND_END:
-          await pages.endRound(header.name === LAST_ROUND, isStill);
+          await pages.endRound(header.name, isStill);
           // A round that ends during the freeze is indexed together with the last one.
           if (isStill || header.name === LAST_ROUND || pages.contentBytes < PAGER_FROM_BYTES) break;
           pages.writeIndexes();
