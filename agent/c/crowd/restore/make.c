@@ -33,6 +33,9 @@ struct maker {
 	size_t lent_bytes;
 	/* Siblings that are giving the lent memory back, as struct leaver. */
 	struct bytes leavers;
+	/* These tasks may have stopped, as pid_t. The first `asked` of those that were resumed have been asked already. */
+	struct bytes neighbours, resumed;
+	size_t asked;
 };
 
 struct leaver {
@@ -159,11 +162,27 @@ static int has_left(struct maker *maker, pid_t pid)
 	return 0;
 }
 
+/*
+ * The kernel answers waitpid(-1) by going through all traced tasks, which is quadratic for a thousand threads. So the
+ * likeliest ones are asked first: the ids next to that of a new task, and then the task that has run longest.
+ */
+static pid_t wait_for_stop(struct maker *maker, int *status)
+{
+	pid_t tid = 0;
+	while (tid <= 0 && maker->neighbours.used > 0) {
+		maker->neighbours.used -= sizeof(pid_t);
+		tid = waitpid(*(const pid_t *)(maker->neighbours.data + maker->neighbours.used), status, __WALL | WNOHANG);
+	}
+	while (tid <= 0 && maker->asked < COUNT(maker->resumed, pid_t))
+		tid = waitpid(((const pid_t *)maker->resumed.data)[maker->asked++], status, __WALL | WNOHANG);
+	return tid > 0 ? tid : TEMP_FAILURE_RETRY(waitpid(-1, status, __WALL));
+}
+
 static int handle_stop(struct maker *maker)
 {
 	struct user_regs_struct registers;
 	int status;
-	const pid_t tid = TEMP_FAILURE_RETRY(waitpid(-1, &status, __WALL));
+	const pid_t tid = wait_for_stop(maker, &status);
 	if (tid < 0 || !WIFSTOPPED(status))
 		give_up("a task has ended while process %d made its crowd", maker->first->number);
 	if (WSTOPSIG(status) == SYSCALL_STOP)
@@ -177,6 +196,8 @@ static int handle_stop(struct maker *maker)
 	maker->tracee.held_for_thread |= stopped.held_for_thread;
 	maker->tracee.held_for_process |= stopped.held_for_process;
 	ptrace(PTRACE_CONT, tid, NULL, 0);
+	append(&maker->resumed, &tid, sizeof(tid));
+	append(&maker->neighbours, (const pid_t[]){ tid - 1, tid + 1 }, 2 * sizeof(pid_t));
 	return 0;
 }
 
@@ -196,6 +217,8 @@ static void make(struct maker *maker)
 	if (!take_memory_back(&maker->tracee, maker->code, maker->lent_bytes))
 		give_up("process %d has ended", maker->first->number);
 	free(maker->leavers.data);
+	free(maker->neighbours.data);
+	free(maker->resumed.data);
 }
 
 void make_crowd(const struct bytes *pids)
