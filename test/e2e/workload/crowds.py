@@ -37,12 +37,24 @@ def portrait_of_thread():
             os.getpriority(os.PRIO_PROCESS, threading.get_native_id()))
 
 
+def portrait_of_pages(addresses):
+    """Returns the protection and the advice of the mapping at each address."""
+    found = re.findall(r"^(\w+)-(\w+) (\S+).*\n(?:.*\n)*?VmFlags:(.*)", text("/proc/self/smaps"), re.M)
+    pages = [(int(start, 16), int(end, 16), rights, re.findall("nh|hg|dd", flags)) for start, end, rights, flags in found]
+    return {at: page[2:] for at in addresses for page in pages if page[0] <= at < page[1]}
+
+
 @kind
 def threads():
-    going, wrong = True, []
+    going, wrong, addresses = True, [], []
 
     def live(n):
         stack = personalise(n)
+        # This memory lies between the stacks. glibc keeps a thread's descriptor in the last page of its stack.
+        own = libc.mmap(None, 4 * PAGE, 3, mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS, -1, ctypes.c_long(0))
+        if n % 10 < 3:
+            libc.madvise(ctypes.c_void_p(own), PAGE, [mmap.MADV_NOHUGEPAGE, mmap.MADV_HUGEPAGE, mmap.MADV_DONTDUMP][n % 10])
+        addresses.extend([own, own + PAGE, threading.get_ident(), threading.get_ident() - (128 << 10)])
         first = portrait_of_thread()
         ready.release()
         while going:
@@ -56,8 +68,10 @@ def threads():
     for thread in started:
         thread.start()
         ready.acquire()
+    pages = portrait_of_pages(addresses)
     while (yield):
         pass
+    assert (differing := [pair for pair in zip(pages.items(), portrait_of_pages(addresses).items()) if pair[0] != pair[1]]) == [], differing[:3]
     going = False
     for thread in started:
         thread.join()

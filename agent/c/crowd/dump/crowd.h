@@ -149,8 +149,8 @@ struct process {
 	size_t lent_bytes;
 	struct process_probe *probe;
 	struct setting_words *settings;
-	/* Lists of steps: the ranges that CRIU sees as one mapping each, and the mprotect calls that split them again. */
-	struct bytes merged, guards;
+	/* Lists of steps: the ranges that CRIU sees as one mapping each, and the calls that split them again. */
+	struct bytes merged, row_steps;
 
 	struct process *model;
 	/* For a sibling: its steps, and the paths that it has to open, as struct path *. */

@@ -96,7 +96,7 @@ static void add_process(struct bytes *steps, const struct process *process)
 	const size_t before = steps->used;
 	ADD_STEP(steps, STEP_PROCESS, .number = process->tasks->settings.id, .value = (uint64_t)highest_in_family(process));
 	add_connections(steps, process);
-	append(steps, process->guards.data, process->guards.used);
+	append(steps, process->row_steps.data, process->row_steps.used);
 	EACH_TASK(task, process)
 		if (task->is_hidden)
 			add_thread(steps, STEP_THREAD, task);

@@ -140,7 +140,7 @@ void probe_candidates(void)
 	for_each(crowd.task_count, end_probe);
 	EACH_PROCESS(process)
 		if (!process->tasks->is_described || !has_room_for_descriptors(process))
-			process->gives_threads = process->gives_connections = process->may_be_sibling = process->merged.used = process->guards.used = 0;
+			process->gives_threads = process->gives_connections = process->may_be_sibling = process->merged.used = process->row_steps.used = 0;
 }
 
 static void try_paths(size_t at)

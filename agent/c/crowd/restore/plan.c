@@ -77,7 +77,7 @@ static int is_whole(const struct step *step)
 /* Only a process may create tasks and connections, and most other steps are valid only in a sibling. */
 static int is_in_its_place(enum step_kind kind, int is_in_sibling)
 {
-	if (kind == STEP_PLACE || kind == STEP_WATCH || kind == STEP_PROTECT)
+	if (kind == STEP_PLACE || kind == STEP_WATCH || kind == STEP_PROTECT || kind == STEP_ADVISE)
 		return 1;
 	return (kind == STEP_PROCESS || kind == STEP_THREAD || kind == STEP_SIBLING || kind == STEP_CONNECTION) != is_in_sibling;
 }
