@@ -15,6 +15,7 @@ const later = (spec: ContainerSpec) => ({
   labels: spec.labels,
   stopGraceSeconds: spec.stopGraceSeconds,
   stopSignal: spec.stopSignal,
+  sleepAfterSeconds: spec.sleepAfterSeconds,
 });
 
 /** The limits that the agent changes in the kernel. */

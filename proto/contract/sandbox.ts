@@ -47,6 +47,8 @@ export const Feature = {
   stoppedMoves: "stopped-moves",
   /** The agent pauses and kills containers, and sends them signals. */
   signals: "signals",
+  /** The agent puts containers to sleep and wakes them, and follows MigrationOrder.asleep. */
+  sleep: "sleep",
   /** The agent runs commands below a relay; see `hasRelay`. */
   relay: "attach",
   /** Limits that the host can enforce; see rates.ts. */

@@ -70,6 +70,7 @@ const IN_PLACE: ReadonlySet<string> = new Set([
   "migration",
   "blackoutBudgetMs",
   "verifyMoves",
+  "sleepAfterSeconds",
   "labels",
   "stopGraceSeconds",
   "stopSignal",

@@ -21,6 +21,7 @@ const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
   migration: "live",
   blackoutBudgetMs: "live",
   verifyMoves: "live",
+  sleepAfterSeconds: "live",
   stopGraceSeconds: "live",
   stopSignal: "live",
   priority: "live",

@@ -10,7 +10,7 @@ import {
   type NetworkSettings,
   type Peer,
 } from "../../proto/gen/godwit/v1/agent.ts";
-import { ContainerSpec, HealthState, type Image } from "../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, HealthState, type Image, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import {
   DesiredState,
   MigrationState,
@@ -34,6 +34,7 @@ import { specWithDefaults } from "../resources/limits/commands.ts";
 import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { movesWith } from "../state/sharing.ts";
+import { withSleepOrder } from "./sleep-orders.ts";
 
 /**
  * Key for streams to and from a node. Empty when the node has none or its host is marked as stolen; no stream is
@@ -54,7 +55,9 @@ const orderOf = (
   return {
     id: migration.id,
     peerNode,
-    mode: migration.mode,
+    // The hosts of a sleeper's move only copy files.
+    mode: migration.asleep === true ? MigrationMode.COLD : migration.mode,
+    ...(migration.asleep === true && { asleep: true }),
     blackoutBudgetMs: migration.blackoutBudgetMs,
     copy: role === Role.SOURCE && copy,
     switched: migration.state === MigrationState.SWITCHED,
@@ -246,10 +249,21 @@ export const desiredAllocation = (
   node: string,
   id: string,
 ): DesiredAllocation | undefined => {
-  const { index, state } = cluster;
-  const container = state.containers[id];
-  if (container === undefined || state.nodes[node] === undefined) return undefined;
+  const container = cluster.state.containers[id];
+  if (container === undefined || cluster.state.nodes[node] === undefined) return undefined;
   if (container.removing) return discardedAllocation(cluster, node, container);
+  const order = allocationByRole(cluster, observed, node, container);
+  return order && withSleepOrder(cluster, node, container, order);
+};
+
+const allocationByRole = (
+  cluster: Cluster,
+  observed: ObservedCluster,
+  node: string,
+  container: Container,
+): DesiredAllocation | undefined => {
+  const { index, state } = cluster;
+  const { id } = container;
   const isLeaving = index.leaving.get(node)?.has(id) === true;
   if (!isLeaving && index.arriving.get(node)?.has(id) !== true)
     return container.allocation?.node === node

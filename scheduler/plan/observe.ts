@@ -12,6 +12,7 @@ import type { ObservedAllocation } from "../../proto/gen/godwit/v1/agent.ts";
 import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../model/allocation-state.ts";
 import { formatSeconds } from "../model/quantity.ts";
+import { hasSleepNews } from "../resources/sleep/commands.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
@@ -131,6 +132,7 @@ const compare = (
   const endsRestore = allocation.restoreFrom !== undefined && isOver(observed.state);
   if (
     !endsRestore &&
+    !hasSleepNews(container, observed) &&
     observed.state === allocation.state &&
     observed.exitCode === allocation.exitCode &&
     observed.restarts === allocation.restarts &&
@@ -146,6 +148,7 @@ const compare = (
     restarts: observed.restarts,
     message: messageOf(observed).slice(0, MAX_MESSAGE),
     health: observed.health,
+    ...(observed.sleep && { sleep: observed.sleep }),
   });
 };
 

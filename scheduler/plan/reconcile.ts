@@ -27,6 +27,7 @@ import { planServices } from "./services.ts";
 import { planReturns } from "./return.ts";
 import type { VoterPlanner } from "./voters.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
+import { planSleepSecret } from "./sleep-orders.ts";
 
 export interface ReconcileOptions {
   readonly leaseMs: number;
@@ -46,7 +47,7 @@ export interface ReconcileOptions {
   readonly voters?: VoterPlanner;
   /** False while some scheduler is too old to read log entries about the owners of ports. */
   readonly settlesPorts?: boolean;
-  /** Creates an AES-256 key for a checkpoint. */
+  /** Creates an AES-256 key, for a checkpoint or as the secret of sleep. */
   readonly newKey: () => Uint8Array;
 }
 
@@ -95,6 +96,7 @@ export const reconcile = (
           ...planStandstills(cluster, observed),
         ]),
     ...planObserved(cluster, observed),
+    ...planSleepSecret(cluster, observed.fresh, options.newKey),
     ...planCheckpoints(cluster, observed, options),
     ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
     ...planEntry(cluster, options.newId),

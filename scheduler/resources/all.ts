@@ -27,6 +27,7 @@ import { nodes } from "./nodes/resource.ts";
 import { placement } from "./placement/resource.ts";
 import { secrets } from "./secrets/resource.ts";
 import { services } from "./services/resource.ts";
+import { sleep } from "./sleep/resource.ts";
 import { volumes } from "./volumes/resource.ts";
 
 export const RESOURCES = {
@@ -49,6 +50,7 @@ export const RESOURCES = {
   placement,
   secrets,
   services,
+  sleep,
   volumes,
 };
 

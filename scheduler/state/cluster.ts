@@ -42,6 +42,7 @@ import {
   type PlacementIndex,
   type PlacementNews,
 } from "./placement-index.ts";
+import { reservedOf } from "./sleep.ts";
 import { indexSpelling, type Spellings } from "./spellings.ts";
 import { countContainerTies, countTemplateTies, type Ties, touchTied } from "./volume-ties.ts";
 
@@ -158,6 +159,8 @@ const countUser = (users: Map<string, number>, digest: string, sign: 1 | -1): vo
 
 const NOTHING: Resources = { memoryBytes: 0, cpuMillis: 0, pids: 0, diskBytes: 0 };
 export const limitsOf = (container: Container): Resources => container.spec?.limits ?? NOTHING;
+/** Returns what the container takes of a node. A sleeper takes no memory, CPU or processes. */
+export const roomOf = (container: Container): Resources => reservedOf(container, limitsOf(container));
 /**
  * Returns the epoch of the container's next allocation: higher than that of any copy that a node may still hold.
  */
@@ -178,7 +181,7 @@ const reserve = (
   const rests = isResting(container);
   if (!rests) settleOn(index.placement, news, node, container, sign);
   else if (sign === -1) news.freed.add(node);
-  const limits = rests ? { ...NOTHING, diskBytes: limitsOf(container).diskBytes } : limitsOf(container);
+  const limits = rests ? { ...NOTHING, diskBytes: limitsOf(container).diskBytes } : roomOf(container);
   promise(index, node, limits, sign, sign);
 };
 

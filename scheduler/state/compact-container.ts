@@ -27,6 +27,7 @@ type Exceptional = Required<
     | "releasedZone"
     | "lastBackup"
     | "addresses"
+    | "sleepRequests"
   >
 >;
 
@@ -48,6 +49,7 @@ const ORDINARY: Readonly<Exceptional> = Object.freeze({
   releasedZone: undefined,
   lastBackup: undefined,
   addresses: undefined,
+  sleepRequests: undefined,
 });
 const KEYS = Object.keys(ORDINARY) as (keyof Exceptional)[];
 
@@ -207,6 +209,12 @@ export class CompactContainer implements Container {
   }
   set addresses(value) {
     this.#set("addresses", value);
+  }
+  get sleepRequests(): Exceptional["sleepRequests"] {
+    return this.#exceptional.sleepRequests;
+  }
+  set sleepRequests(value) {
+    this.#set("sleepRequests", value);
   }
 
   #set<K extends keyof Exceptional>(key: K, value: Exceptional[K]): void {

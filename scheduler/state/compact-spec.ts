@@ -72,6 +72,9 @@ export class CompactSpec implements ContainerSpec {
   get verifyMoves(): ContainerSpec["verifyMoves"] {
     return this.#template.spec.verifyMoves;
   }
+  get sleepAfterSeconds(): ContainerSpec["sleepAfterSeconds"] {
+    return this.#template.spec.sleepAfterSeconds;
+  }
   get labels(): ContainerSpec["labels"] {
     return this.#template.spec.labels;
   }

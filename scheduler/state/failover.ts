@@ -68,6 +68,7 @@ const tellsThatItRan = ({ exitCode, state }: Pick<Allocation, "exitCode" | "stat
   state === AllocationState.RUNNING ||
   state === AllocationState.EXITED ||
   state === AllocationState.FROZEN ||
+  state === AllocationState.ASLEEP ||
   (state === AllocationState.FAILED && exitCode !== NOT_STARTED);
 
 /**

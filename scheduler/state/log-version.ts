@@ -106,6 +106,7 @@ export const checkKnownToAll = (
     sandbox?.seccompUnconfined !== undefined ||
     volumes.some(({ fileSystem, shared, subpath }) => (fileSystem ?? shared ?? subpath) !== undefined) ||
     rest.keepUnhealthy !== undefined ||
+    rest.sleepAfterSeconds !== undefined ||
     rest.networking?.aliases[0] !== undefined ||
     rest.ports?.some(isLoopbackPort) ||
     rest.verifyMoves !== undefined;
@@ -125,12 +126,12 @@ export const imageForAll = (image: Image, logVersion: number): Image => {
   return { ...image, project: undefined, config };
 };
 
-const FEATURES_OF_V0_3: readonly string[] = [Feature.keptVolumes, Feature.olderDumps];
+const FEATURES_OF_V0_3: readonly string[] = [Feature.keptVolumes, Feature.olderDumps, Feature.sleep];
 
 /**
  * Returns a node's description as the log gets it. Its platform turns on rules of placement that earlier schedulers
  * lack, so it is left out while one of them runs. Afterwards every node has one, even if its agent reports none.
- * The same holds for the features that allow replicas of several volumes, and moves to a newer CRIU.
+ * The same holds for the features that allow replicas of several volumes, moves to a newer CRIU, and sleep.
  */
 export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   ...info,

@@ -51,6 +51,8 @@ import { sharersOf, volumesWith } from "../../state/sharing.ts";
 import { carryVolumes, createVolumesOf, mountsCheck, noteVolumesMade } from "../../state/volumes.ts";
 import { rememberZone } from "../../state/zones.ts";
 import { presentVersion, withVersions } from "../../state/secret-versions.ts";
+import { closeRequest } from "../../state/sleep.ts";
+import { observeSleep } from "../sleep/commands.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
 
@@ -170,6 +172,7 @@ export const containerDesiredSet = (
   reindex(cluster, container, () => {
     container.desired = set.desired;
     container.restartGeneration = set.restartGeneration;
+    if (restarts || set.desired === DesiredState.STOPPED) closeRequest(container);
     // People rotate a secret by setting it and restarting its containers, and that must not keep the old value.
     if (restarts && container.spec?.secrets[0]?.version !== undefined)
       container.spec = cluster.index.templates.compact(
@@ -197,6 +200,7 @@ const isRunning = (container: Container): boolean => {
     case AllocationState.RUNNING:
     case AllocationState.STARTING:
     case AllocationState.FROZEN:
+    case AllocationState.ASLEEP:
       return true;
     default:
       return false;
@@ -211,7 +215,10 @@ export const containerRemoveRequested = (
   const container = cluster.state.containers[id];
   if (container === undefined) return missing(id);
   if (!force && isRunning(container))
-    return reject("refused", `${nameOf(container)} is running: stop it first, or remove it with --force`);
+    return reject(
+      "refused",
+      `${nameOf(container)} is ${container.allocation?.asleep ? "asleep" : "running"}: stop it first, or remove it with --force`,
+    );
   const node = cluster.state.nodes[container.allocation?.node ?? ""];
   if (!force && node?.state === NodeState.LOST)
     return reject(
@@ -281,6 +288,7 @@ export const allocationPlaced = (
     : [[], []];
   reindex(cluster, container, () => {
     endBackupSeries(container);
+    closeRequest(container);
     container.allocation = {
       node: keptName(cluster, placed.node),
       epoch: placed.epoch,
@@ -338,6 +346,9 @@ export const allocationObserved = (
   if (node !== undefined && isFenced(node)) return reject("refused", `node ${seen.node} is lost`);
   if (allocation.paused === true && (isOver(seen.state) || seen.restarts !== allocation.restarts))
     reindex(cluster, container, () => (allocation.paused = undefined));
+  // The orders of a sleeper that has moved say whether the log knows of its arrival.
+  if (allocation.asleep !== undefined) touchContainer(cluster, container);
+  observeSleep(cluster, container, seen);
   observeState(allocation, seen);
   noteAttempt(cluster, container, atMs);
   if (hasRun(allocation)) noteVolumesMade(cluster, container);
@@ -353,7 +364,9 @@ export const allocationObserved = (
     // The container's orders carry its health, so that a new target or agent continues from it.
     if (allocation.health !== seen.health) touchContainer(cluster, container);
     allocation.health = seen.health;
-    const isReady = seen.state === AllocationState.RUNNING && isWell(seen.health);
+    // A sleeper answers its clients, unless it was saved for a shutdown.
+    const serves = seen.state === AllocationState.RUNNING || allocation.asleep?.wakesAfterBoot === false;
+    const isReady = serves && isWell(seen.health);
     if (!isReady) allocation.readyAtMs = 0;
     else if (allocation.readyAtMs === 0) allocation.readyAtMs = atMs;
   }

@@ -7,6 +7,7 @@ import { changedSettings } from "../../model/spec-update.ts";
 import { containerName, event, type Events } from "../event.ts";
 import { abortedFor } from "../migrations/events.ts";
 import { sharersOf } from "../../state/sharing.ts";
+import { sleepEventsOf } from "../sleep/events.ts";
 
 const HEALTHS: Partial<Record<HealthState, string>> = {
   [HealthState.HEALTHY]: "container.healthy",
@@ -71,7 +72,8 @@ export const events: Events = {
       checkpointId === "" ? "restarted from its image" : `restored from checkpoint ${checkpointId} of ${at}`;
     return [event("container.failed-over", name, `${before} → ${node}: ${how}${volume}`), ...along];
   },
-  allocationObserved({ containerId, exitCode, health, message, node, state }, cluster) {
+  allocationObserved(seen, cluster) {
+    const { containerId, exitCode, health, message, node, state } = seen;
     const name = containerName(cluster, containerId);
     if (node === "") return event("container.pending", name, message);
     const before = cluster.state.containers[containerId]?.allocation;
@@ -79,8 +81,15 @@ export const events: Events = {
       state === AllocationState.RUNNING && before?.state === state && before.health !== health;
     const kind = isOfHealth ? HEALTHS[health] : OBSERVED[state];
     const code = state === AllocationState.EXITED ? ` with code ${exitCode}` : "";
-    return kind === undefined
-      ? []
-      : event(kind, name, `on ${node}${code}${message === "" ? "" : `: ${message}`}`);
+    const ofSleep = sleepEventsOf(cluster, seen);
+    // A wake is no start, and neither is the answer to a request.
+    const goesOn =
+      seen.sleep !== undefined &&
+      state === AllocationState.RUNNING &&
+      seen.restarts === before?.restarts &&
+      (before.asleep !== undefined || (before.state === state && !isOfHealth));
+    return kind === undefined || goesOn
+      ? ofSleep
+      : [...ofSleep, event(kind, name, `on ${node}${code}${message === "" ? "" : `: ${message}`}`)];
   },
 };

@@ -30,7 +30,7 @@ import { migrationInfo, type MigrationRecord } from "../view/migration.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
-const ACTIONS = ["start", "stop", "restart", "kill", "pause", "unpause"] as const;
+const ACTIONS = ["start", "stop", "restart", "kill", "pause", "unpause", "sleep", "wake"] as const;
 const isAction = (word: string): word is (typeof ACTIONS)[number] => ACTIONS.some((one) => one === word);
 
 export class ContainerService {
@@ -105,7 +105,7 @@ export class ContainerService {
     if (!isAction(action)) {
       throw new GodwitError(
         "invalid",
-        `unknown action ${JSON.stringify(action)}; use start, stop, restart, kill, pause or unpause`,
+        `unknown action ${JSON.stringify(action)}; use start, stop, restart, kill, pause, unpause, sleep or wake`,
       );
     }
     const { id } = findContainer(this.#scheduler.state(), request.nameOrId);
@@ -119,6 +119,8 @@ export class ContainerService {
     } else if (action === "kill") await this.#scheduler.containers.kill(id);
     else if (action === "pause" || action === "unpause")
       await this.#scheduler.containers.setPaused(id, action === "pause");
+    else if (action === "sleep" || action === "wake")
+      await this.#scheduler.sleep.request(id, action === "wake");
     else await this.#scheduler.containers.setDesired(id, action);
     return this.#info(id);
   }

@@ -29,6 +29,7 @@ type ContainerStateName =
   | "migrating"
   | "frozen"
   | "paused"
+  | "asleep"
   | "stopping"
   | "stopped"
   | "exited"
@@ -60,6 +61,8 @@ export function containerState(container: StateContainer, nodeLost: boolean): Co
       return stop ? "stopping" : "running";
     case AllocationState.FROZEN:
       return allocation.paused === true ? "paused" : "frozen";
+    case AllocationState.ASLEEP:
+      return stop ? "stopping" : "asleep";
     case AllocationState.EXITED:
       return stop ? "stopped" : "exited";
     case AllocationState.FAILED:

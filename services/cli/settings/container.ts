@@ -176,6 +176,19 @@ export const CONTAINER: Table<Settings> = {
     ),
     absent: undefined,
   },
+  sleepAfterSeconds: {
+    flag: flag(
+      "--sleep-after <duration>",
+      "put it to sleep when it has been idle for this long, such as 10m; the next packet wakes it; 0 for never",
+      (text) => parseSeconds(text) || undefined,
+    ),
+    key: key<number | undefined>(
+      "sleepAfter",
+      (map, name) => Math.ceil((map.durationMs(name) ?? 0) / 1_000) || undefined,
+      (seconds = 0) => durationText(seconds * 1_000),
+    ),
+    absent: undefined,
+  },
   noCures: {
     flag: bareFlag(
       "--no-cures",

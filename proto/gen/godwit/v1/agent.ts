@@ -20,6 +20,7 @@ import {
   Standstill,
 } from "./log.ts";
 import { Addresses, DirectoryPosition, TranslatedConnections } from "./network.ts";
+import { SleepOrder, SleepReport } from "./sleep.ts";
 import {
   BlackoutStep,
   Blocker,
@@ -541,7 +542,11 @@ export interface ObservedAllocation {
     | MemoryKills
     | undefined;
   /** Absent: it has no disk quota. */
-  diskUsedBytes?: number | undefined;
+  diskUsedBytes?:
+    | number
+    | undefined;
+  /** Absent: it has never slept here, nor been asked to. While it sleeps, `needs` and `most_cpus` stay as they were. */
+  sleep?: SleepReport | undefined;
 }
 
 export interface ReportReply {
@@ -695,6 +700,7 @@ export interface DesiredAllocation {
     | undefined;
   /** With STOPPED: it runs for this long before it gets the stop signal. */
   stopDelayMs?: number | undefined;
+  sleep?: SleepOrder | undefined;
 }
 
 export interface MigrationOrder {
@@ -724,7 +730,14 @@ export interface MigrationOrder {
     | MigrationGroup
     | undefined;
   /** For OWNER: another container of the group has run on this host since the switch. */
-  groupHasRun?: boolean | undefined;
+  groupHasRun?:
+    | boolean
+    | undefined;
+  /**
+   * The container sleeps, and its sealed memory is copied with its files. `mode` is COLD, because nothing is dumped or
+   * restored. The move fails if the container is awake. After the switch the target reports it as ASLEEP.
+   */
+  asleep?: boolean | undefined;
 }
 
 export interface MigrationReport {
@@ -2686,6 +2699,7 @@ function createBaseObservedAllocation(): ObservedAllocation {
     slot: 0,
     memoryKills: undefined,
     diskUsedBytes: undefined,
+    sleep: undefined,
   };
 }
 
@@ -2762,6 +2776,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     }
     if (message.diskUsedBytes !== undefined) {
       writer.uint32(2720).uint64(message.diskUsedBytes);
+    }
+    if (message.sleep !== undefined) {
+      SleepReport.encode(message.sleep, writer.uint32(21602).fork()).join();
     }
     return writer;
   },
@@ -2971,6 +2988,14 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
             message.diskUsedBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.sleep = SleepReport.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3069,6 +3094,7 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
         : isSet(object.disk_used_bytes)
         ? globalThis.Number(object.disk_used_bytes)
         : undefined,
+      sleep: isSet(object.sleep) ? SleepReport.fromJSON(object.sleep) : undefined,
     };
   },
 
@@ -3146,6 +3172,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     if (message.diskUsedBytes !== undefined) {
       obj.diskUsedBytes = Math.round(message.diskUsedBytes);
     }
+    if (message.sleep !== undefined) {
+      obj.sleep = SleepReport.toJSON(message.sleep);
+    }
     return obj;
   },
 
@@ -3182,6 +3211,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
     message.diskUsedBytes = object.diskUsedBytes ?? undefined;
+    message.sleep = (object.sleep !== undefined && object.sleep !== null)
+      ? SleepReport.fromPartial(object.sleep)
+      : undefined;
     return message;
   },
 };
@@ -4136,6 +4168,7 @@ function createBaseDesiredAllocation(): DesiredAllocation {
     paused: undefined,
     kill: undefined,
     stopDelayMs: undefined,
+    sleep: undefined,
   };
 }
 
@@ -4200,6 +4233,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     }
     if (message.stopDelayMs !== undefined) {
       writer.uint32(16816).uint32(message.stopDelayMs);
+    }
+    if (message.sleep !== undefined) {
+      SleepOrder.encode(message.sleep, writer.uint32(21602).fork()).join();
     }
     return writer;
   },
@@ -4377,6 +4413,14 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
             message.stopDelayMs = reader.uint32();
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.sleep = SleepOrder.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4431,6 +4475,7 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
         : isSet(object.stop_delay_ms)
         ? globalThis.Number(object.stop_delay_ms)
         : undefined,
+      sleep: isSet(object.sleep) ? SleepOrder.fromJSON(object.sleep) : undefined,
     };
   },
 
@@ -4496,6 +4541,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     if (message.stopDelayMs !== undefined) {
       obj.stopDelayMs = Math.round(message.stopDelayMs);
     }
+    if (message.sleep !== undefined) {
+      obj.sleep = SleepOrder.toJSON(message.sleep);
+    }
     return obj;
   },
 
@@ -4534,6 +4582,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     message.paused = object.paused ?? undefined;
     message.kill = object.kill ?? undefined;
     message.stopDelayMs = object.stopDelayMs ?? undefined;
+    message.sleep = (object.sleep !== undefined && object.sleep !== null)
+      ? SleepOrder.fromPartial(object.sleep)
+      : undefined;
     return message;
   },
 };
@@ -4554,6 +4605,7 @@ function createBaseMigrationOrder(): MigrationOrder {
     peerAddress: undefined,
     group: undefined,
     groupHasRun: undefined,
+    asleep: undefined,
   };
 }
 
@@ -4600,6 +4652,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.groupHasRun !== undefined) {
       writer.uint32(15208).bool(message.groupHasRun);
+    }
+    if (message.asleep !== undefined) {
+      writer.uint32(21600).bool(message.asleep);
     }
     return writer;
   },
@@ -4729,6 +4784,14 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.groupHasRun = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.asleep = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4789,6 +4852,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         : isSet(object.group_has_run)
         ? globalThis.Boolean(object.group_has_run)
         : undefined,
+      asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
     };
   },
 
@@ -4836,6 +4900,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.groupHasRun !== undefined) {
       obj.groupHasRun = message.groupHasRun;
     }
+    if (message.asleep !== undefined) {
+      obj.asleep = message.asleep;
+    }
     return obj;
   },
 
@@ -4860,6 +4927,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
       ? MigrationGroup.fromPartial(object.group)
       : undefined;
     message.groupHasRun = object.groupHasRun ?? undefined;
+    message.asleep = object.asleep ?? undefined;
     return message;
   },
 };

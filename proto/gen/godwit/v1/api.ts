@@ -135,6 +135,7 @@ import {
   SetSecretRequest,
 } from "./secret.ts";
 import { FailureOutput, RevisionFailure, ServiceSpec } from "./service.ts";
+import { SleepInfo } from "./sleep.ts";
 import {
   BalanceAdvice,
   BalanceForecast,
@@ -216,7 +217,11 @@ export interface ClusterStatus {
     | boolean
     | undefined;
   /** See SetDirectMoves. Absent: off. */
-  directMoves?: boolean | undefined;
+  directMoves?:
+    | boolean
+    | undefined;
+  /** They are not among `containers_running`. Absent: none. */
+  containersAsleep?: number | undefined;
 }
 
 export interface LeaderRequest {
@@ -352,7 +357,7 @@ export interface ContainerInfo {
   spec:
     | ContainerSpec
     | undefined;
-  /** pending|starting|running|migrating|frozen|paused|stopping|stopped|exited|failed|lost|removing */
+  /** pending|starting|running|migrating|frozen|paused|asleep|stopping|stopped|exited|failed|lost|removing */
   state: string;
   node: string;
   epoch: number;
@@ -408,7 +413,11 @@ export interface ContainerInfo {
     | string
     | undefined;
   /** Only while the container is being removed: its command had ended before, with exit_code. */
-  hadEnded?: boolean | undefined;
+  hadEnded?:
+    | boolean
+    | undefined;
+  /** Absent: it is awake, and nothing is known of an earlier sleep. */
+  sleep?: SleepInfo | undefined;
 }
 
 export interface WhyReport {
@@ -473,7 +482,7 @@ export interface SignalContainerRequest {
 
 export interface SetDesiredRequest {
   nameOrId: string;
-  /** start|stop|restart|kill|pause|unpause; kill is a stop by SIGKILL */
+  /** start|stop|restart|kill|pause|unpause|sleep|wake; kill is a stop by SIGKILL */
   action: string;
   /**
    * With start or restart: a container that waits for its lost node gives up its files there and restarts
@@ -630,7 +639,11 @@ export interface MigrationInfo {
     | MigrationGroup
     | undefined;
   /** For a planned move: the names of the containers that would go along, with commas. */
-  togetherWith?: string | undefined;
+  togetherWith?:
+    | string
+    | undefined;
+  /** The container moves asleep. */
+  asleep?: boolean | undefined;
 }
 
 export interface ListMigrationsRequest {
@@ -841,7 +854,7 @@ export interface DrainStatus {
 export interface DrainPlanItem {
   container: string;
   containerId: string;
-  /** live|cold|copy|stop|wait|stay */
+  /** live|cold|copy|asleep|stop|wait|stay */
   action: string;
   to: string;
   /** Why the container is not moved live, or not at all. For wait: what it waits for. */
@@ -1537,6 +1550,7 @@ function createBaseClusterStatus(): ClusterStatus {
     logStuckMs: undefined,
     verifyMoves: undefined,
     directMoves: undefined,
+    containersAsleep: undefined,
   };
 }
 
@@ -1601,6 +1615,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     }
     if (message.directMoves !== undefined) {
       writer.uint32(4960).bool(message.directMoves);
+    }
+    if (message.containersAsleep !== undefined) {
+      writer.uint32(21600).uint32(message.containersAsleep);
     }
     return writer;
   },
@@ -1778,6 +1795,14 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
             message.directMoves = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.containersAsleep = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1874,6 +1899,11 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
         : isSet(object.direct_moves)
         ? globalThis.Boolean(object.direct_moves)
         : undefined,
+      containersAsleep: isSet(object.containersAsleep)
+        ? globalThis.Number(object.containersAsleep)
+        : isSet(object.containers_asleep)
+        ? globalThis.Number(object.containers_asleep)
+        : undefined,
     };
   },
 
@@ -1939,6 +1969,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     if (message.directMoves !== undefined) {
       obj.directMoves = message.directMoves;
     }
+    if (message.containersAsleep !== undefined) {
+      obj.containersAsleep = Math.round(message.containersAsleep);
+    }
     return obj;
   },
 
@@ -1967,6 +2000,7 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     message.logStuckMs = object.logStuckMs ?? undefined;
     message.verifyMoves = object.verifyMoves ?? undefined;
     message.directMoves = object.directMoves ?? undefined;
+    message.containersAsleep = object.containersAsleep ?? undefined;
     return message;
   },
 };
@@ -3608,6 +3642,7 @@ function createBaseContainerInfo(): ContainerInfo {
     addresses: undefined,
     notice: undefined,
     hadEnded: undefined,
+    sleep: undefined,
   };
 }
 
@@ -3699,6 +3734,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.hadEnded !== undefined) {
       writer.uint32(16800).bool(message.hadEnded);
+    }
+    if (message.sleep !== undefined) {
+      SleepInfo.encode(message.sleep, writer.uint32(21602).fork()).join();
     }
     return writer;
   },
@@ -3948,6 +3986,14 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.hadEnded = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.sleep = SleepInfo.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4045,6 +4091,7 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         : isSet(object.had_ended)
         ? globalThis.Boolean(object.had_ended)
         : undefined,
+      sleep: isSet(object.sleep) ? SleepInfo.fromJSON(object.sleep) : undefined,
     };
   },
 
@@ -4137,6 +4184,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.hadEnded !== undefined) {
       obj.hadEnded = message.hadEnded;
     }
+    if (message.sleep !== undefined) {
+      obj.sleep = SleepInfo.toJSON(message.sleep);
+    }
     return obj;
   },
 
@@ -4182,6 +4232,9 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
       : undefined;
     message.notice = object.notice ?? undefined;
     message.hadEnded = object.hadEnded ?? undefined;
+    message.sleep = (object.sleep !== undefined && object.sleep !== null)
+      ? SleepInfo.fromPartial(object.sleep)
+      : undefined;
     return message;
   },
 };
@@ -6432,6 +6485,7 @@ function createBaseMigrationInfo(): MigrationInfo {
     whyUnverified: undefined,
     group: undefined,
     togetherWith: undefined,
+    asleep: undefined,
   };
 }
 
@@ -6517,6 +6571,9 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     }
     if (message.togetherWith !== undefined) {
       writer.uint32(15210).string(message.togetherWith);
+    }
+    if (message.asleep !== undefined) {
+      writer.uint32(21600).bool(message.asleep);
     }
     return writer;
   },
@@ -6750,6 +6807,14 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
             message.togetherWith = reader.string();
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.asleep = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6827,6 +6892,7 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
         : isSet(object.together_with)
         ? globalThis.String(object.together_with)
         : undefined,
+      asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
     };
   },
 
@@ -6913,6 +6979,9 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
     if (message.togetherWith !== undefined) {
       obj.togetherWith = message.togetherWith;
     }
+    if (message.asleep !== undefined) {
+      obj.asleep = message.asleep;
+    }
     return obj;
   },
 
@@ -6962,6 +7031,7 @@ export const MigrationInfo: MessageFns<MigrationInfo> = {
       ? MigrationGroup.fromPartial(object.group)
       : undefined;
     message.togetherWith = object.togetherWith ?? undefined;
+    message.asleep = object.asleep ?? undefined;
     return message;
   },
 };

@@ -55,6 +55,7 @@ import {
 } from "./network.ts";
 import { Secret, SecretRemoved, SecretSet } from "./secret.ts";
 import { FailureOutput, RevisionFailure, ServiceSpec } from "./service.ts";
+import { Asleep, SleepReport, SleepRequested, SleepRequests, SleepSecretSet } from "./sleep.ts";
 import {
   BalanceAdvice,
   BalanceForecast,
@@ -218,6 +219,7 @@ export const AllocationState = {
   EXITED: "ALLOCATION_STATE_EXITED",
   FAILED: "ALLOCATION_STATE_FAILED",
   FROZEN: "ALLOCATION_STATE_FROZEN",
+  ASLEEP: "ALLOCATION_STATE_ASLEEP",
 } as const;
 
 export type AllocationState = typeof AllocationState[keyof typeof AllocationState];
@@ -230,6 +232,7 @@ export namespace AllocationState {
   export type EXITED = typeof AllocationState.EXITED;
   export type FAILED = typeof AllocationState.FAILED;
   export type FROZEN = typeof AllocationState.FROZEN;
+  export type ASLEEP = typeof AllocationState.ASLEEP;
 }
 
 export function allocationStateFromJSON(object: any): AllocationState {
@@ -255,6 +258,9 @@ export function allocationStateFromJSON(object: any): AllocationState {
     case 6:
     case "ALLOCATION_STATE_FROZEN":
       return AllocationState.FROZEN;
+    case 7:
+    case "ALLOCATION_STATE_ASLEEP":
+      return AllocationState.ASLEEP;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum AllocationState");
   }
@@ -276,6 +282,8 @@ export function allocationStateToJSON(object: AllocationState): string {
       return "ALLOCATION_STATE_FAILED";
     case AllocationState.FROZEN:
       return "ALLOCATION_STATE_FROZEN";
+    case AllocationState.ASLEEP:
+      return "ALLOCATION_STATE_ASLEEP";
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum AllocationState");
   }
@@ -297,6 +305,8 @@ export function allocationStateToNumber(object: AllocationState): number {
       return 5;
     case AllocationState.FROZEN:
       return 6;
+    case AllocationState.ASLEEP:
+      return 7;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum AllocationState");
   }
@@ -599,6 +609,8 @@ export interface Command {
     | { $case: "directMovesSet"; value: DirectMovesSet }
     | { $case: "backupHealthNoted"; value: BackupHealthNoted }
     | { $case: "portsSettled"; value: PortsSettled }
+    | { $case: "sleepSecretSet"; value: SleepSecretSet }
+    | { $case: "sleepRequested"; value: SleepRequested }
     | undefined;
   /**
    * Id of the client's request that this command belongs to. A second command with the same request changes
@@ -1028,6 +1040,7 @@ export interface AllocationObserved {
   health: HealthState;
   /** The container was stopped before its checkpoint was restored, so its next start still has to do that. */
   restorePending?: boolean | undefined;
+  sleep?: SleepReport | undefined;
 }
 
 export interface MigrationStarted {
@@ -1040,7 +1053,7 @@ export interface MigrationStarted {
   mode: MigrationMode;
   blackoutBudgetMs: number;
   drainId: string;
-  /** operator | drain | return | balance | preemption */
+  /** operator | drain | return | balance | preemption | wake */
   reason: string;
   /** For the reason "preemption": the waiting container that the move makes room for. */
   forContainerId?:
@@ -1069,7 +1082,11 @@ export interface MigrationStarted {
     | boolean
     | undefined;
   /** The container is stopped, and only its files move. */
-  stopped?: boolean | undefined;
+  stopped?:
+    | boolean
+    | undefined;
+  /** The container sleeps, and moves asleep. */
+  asleep?: boolean | undefined;
 }
 
 export interface MigrationSwitched {
@@ -1358,7 +1375,11 @@ export interface State {
     | DefinitionsRecord
     | undefined;
   /** Absent: no two projects publish the same port. */
-  withheldPorts?: WithheldPorts | undefined;
+  withheldPorts?:
+    | WithheldPorts
+    | undefined;
+  /** See SleepSecretSet. Absent: no container can sleep yet. */
+  sleepSecret?: Buffer | undefined;
 }
 
 export interface State_NodesEntry {
@@ -1705,6 +1726,7 @@ export interface Container {
   releasedZone?: string | undefined;
   lastBackup?: LastBackup | undefined;
   addresses?: Addresses | undefined;
+  sleepRequests?: SleepRequests | undefined;
 }
 
 /** `epoch`: epoch of the allocation that begins with the files. */
@@ -1764,7 +1786,15 @@ export interface Allocation {
     | boolean
     | undefined;
   /** See ContainerDesiredSet.kill. */
-  kill?: boolean | undefined;
+  kill?:
+    | boolean
+    | undefined;
+  /** It is present while the state is ASLEEP, and while the target of a sleeper's move has not reported it yet. */
+  asleep?:
+    | Asleep
+    | undefined;
+  /** See SleepReport.failure. */
+  sleepFailure?: string | undefined;
 }
 
 export interface Service {
@@ -1877,7 +1907,11 @@ export interface Migration {
     | number
     | undefined;
   /** Present if the container takes along other containers, or volumes that it does not mount. */
-  group?: MigrationGroup | undefined;
+  group?:
+    | MigrationGroup
+    | undefined;
+  /** The container moves asleep. `mode` is CHECKPOINT then. */
+  asleep?: boolean | undefined;
 }
 
 /** Changes the settings of a container that still has the spec `before`; see UpdateContainerRequest. */
@@ -2370,6 +2404,12 @@ export const Command: MessageFns<Command> = {
         break;
       case "portsSettled":
         PortsSettled.encode(message.command.value, writer.uint32(8802).fork()).join();
+        break;
+      case "sleepSecretSet":
+        SleepSecretSet.encode(message.command.value, writer.uint32(21602).fork()).join();
+        break;
+      case "sleepRequested":
+        SleepRequested.encode(message.command.value, writer.uint32(21610).fork()).join();
         break;
     }
     if (message.requestId !== undefined) {
@@ -3333,6 +3373,22 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "portsSettled", value: PortsSettled.decode(reader, reader.uint32()) };
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.command = { $case: "sleepSecretSet", value: SleepSecretSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2701: {
+            if (tag !== 21610) {
+              break;
+            }
+
+            message.command = { $case: "sleepRequested", value: SleepRequested.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 100: {
             if (tag !== 802) {
               break;
@@ -3831,6 +3887,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.portsSettled) }
         : isSet(object.ports_settled)
         ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.ports_settled) }
+        : isSet(object.sleepSecretSet)
+        ? { $case: "sleepSecretSet", value: SleepSecretSet.fromJSON(object.sleepSecretSet) }
+        : isSet(object.sleep_secret_set)
+        ? { $case: "sleepSecretSet", value: SleepSecretSet.fromJSON(object.sleep_secret_set) }
+        : isSet(object.sleepRequested)
+        ? { $case: "sleepRequested", value: SleepRequested.fromJSON(object.sleepRequested) }
+        : isSet(object.sleep_requested)
+        ? { $case: "sleepRequested", value: SleepRequested.fromJSON(object.sleep_requested) }
         : undefined,
       requestId: isSet(object.requestId)
         ? globalThis.String(object.requestId)
@@ -4065,6 +4129,10 @@ export const Command: MessageFns<Command> = {
       obj.backupHealthNoted = BackupHealthNoted.toJSON(message.command.value);
     } else if (message.command?.$case === "portsSettled") {
       obj.portsSettled = PortsSettled.toJSON(message.command.value);
+    } else if (message.command?.$case === "sleepSecretSet") {
+      obj.sleepSecretSet = SleepSecretSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "sleepRequested") {
+      obj.sleepRequested = SleepRequested.toJSON(message.command.value);
     }
     if (message.requestId !== undefined) {
       obj.requestId = message.requestId;
@@ -4795,6 +4863,18 @@ export const Command: MessageFns<Command> = {
       case "portsSettled": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "portsSettled", value: PortsSettled.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "sleepSecretSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "sleepSecretSet", value: SleepSecretSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "sleepRequested": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "sleepRequested", value: SleepRequested.fromPartial(object.command.value) };
         }
         break;
       }
@@ -10050,6 +10130,7 @@ function createBaseAllocationObserved(): AllocationObserved {
     message: "",
     health: HealthState.UNSPECIFIED,
     restorePending: undefined,
+    sleep: undefined,
   };
 }
 
@@ -10081,6 +10162,9 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
     }
     if (message.restorePending !== undefined) {
       writer.uint32(3760).bool(message.restorePending);
+    }
+    if (message.sleep !== undefined) {
+      SleepReport.encode(message.sleep, writer.uint32(21602).fork()).join();
     }
     return writer;
   },
@@ -10170,6 +10254,14 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
             message.restorePending = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.sleep = SleepReport.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10205,6 +10297,7 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
         : isSet(object.restore_pending)
         ? globalThis.Boolean(object.restore_pending)
         : undefined,
+      sleep: isSet(object.sleep) ? SleepReport.fromJSON(object.sleep) : undefined,
     };
   },
 
@@ -10237,6 +10330,9 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
     if (message.restorePending !== undefined) {
       obj.restorePending = message.restorePending;
     }
+    if (message.sleep !== undefined) {
+      obj.sleep = SleepReport.toJSON(message.sleep);
+    }
     return obj;
   },
 
@@ -10254,6 +10350,9 @@ export const AllocationObserved: MessageFns<AllocationObserved> = {
     message.message = object.message ?? "";
     message.health = object.health ?? HealthState.UNSPECIFIED;
     message.restorePending = object.restorePending ?? undefined;
+    message.sleep = (object.sleep !== undefined && object.sleep !== null)
+      ? SleepReport.fromPartial(object.sleep)
+      : undefined;
     return message;
   },
 };
@@ -10277,6 +10376,7 @@ function createBaseMigrationStarted(): MigrationStarted {
     settingsAtMs: undefined,
     verify: undefined,
     stopped: undefined,
+    asleep: undefined,
   };
 }
 
@@ -10332,6 +10432,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     }
     if (message.stopped !== undefined) {
       writer.uint32(4160).bool(message.stopped);
+    }
+    if (message.asleep !== undefined) {
+      writer.uint32(21600).bool(message.asleep);
     }
     return writer;
   },
@@ -10485,6 +10588,14 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
             message.stopped = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.asleep = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10544,6 +10655,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
         : undefined,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
       stopped: isSet(object.stopped) ? globalThis.Boolean(object.stopped) : undefined,
+      asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
     };
   },
 
@@ -10600,6 +10712,9 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     if (message.stopped !== undefined) {
       obj.stopped = message.stopped;
     }
+    if (message.asleep !== undefined) {
+      obj.asleep = message.asleep;
+    }
     return obj;
   },
 
@@ -10629,6 +10744,7 @@ export const MigrationStarted: MessageFns<MigrationStarted> = {
     message.settingsAtMs = object.settingsAtMs ?? undefined;
     message.verify = object.verify ?? undefined;
     message.stopped = object.stopped ?? undefined;
+    message.asleep = object.asleep ?? undefined;
     return message;
   },
 };
@@ -13143,6 +13259,7 @@ function createBaseState(): State {
     keepsImages: undefined,
     definitions: undefined,
     withheldPorts: undefined,
+    sleepSecret: undefined,
   };
 }
 
@@ -13277,6 +13394,9 @@ export const State: MessageFns<State> = {
     }
     if (message.withheldPorts !== undefined) {
       WithheldPorts.encode(message.withheldPorts, writer.uint32(8802).fork()).join();
+    }
+    if (message.sleepSecret !== undefined) {
+      writer.uint32(21602).bytes(message.sleepSecret);
     }
     return writer;
   },
@@ -13695,6 +13815,14 @@ export const State: MessageFns<State> = {
             }
 
             message.withheldPorts = WithheldPorts.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.sleepSecret = Buffer.from(reader.bytes());
             continue;
           }
         }
@@ -14116,6 +14244,11 @@ export const State: MessageFns<State> = {
         : isSet(object.withheld_ports)
         ? WithheldPorts.fromJSON(object.withheld_ports)
         : undefined,
+      sleepSecret: isSet(object.sleepSecret)
+        ? Buffer.from(bytesFromBase64(object.sleepSecret))
+        : isSet(object.sleep_secret)
+        ? Buffer.from(bytesFromBase64(object.sleep_secret))
+        : undefined,
     };
   },
 
@@ -14361,6 +14494,9 @@ export const State: MessageFns<State> = {
     if (message.withheldPorts !== undefined) {
       obj.withheldPorts = WithheldPorts.toJSON(message.withheldPorts);
     }
+    if (message.sleepSecret !== undefined) {
+      obj.sleepSecret = base64FromBytes(message.sleepSecret);
+    }
     return obj;
   },
 
@@ -14577,6 +14713,7 @@ export const State: MessageFns<State> = {
     message.withheldPorts = (object.withheldPorts !== undefined && object.withheldPorts !== null)
       ? WithheldPorts.fromPartial(object.withheldPorts)
       : undefined;
+    message.sleepSecret = object.sleepSecret ?? undefined;
     return message;
   },
 };
@@ -18786,6 +18923,7 @@ function createBaseContainer(): Container {
     releasedZone: undefined,
     lastBackup: undefined,
     addresses: undefined,
+    sleepRequests: undefined,
   };
 }
 
@@ -18871,6 +19009,9 @@ export const Container: MessageFns<Container> = {
     }
     if (message.addresses !== undefined) {
       Addresses.encode(message.addresses, writer.uint32(3202).fork()).join();
+    }
+    if (message.sleepRequests !== undefined) {
+      SleepRequests.encode(message.sleepRequests, writer.uint32(21602).fork()).join();
     }
     return writer;
   },
@@ -19104,6 +19245,14 @@ export const Container: MessageFns<Container> = {
             message.addresses = Addresses.decode(reader, reader.uint32());
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.sleepRequests = SleepRequests.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19201,6 +19350,11 @@ export const Container: MessageFns<Container> = {
         ? LastBackup.fromJSON(object.last_backup)
         : undefined,
       addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
+      sleepRequests: isSet(object.sleepRequests)
+        ? SleepRequests.fromJSON(object.sleepRequests)
+        : isSet(object.sleep_requests)
+        ? SleepRequests.fromJSON(object.sleep_requests)
+        : undefined,
     };
   },
 
@@ -19287,6 +19441,9 @@ export const Container: MessageFns<Container> = {
     if (message.addresses !== undefined) {
       obj.addresses = Addresses.toJSON(message.addresses);
     }
+    if (message.sleepRequests !== undefined) {
+      obj.sleepRequests = SleepRequests.toJSON(message.sleepRequests);
+    }
     return obj;
   },
 
@@ -19339,6 +19496,9 @@ export const Container: MessageFns<Container> = {
       : undefined;
     message.addresses = (object.addresses !== undefined && object.addresses !== null)
       ? Addresses.fromPartial(object.addresses)
+      : undefined;
+    message.sleepRequests = (object.sleepRequests !== undefined && object.sleepRequests !== null)
+      ? SleepRequests.fromPartial(object.sleepRequests)
       : undefined;
     return message;
   },
@@ -19764,6 +19924,8 @@ function createBaseAllocation(): Allocation {
     hasRun: undefined,
     paused: undefined,
     kill: undefined,
+    asleep: undefined,
+    sleepFailure: undefined,
   };
 }
 
@@ -19810,6 +19972,12 @@ export const Allocation: MessageFns<Allocation> = {
     }
     if (message.kill !== undefined) {
       writer.uint32(16808).bool(message.kill);
+    }
+    if (message.asleep !== undefined) {
+      Asleep.encode(message.asleep, writer.uint32(21602).fork()).join();
+    }
+    if (message.sleepFailure !== undefined) {
+      writer.uint32(21610).string(message.sleepFailure);
     }
     return writer;
   },
@@ -19939,6 +20107,22 @@ export const Allocation: MessageFns<Allocation> = {
             message.kill = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21602) {
+              break;
+            }
+
+            message.asleep = Asleep.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2701: {
+            if (tag !== 21610) {
+              break;
+            }
+
+            message.sleepFailure = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -19991,6 +20175,12 @@ export const Allocation: MessageFns<Allocation> = {
         : undefined,
       paused: isSet(object.paused) ? globalThis.Boolean(object.paused) : undefined,
       kill: isSet(object.kill) ? globalThis.Boolean(object.kill) : undefined,
+      asleep: isSet(object.asleep) ? Asleep.fromJSON(object.asleep) : undefined,
+      sleepFailure: isSet(object.sleepFailure)
+        ? globalThis.String(object.sleepFailure)
+        : isSet(object.sleep_failure)
+        ? globalThis.String(object.sleep_failure)
+        : undefined,
     };
   },
 
@@ -20038,6 +20228,12 @@ export const Allocation: MessageFns<Allocation> = {
     if (message.kill !== undefined) {
       obj.kill = message.kill;
     }
+    if (message.asleep !== undefined) {
+      obj.asleep = Asleep.toJSON(message.asleep);
+    }
+    if (message.sleepFailure !== undefined) {
+      obj.sleepFailure = message.sleepFailure;
+    }
     return obj;
   },
 
@@ -20060,6 +20256,10 @@ export const Allocation: MessageFns<Allocation> = {
     message.hasRun = object.hasRun ?? undefined;
     message.paused = object.paused ?? undefined;
     message.kill = object.kill ?? undefined;
+    message.asleep = (object.asleep !== undefined && object.asleep !== null)
+      ? Asleep.fromPartial(object.asleep)
+      : undefined;
+    message.sleepFailure = object.sleepFailure ?? undefined;
     return message;
   },
 };
@@ -20752,6 +20952,7 @@ function createBaseMigration(): Migration {
     direct: undefined,
     stoppedWith: undefined,
     group: undefined,
+    asleep: undefined,
   };
 }
 
@@ -20846,6 +21047,9 @@ export const Migration: MessageFns<Migration> = {
     }
     if (message.group !== undefined) {
       MigrationGroup.encode(message.group, writer.uint32(15202).fork()).join();
+    }
+    if (message.asleep !== undefined) {
+      writer.uint32(21600).bool(message.asleep);
     }
     return writer;
   },
@@ -21103,6 +21307,14 @@ export const Migration: MessageFns<Migration> = {
             message.group = MigrationGroup.decode(reader, reader.uint32());
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.asleep = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -21207,6 +21419,7 @@ export const Migration: MessageFns<Migration> = {
         ? globalThis.Number(object.stopped_with)
         : undefined,
       group: isSet(object.group) ? MigrationGroup.fromJSON(object.group) : undefined,
+      asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
     };
   },
 
@@ -21302,6 +21515,9 @@ export const Migration: MessageFns<Migration> = {
     if (message.group !== undefined) {
       obj.group = MigrationGroup.toJSON(message.group);
     }
+    if (message.asleep !== undefined) {
+      obj.asleep = message.asleep;
+    }
     return obj;
   },
 
@@ -21352,6 +21568,7 @@ export const Migration: MessageFns<Migration> = {
     message.group = (object.group !== undefined && object.group !== null)
       ? MigrationGroup.fromPartial(object.group)
       : undefined;
+    message.asleep = object.asleep ?? undefined;
     return message;
   },
 };

@@ -715,7 +715,11 @@ export interface ContainerSpec {
    */
   failoverSaid: boolean;
   /** The scheduler removes the container when it has ended or was stopped. Its restart policy must be NEVER. */
-  autoRemove?: boolean | undefined;
+  autoRemove?:
+    | boolean
+    | undefined;
+  /** The container is put to sleep when it has been idle for this long. Absent: only on request. */
+  sleepAfterSeconds?: number | undefined;
 }
 
 export interface ContainerSpec_EnvEntry {
@@ -1823,6 +1827,7 @@ function createBaseContainerSpec(): ContainerSpec {
     checkpointEverySeconds: 0,
     failoverSaid: false,
     autoRemove: undefined,
+    sleepAfterSeconds: undefined,
   };
 }
 
@@ -1953,6 +1958,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     }
     if (message.autoRemove !== undefined) {
       writer.uint32(16800).bool(message.autoRemove);
+    }
+    if (message.sleepAfterSeconds !== undefined) {
+      writer.uint32(21600).uint32(message.sleepAfterSeconds);
     }
     return writer;
   },
@@ -2312,6 +2320,14 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
             message.autoRemove = reader.bool();
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.sleepAfterSeconds = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2472,6 +2488,11 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
         : isSet(object.auto_remove)
         ? globalThis.Boolean(object.auto_remove)
         : undefined,
+      sleepAfterSeconds: isSet(object.sleepAfterSeconds)
+        ? globalThis.Number(object.sleepAfterSeconds)
+        : isSet(object.sleep_after_seconds)
+        ? globalThis.Number(object.sleep_after_seconds)
+        : undefined,
     };
   },
 
@@ -2615,6 +2636,9 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     if (message.autoRemove !== undefined) {
       obj.autoRemove = message.autoRemove;
     }
+    if (message.sleepAfterSeconds !== undefined) {
+      obj.sleepAfterSeconds = Math.round(message.sleepAfterSeconds);
+    }
     return obj;
   },
 
@@ -2691,6 +2715,7 @@ export const ContainerSpec: MessageFns<ContainerSpec> = {
     message.checkpointEverySeconds = object.checkpointEverySeconds ?? 0;
     message.failoverSaid = object.failoverSaid ?? false;
     message.autoRemove = object.autoRemove ?? undefined;
+    message.sleepAfterSeconds = object.sleepAfterSeconds ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,53 @@
+/** Builds the part of a container's orders that concerns sleep. Pure. */
+
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { utf8ToBytes } from "@noble/hashes/utils.js";
+import { Feature } from "../../proto/contract/sandbox.ts";
+import { type DesiredAllocation, Role } from "../../proto/gen/godwit/v1/agent.ts";
+import {
+  AllocationState,
+  type Command,
+  type Container,
+  DesiredState,
+} from "../../proto/gen/godwit/v1/log.ts";
+import { type Cluster, limitsOf } from "../state/cluster.ts";
+import { isAsleep, isDormant, openRequestOf } from "../state/sleep.ts";
+import { command } from "./command.ts";
+
+const knowsSleep = ({ state }: Cluster, node: string): boolean =>
+  state.nodes[node]?.info?.features.includes(Feature.sleep) === true;
+
+/** Plans the cluster's secret once a node can use it. The log lists that feature only when all schedulers know it. */
+export const planSleepSecret = (
+  cluster: Cluster,
+  reporting: Iterable<string>,
+  newKey: () => Uint8Array,
+): Command[] =>
+  cluster.state.sleepSecret === undefined && [...reporting].some((node) => knowsSleep(cluster, node))
+    ? [command("sleepSecretSet", { secret: Buffer.from(newKey()) })]
+    : [];
+
+export function withSleepOrder(
+  cluster: Cluster,
+  node: string,
+  container: Container,
+  order: DesiredAllocation,
+): DesiredAllocation {
+  const secret = cluster.state.sleepSecret;
+  if (secret === undefined || !knowsSleep(cluster, node)) return order;
+  const { desired, migration, role } = order;
+  const isOwner = role === Role.OWNER;
+  // A wake may use the room of stopped containers, or a few stops would keep all sleepers of a full host from waking.
+  const takesRoom = desired === DesiredState.RUNNING && !(role === Role.TARGET && isDormant(container));
+  const { cpuMillis, memoryBytes } = limitsOf(container);
+  const isUnconfirmed = isAsleep(container) && container.allocation?.state === AllocationState.STARTING;
+  const sleep = {
+    key: Buffer.from(hmac(sha256, secret, utf8ToBytes(container.id))),
+    request: isOwner ? openRequestOf(container) : undefined,
+    reservedMemoryBytes: takesRoom ? memoryBytes : 0,
+    reservedCpuMillis: takesRoom ? cpuMillis : 0,
+    held: isOwner && migration !== undefined && isUnconfirmed,
+  };
+  return { ...order, sleep };
+}

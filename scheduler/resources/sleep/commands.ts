@@ -1,0 +1,94 @@
+/** Commands of sleep: the secret of the sealed files, requests, and what hosts report. */
+
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import {
+  type AllocationObserved,
+  AllocationState,
+  type Container,
+  DesiredState,
+  NodeState,
+} from "../../../proto/gen/godwit/v1/log.ts";
+import { Asleep, type SleepRequested, type SleepSecretSet } from "../../../proto/gen/godwit/v1/sleep.ts";
+import { isOver } from "../../model/allocation-state.ts";
+import { sameValue } from "../../model/service-policy.ts";
+import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
+import { type Outcome, reject } from "../../state/rejection.ts";
+import { closeRequest, isAsleep, openRequestOf, request } from "../../state/sleep.ts";
+import { touchContainer } from "../../state/touched.ts";
+
+const SECRET_BYTES = 32;
+
+export const sleepSecretSet = (cluster: Cluster, { secret }: SleepSecretSet): Outcome => {
+  const { state } = cluster;
+  if (secret.length !== SECRET_BYTES) return reject("invalid", `the secret must have ${SECRET_BYTES} bytes`);
+  // With another secret, no sleeping container could be woken.
+  if (state.sleepSecret !== undefined) return reject("exists", "the cluster has its secret for sleep");
+  state.sleepSecret = secret;
+  for (const container of Object.values(state.containers)) touchContainer(cluster, container);
+  return undefined;
+};
+
+/** Returns why no container can sleep on the node. */
+export const sleepSupportCheck = ({ state }: Cluster, node: string): Outcome =>
+  state.nodes[node]?.info?.features.includes(Feature.sleep) === true
+    ? undefined
+    : reject("refused", `the agent of ${node} is too old to put containers to sleep: upgrade it`);
+
+/** Returns why the container cannot be asked to sleep, or to wake. */
+export const requestCheck = (cluster: Cluster, container: Container, wake: boolean): Outcome => {
+  const { allocation, desired, job, migrationId, removing, retiring } = container;
+  const name = nameOf(container);
+  if (!wake && job !== undefined) return reject("refused", `${name} belongs to a job, and jobs do not sleep`);
+  if (allocation?.paused === true) return reject("refused", `${name} is paused: unpause it first`);
+  if (!wake && migrationId !== "")
+    return reject("refused", `${name} is moving: put it to sleep when it has arrived`);
+  const isUp = allocation?.state === AllocationState.RUNNING || isAsleep(container);
+  const isEnding = removing || retiring || cluster.index.placement.preempted.has(container.id);
+  if (allocation === undefined || !isUp || desired !== DesiredState.RUNNING || isEnding)
+    return reject("refused", `${name} is neither running nor asleep`);
+  if (cluster.state.nodes[allocation.node]?.state !== NodeState.READY)
+    return reject(
+      "refused",
+      `${name} cannot ${wake ? "wake" : "sleep"}: its node ${allocation.node} is lost`,
+    );
+  return sleepSupportCheck(cluster, allocation.node);
+};
+
+export const sleepRequested = (cluster: Cluster, { containerId, wake }: SleepRequested): Outcome => {
+  const container = cluster.state.containers[containerId];
+  if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
+  const refused = requestCheck(cluster, container, wake);
+  if (refused === undefined) reindex(cluster, container, () => request(container, wake));
+  return refused;
+};
+
+type Seen = Pick<AllocationObserved, "sleep" | "state">;
+
+const asleepAfter = ({ allocation, migrationId }: Container, { sleep, state }: Seen): Asleep | undefined => {
+  if (state === AllocationState.ASLEEP) return sleep?.asleep ?? Asleep.create();
+  // The target of a sleeper's move has yet to take it in.
+  return state === AllocationState.STARTING && migrationId !== "" ? allocation?.asleep : undefined;
+};
+
+/** Whether the report ends the container's open request. */
+export const answers = (container: Container, { sleep, state }: Seen): boolean => {
+  const open = openRequestOf(container);
+  return open !== undefined && (isOver(state) || (sleep?.answeredGeneration ?? 0) >= open.generation);
+};
+
+/** Whether the report says something about sleep that the log does not have. */
+export const hasSleepNews = (container: Container, seen: Seen): boolean =>
+  !sameValue(asleepAfter(container, seen), container.allocation?.asleep) ||
+  (seen.sleep?.failure ?? "") !== (container.allocation?.sleepFailure ?? "") ||
+  answers(container, seen);
+
+/** Records what a report says about sleep, which releases or takes the container's reservation. */
+export function observeSleep(cluster: Cluster, container: Container, seen: Seen): void {
+  const { allocation } = container;
+  if (allocation === undefined || !hasSleepNews(container, seen)) return;
+  reindex(cluster, container, () => {
+    if (answers(container, seen)) closeRequest(container);
+    allocation.asleep = asleepAfter(container, seen);
+    allocation.sleepFailure = seen.sleep?.failure || undefined;
+  });
+}
