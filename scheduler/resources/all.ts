@@ -19,6 +19,7 @@ import { images } from "./images/resource.ts";
 import { invitations } from "./invitations/resource.ts";
 import { jobs } from "./jobs/resource.ts";
 import { kept } from "./kept/resource.ts";
+import { leaving } from "./leaving/resource.ts";
 import { limits } from "./limits/resource.ts";
 import { maintenance } from "./maintenance/resource.ts";
 import { migrations } from "./migrations/resource.ts";
@@ -42,6 +43,7 @@ export const RESOURCES = {
   invitations,
   jobs,
   kept,
+  leaving,
   limits,
   maintenance,
   migrations,

@@ -86,6 +86,8 @@ interface ClusterIndex {
   readonly draining: Set<string>;
   /** Nodes that are getting back what was evacuated from them. */
   readonly returning: Set<string>;
+  /** Nodes that have `leaving`: their hosts are about to go down, or have not come back yet. */
+  readonly goingDown: Set<string>;
   /** Number of users of each image, by digest: containers, and templates of services and jobs. */
   readonly imageUsers: Map<string, number>;
   readonly templates: Templates;
@@ -487,6 +489,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       nodesWithoutNetworks: new Set(),
       draining: new Set(),
       returning: new Set(),
+      goingDown: new Set(),
       imageUsers: new Map(),
       templates,
       ofService: new Map(),
@@ -537,6 +540,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     indexFeatures(cluster, name);
     if (node.drain?.outcome === "") cluster.index.draining.add(name);
     if (node.return?.outcome === "") cluster.index.returning.add(name);
+    if (node.leaving !== undefined) cluster.index.goingDown.add(name);
   }
   return cluster;
 };

@@ -1,6 +1,7 @@
 /** Random commands for property tests. They use only a few names, so that they often concern the same things. */
 
 import * as fc from "fast-check";
+import { LeavingNotice, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import {
   AllocationState,
@@ -181,6 +182,17 @@ const plainCommand = fc.oneof(
       evacuate: fc.boolean(),
     })
     .map(make("drainStarted")),
+  fc
+    .record({
+      node,
+      id: fc.constantFrom("l1", "l2"),
+      goneAtMs: fc.constantFrom(0, 60_000),
+      shutdown: fc.constantFrom(ShutdownKind.UNSPECIFIED, ShutdownKind.REBOOT),
+      notice: fc.constantFrom(undefined, LeavingNotice.create()),
+    })
+    .map(make("leavingStarted")),
+  fc.record({ node, id: fc.constantFrom("l1", "l2"), cancelled: fc.boolean() }).map(make("leavingEnded")),
+  fc.record({ deadlineSeconds: fc.constantFrom(0, 1, 300) }).map(make("shutdownDrainSet")),
   fc
     .record({
       node,

@@ -69,6 +69,8 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "node.key-trusted": "An operator accepted its new stream key.",
     "node.put-out": "Its host was marked as stolen, and the cluster accepts nothing from it.",
     "node.removed": "It was removed from the cluster.",
+    "node.leaving": "Its host shuts down, or has been given notice; the message says how much time is left.",
+    "node.back": "A leaving node is back after its boot, or its notice was cancelled.",
     "drain.started": "A drain or an evacuation of the node began.",
     "drain.ended": "It ended; the message has the outcome.",
     "return.started": "The containers of an evacuated node began to move back.",
@@ -162,6 +164,9 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "failover.off": "They stay where they are.",
     "verify-moves.on": "Moves and checkpoints are verified by default.",
     "verify-moves.off": "They are not verified by default.",
+    "drain-on-shutdown.on":
+      "A host that shuts down moves or saves its containers first; the message has the deadline.",
+    "drain-on-shutdown.off": "Its containers end with it.",
     "direct-moves.on": "The hosts of a move send to each other directly.",
     "direct-moves.off": "They send through NATS.",
   },

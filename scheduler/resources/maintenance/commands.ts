@@ -9,6 +9,7 @@ import type {
 import { abortMigrationOf } from "../migrations/commands.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { settleEvacuees } from "../../state/evacuation.ts";
+import { describeLeaving } from "../../state/leaving.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 
 /** Returns the reason for which a move is aborted when its target begins to be drained. */
@@ -18,6 +19,7 @@ export const drainAbortReason = (node: string): string => `node ${node} is being
 export const drainCheck = ({ state }: Cluster, name: string): Outcome => {
   const node = state.nodes[name];
   if (node === undefined) return noSuchNode(name);
+  if (node.leaving !== undefined) return reject("refused", describeLeaving(name, node.leaving));
   if (node.drain?.outcome === "") return reject("refused", `node ${name} is being drained already`);
   if (node.return?.outcome === "")
     return reject(
@@ -84,6 +86,7 @@ export const drainEnded = (cluster: Cluster, ended: DrainEnded, { atMs }: ApplyC
 export const returnCheck = ({ state }: Cluster, name: string): Outcome => {
   const node = state.nodes[name];
   if (node === undefined) return noSuchNode(name);
+  if (node.leaving !== undefined) return reject("refused", describeLeaving(name, node.leaving));
   if (node.drain?.outcome === "")
     return reject(
       "refused",

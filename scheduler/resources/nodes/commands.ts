@@ -151,6 +151,11 @@ export const nodeSchedulableSet = (
 ): Outcome => {
   const node = cluster.state.nodes[set.node];
   if (node === undefined) return noSuchNode(set.node);
+  if (node.leaving !== undefined) {
+    // The node takes no containers for now in any case, so this decides what it does when it is back.
+    node.leaving.staysCordoned = !set.schedulable;
+    return undefined;
+  }
   node.schedulable = set.schedulable;
   cluster.altered.add(set.node);
   // Without this node, another place may be the one with the fewest containers of a service.
@@ -195,6 +200,7 @@ export const nodeRemoved = (
   });
   index.draining.delete(name);
   index.returning.delete(name);
+  index.goingDown.delete(name);
   touchPeers(cluster, name);
   return undefined;
 };

@@ -34,6 +34,8 @@ export const events: Events = {
     return [event("node.lost", node, reason), ...stalled];
   },
   nodeSchedulableSet({ node, schedulable }, { state }) {
+    if (state.nodes[node]?.leaving !== undefined)
+      return event(schedulable ? "node.uncordoned" : "node.cordoned", node, "from when it is back");
     const drained = schedulable && state.nodes[node]?.drain?.outcome === "";
     return [
       event(schedulable ? "node.uncordoned" : "node.cordoned", node),

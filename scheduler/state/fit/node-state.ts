@@ -1,6 +1,7 @@
 /** Placement filter for the state of a node. */
 
 import { NodeState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
+import { describeLeaving, leavingWord } from "../leaving.ts";
 import type { Filter, Obstacle } from "./filter.ts";
 
 /** Returns undefined when the node takes new containers. */
@@ -14,6 +15,8 @@ export const nodeStateObstacle = (name: string, node: Node): Obstacle | undefine
   if (node.state === NodeState.LOST)
     return refused(`node ${name} is lost: ${node.stateReason || "it does not report"}`, "lost");
   if (node.schedulable) return undefined;
+  if (node.leaving !== undefined)
+    return refused(describeLeaving(name, node.leaving), leavingWord(node.leaving));
   return node.drain?.outcome === ""
     ? refused(`node ${name} is being drained`, "being drained")
     : refused(

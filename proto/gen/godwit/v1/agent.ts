@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { CheckpointOrder, CheckpointReport, KeptCheckpoint, RestoreOrder } from "./checkpoint.ts";
+import { LeavingReport, LeavingTerms } from "./leaving.ts";
 import {
   AllocationState,
   allocationStateFromJSON,
@@ -395,7 +396,15 @@ export interface Report {
     | TranslatedConnections
     | undefined;
   /** When the host's certificate expires, or its copy of the authority's if that is earlier. Absent: it has none. */
-  certificateExpiresAtMs?: number | undefined;
+  certificateExpiresAtMs?:
+    | number
+    | undefined;
+  /** Present while the host shuts down, or knows of its notice. */
+  leaving?:
+    | LeavingReport
+    | undefined;
+  /** The host has booted a few minutes ago, after it had saved its containers. */
+  hasJustBooted?: boolean | undefined;
 }
 
 /**
@@ -586,7 +595,15 @@ export interface ReportReply {
     | undefined;
   /** The leader sends the directory. Earlier ones do not. */
   hasDirectory: boolean;
-  volumeFates?: VolumeFates | undefined;
+  volumeFates?:
+    | VolumeFates
+    | undefined;
+  /** Present while the log says that the node is leaving. */
+  leaving?:
+    | LeavingTerms
+    | undefined;
+  /** See ShutdownDrainSet. */
+  shutdownDeadlineSeconds?: number | undefined;
 }
 
 /**
@@ -983,6 +1000,8 @@ function createBaseReport(): Report {
     entryId: undefined,
     translated: undefined,
     certificateExpiresAtMs: undefined,
+    leaving: undefined,
+    hasJustBooted: undefined,
   };
 }
 
@@ -1093,6 +1112,12 @@ export const Report: MessageFns<Report> = {
     }
     if (message.certificateExpiresAtMs !== undefined) {
       writer.uint32(12800).uint64(message.certificateExpiresAtMs);
+    }
+    if (message.leaving !== undefined) {
+      LeavingReport.encode(message.leaving, writer.uint32(22402).fork()).join();
+    }
+    if (message.hasJustBooted !== undefined) {
+      writer.uint32(22408).bool(message.hasJustBooted);
     }
     return writer;
   },
@@ -1392,6 +1417,22 @@ export const Report: MessageFns<Report> = {
             message.certificateExpiresAtMs = longToNumber(reader.uint64());
             continue;
           }
+          case 2800: {
+            if (tag !== 22402) {
+              break;
+            }
+
+            message.leaving = LeavingReport.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2801: {
+            if (tag !== 22408) {
+              break;
+            }
+
+            message.hasJustBooted = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1520,6 +1561,12 @@ export const Report: MessageFns<Report> = {
         : isSet(object.certificate_expires_at_ms)
         ? globalThis.Number(object.certificate_expires_at_ms)
         : undefined,
+      leaving: isSet(object.leaving) ? LeavingReport.fromJSON(object.leaving) : undefined,
+      hasJustBooted: isSet(object.hasJustBooted)
+        ? globalThis.Boolean(object.hasJustBooted)
+        : isSet(object.has_just_booted)
+        ? globalThis.Boolean(object.has_just_booted)
+        : undefined,
     };
   },
 
@@ -1627,6 +1674,12 @@ export const Report: MessageFns<Report> = {
     if (message.certificateExpiresAtMs !== undefined) {
       obj.certificateExpiresAtMs = Math.round(message.certificateExpiresAtMs);
     }
+    if (message.leaving !== undefined) {
+      obj.leaving = LeavingReport.toJSON(message.leaving);
+    }
+    if (message.hasJustBooted !== undefined) {
+      obj.hasJustBooted = message.hasJustBooted;
+    }
     return obj;
   },
 
@@ -1675,6 +1728,10 @@ export const Report: MessageFns<Report> = {
       ? TranslatedConnections.fromPartial(object.translated)
       : undefined;
     message.certificateExpiresAtMs = object.certificateExpiresAtMs ?? undefined;
+    message.leaving = (object.leaving !== undefined && object.leaving !== null)
+      ? LeavingReport.fromPartial(object.leaving)
+      : undefined;
+    message.hasJustBooted = object.hasJustBooted ?? undefined;
     return message;
   },
 };
@@ -3234,6 +3291,8 @@ function createBaseReportReply(): ReportReply {
     lease: undefined,
     hasDirectory: false,
     volumeFates: undefined,
+    leaving: undefined,
+    shutdownDeadlineSeconds: undefined,
   };
 }
 
@@ -3280,6 +3339,12 @@ export const ReportReply: MessageFns<ReportReply> = {
     }
     if (message.volumeFates !== undefined) {
       VolumeFates.encode(message.volumeFates, writer.uint32(4322).fork()).join();
+    }
+    if (message.leaving !== undefined) {
+      LeavingTerms.encode(message.leaving, writer.uint32(22402).fork()).join();
+    }
+    if (message.shutdownDeadlineSeconds !== undefined) {
+      writer.uint32(22408).uint32(message.shutdownDeadlineSeconds);
     }
     return writer;
   },
@@ -3409,6 +3474,22 @@ export const ReportReply: MessageFns<ReportReply> = {
             message.volumeFates = VolumeFates.decode(reader, reader.uint32());
             continue;
           }
+          case 2800: {
+            if (tag !== 22402) {
+              break;
+            }
+
+            message.leaving = LeavingTerms.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2801: {
+            if (tag !== 22408) {
+              break;
+            }
+
+            message.shutdownDeadlineSeconds = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3469,6 +3550,12 @@ export const ReportReply: MessageFns<ReportReply> = {
         : isSet(object.volume_fates)
         ? VolumeFates.fromJSON(object.volume_fates)
         : undefined,
+      leaving: isSet(object.leaving) ? LeavingTerms.fromJSON(object.leaving) : undefined,
+      shutdownDeadlineSeconds: isSet(object.shutdownDeadlineSeconds)
+        ? globalThis.Number(object.shutdownDeadlineSeconds)
+        : isSet(object.shutdown_deadline_seconds)
+        ? globalThis.Number(object.shutdown_deadline_seconds)
+        : undefined,
     };
   },
 
@@ -3516,6 +3603,12 @@ export const ReportReply: MessageFns<ReportReply> = {
     if (message.volumeFates !== undefined) {
       obj.volumeFates = VolumeFates.toJSON(message.volumeFates);
     }
+    if (message.leaving !== undefined) {
+      obj.leaving = LeavingTerms.toJSON(message.leaving);
+    }
+    if (message.shutdownDeadlineSeconds !== undefined) {
+      obj.shutdownDeadlineSeconds = Math.round(message.shutdownDeadlineSeconds);
+    }
     return obj;
   },
 
@@ -3544,6 +3637,10 @@ export const ReportReply: MessageFns<ReportReply> = {
     message.volumeFates = (object.volumeFates !== undefined && object.volumeFates !== null)
       ? VolumeFates.fromPartial(object.volumeFates)
       : undefined;
+    message.leaving = (object.leaving !== undefined && object.leaving !== null)
+      ? LeavingTerms.fromPartial(object.leaving)
+      : undefined;
+    message.shutdownDeadlineSeconds = object.shutdownDeadlineSeconds ?? undefined;
     return message;
   },
 };

@@ -43,6 +43,7 @@ import {
   JobSuspended,
   ServiceCleared,
 } from "./job.ts";
+import { Leaving, LeavingEnded, LeavingStarted, ShutdownDrainSet } from "./leaving.ts";
 import { HostAdmitted, HostInvited } from "./membership.ts";
 import {
   Addresses,
@@ -522,6 +523,9 @@ export interface Command {
     | { $case: "migrationReturned"; value: MigrationReturned }
     | { $case: "returnStarted"; value: ReturnStarted }
     | { $case: "returnEnded"; value: ReturnEnded }
+    | { $case: "leavingStarted"; value: LeavingStarted }
+    | { $case: "leavingEnded"; value: LeavingEnded }
+    | { $case: "shutdownDrainSet"; value: ShutdownDrainSet }
     | { $case: "nodeKeyTrusted"; value: NodeKeyTrusted }
     | { $case: "servicesApplied"; value: ServicesApplied }
     | { $case: "serviceScaled"; value: ServiceScaled }
@@ -1362,6 +1366,10 @@ export interface State {
   directMoves?:
     | boolean
     | undefined;
+  /** See ShutdownDrainSet. Absent: never set, which means off. */
+  shutdownDeadlineSeconds?:
+    | number
+    | undefined;
   /**
    * An image that has lost its name stays under its digest until an ImageRemoved, because the log does not know which
    * kept files need it. The first command with this field turns that on.
@@ -1582,6 +1590,7 @@ export interface Node {
   /** Containers that were evacuated from this node and have not come back, in the order in which they left. */
   evacuees?: Evacuees | undefined;
   return?: NodeReturn | undefined;
+  leaving?: Leaving | undefined;
   labels: { [key: string]: string };
   standstills?:
     | Standstills
@@ -2144,6 +2153,15 @@ export const Command: MessageFns<Command> = {
       case "returnEnded":
         ReturnEnded.encode(message.command.value, writer.uint32(1050).fork()).join();
         break;
+      case "leavingStarted":
+        LeavingStarted.encode(message.command.value, writer.uint32(22402).fork()).join();
+        break;
+      case "leavingEnded":
+        LeavingEnded.encode(message.command.value, writer.uint32(22410).fork()).join();
+        break;
+      case "shutdownDrainSet":
+        ShutdownDrainSet.encode(message.command.value, writer.uint32(22418).fork()).join();
+        break;
       case "nodeKeyTrusted":
         NodeKeyTrusted.encode(message.command.value, writer.uint32(242).fork()).join();
         break;
@@ -2639,6 +2657,30 @@ export const Command: MessageFns<Command> = {
             }
 
             message.command = { $case: "returnEnded", value: ReturnEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2800: {
+            if (tag !== 22402) {
+              break;
+            }
+
+            message.command = { $case: "leavingStarted", value: LeavingStarted.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2801: {
+            if (tag !== 22410) {
+              break;
+            }
+
+            message.command = { $case: "leavingEnded", value: LeavingEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2802: {
+            if (tag !== 22418) {
+              break;
+            }
+
+            message.command = { $case: "shutdownDrainSet", value: ShutdownDrainSet.decode(reader, reader.uint32()) };
             continue;
           }
           case 30: {
@@ -3527,6 +3569,18 @@ export const Command: MessageFns<Command> = {
         ? { $case: "returnEnded", value: ReturnEnded.fromJSON(object.returnEnded) }
         : isSet(object.return_ended)
         ? { $case: "returnEnded", value: ReturnEnded.fromJSON(object.return_ended) }
+        : isSet(object.leavingStarted)
+        ? { $case: "leavingStarted", value: LeavingStarted.fromJSON(object.leavingStarted) }
+        : isSet(object.leaving_started)
+        ? { $case: "leavingStarted", value: LeavingStarted.fromJSON(object.leaving_started) }
+        : isSet(object.leavingEnded)
+        ? { $case: "leavingEnded", value: LeavingEnded.fromJSON(object.leavingEnded) }
+        : isSet(object.leaving_ended)
+        ? { $case: "leavingEnded", value: LeavingEnded.fromJSON(object.leaving_ended) }
+        : isSet(object.shutdownDrainSet)
+        ? { $case: "shutdownDrainSet", value: ShutdownDrainSet.fromJSON(object.shutdownDrainSet) }
+        : isSet(object.shutdown_drain_set)
+        ? { $case: "shutdownDrainSet", value: ShutdownDrainSet.fromJSON(object.shutdown_drain_set) }
         : isSet(object.nodeKeyTrusted)
         ? { $case: "nodeKeyTrusted", value: NodeKeyTrusted.fromJSON(object.nodeKeyTrusted) }
         : isSet(object.node_key_trusted)
@@ -3955,6 +4009,12 @@ export const Command: MessageFns<Command> = {
       obj.returnStarted = ReturnStarted.toJSON(message.command.value);
     } else if (message.command?.$case === "returnEnded") {
       obj.returnEnded = ReturnEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "leavingStarted") {
+      obj.leavingStarted = LeavingStarted.toJSON(message.command.value);
+    } else if (message.command?.$case === "leavingEnded") {
+      obj.leavingEnded = LeavingEnded.toJSON(message.command.value);
+    } else if (message.command?.$case === "shutdownDrainSet") {
+      obj.shutdownDrainSet = ShutdownDrainSet.toJSON(message.command.value);
     } else if (message.command?.$case === "nodeKeyTrusted") {
       obj.nodeKeyTrusted = NodeKeyTrusted.toJSON(message.command.value);
     } else if (message.command?.$case === "servicesApplied") {
@@ -4305,6 +4365,24 @@ export const Command: MessageFns<Command> = {
       case "returnEnded": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "returnEnded", value: ReturnEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "leavingStarted": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "leavingStarted", value: LeavingStarted.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "leavingEnded": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "leavingEnded", value: LeavingEnded.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "shutdownDrainSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "shutdownDrainSet", value: ShutdownDrainSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -13255,6 +13333,7 @@ function createBaseState(): State {
     earlierSecrets: {},
     verifyMoves: undefined,
     directMoves: undefined,
+    shutdownDeadlineSeconds: undefined,
     backupHealth: undefined,
     keepsImages: undefined,
     definitions: undefined,
@@ -13382,6 +13461,9 @@ export const State: MessageFns<State> = {
     }
     if (message.directMoves !== undefined) {
       writer.uint32(4960).bool(message.directMoves);
+    }
+    if (message.shutdownDeadlineSeconds !== undefined) {
+      writer.uint32(22400).uint32(message.shutdownDeadlineSeconds);
     }
     if (message.backupHealth !== undefined) {
       BackupHealth.encode(message.backupHealth, writer.uint32(4002).fork()).join();
@@ -13783,6 +13865,14 @@ export const State: MessageFns<State> = {
             }
 
             message.directMoves = reader.bool();
+            continue;
+          }
+          case 2800: {
+            if (tag !== 22400) {
+              break;
+            }
+
+            message.shutdownDeadlineSeconds = reader.uint32();
             continue;
           }
           case 500: {
@@ -14228,6 +14318,11 @@ export const State: MessageFns<State> = {
         : isSet(object.direct_moves)
         ? globalThis.Boolean(object.direct_moves)
         : undefined,
+      shutdownDeadlineSeconds: isSet(object.shutdownDeadlineSeconds)
+        ? globalThis.Number(object.shutdownDeadlineSeconds)
+        : isSet(object.shutdown_deadline_seconds)
+        ? globalThis.Number(object.shutdown_deadline_seconds)
+        : undefined,
       backupHealth: isSet(object.backupHealth)
         ? BackupHealth.fromJSON(object.backupHealth)
         : isSet(object.backup_health)
@@ -14482,6 +14577,9 @@ export const State: MessageFns<State> = {
     if (message.directMoves !== undefined) {
       obj.directMoves = message.directMoves;
     }
+    if (message.shutdownDeadlineSeconds !== undefined) {
+      obj.shutdownDeadlineSeconds = Math.round(message.shutdownDeadlineSeconds);
+    }
     if (message.backupHealth !== undefined) {
       obj.backupHealth = BackupHealth.toJSON(message.backupHealth);
     }
@@ -14703,6 +14801,7 @@ export const State: MessageFns<State> = {
     );
     message.verifyMoves = object.verifyMoves ?? undefined;
     message.directMoves = object.directMoves ?? undefined;
+    message.shutdownDeadlineSeconds = object.shutdownDeadlineSeconds ?? undefined;
     message.backupHealth = (object.backupHealth !== undefined && object.backupHealth !== null)
       ? BackupHealth.fromPartial(object.backupHealth)
       : undefined;
@@ -17414,6 +17513,7 @@ function createBaseNode(): Node {
     fenced: false,
     evacuees: undefined,
     return: undefined,
+    leaving: undefined,
     labels: {},
     standstills: undefined,
     zone: undefined,
@@ -17457,6 +17557,9 @@ export const Node: MessageFns<Node> = {
     }
     if (message.return !== undefined) {
       NodeReturn.encode(message.return, writer.uint32(1050).fork()).join();
+    }
+    if (message.leaving !== undefined) {
+      Leaving.encode(message.leaving, writer.uint32(22402).fork()).join();
     }
     globalThis.Object.entries(message.labels).forEach(([key, value]: [string, string]) => {
       Node_LabelsEntry.encode({ key: key as any, value }, writer.uint32(882).fork()).join();
@@ -17579,6 +17682,14 @@ export const Node: MessageFns<Node> = {
             message.return = NodeReturn.decode(reader, reader.uint32());
             continue;
           }
+          case 2800: {
+            if (tag !== 22402) {
+              break;
+            }
+
+            message.leaving = Leaving.decode(reader, reader.uint32());
+            continue;
+          }
           case 110: {
             if (tag !== 882) {
               break;
@@ -17644,6 +17755,7 @@ export const Node: MessageFns<Node> = {
       fenced: isSet(object.fenced) ? globalThis.Boolean(object.fenced) : false,
       evacuees: isSet(object.evacuees) ? Evacuees.fromJSON(object.evacuees) : undefined,
       return: isSet(object.return) ? NodeReturn.fromJSON(object.return) : undefined,
+      leaving: isSet(object.leaving) ? Leaving.fromJSON(object.leaving) : undefined,
       labels: isObject(object.labels)
         ? (globalThis.Object.entries(object.labels) as [string, any][]).reduce(
           (acc: { [key: string]: string }, [key, value]: [string, any]) => {
@@ -17701,6 +17813,9 @@ export const Node: MessageFns<Node> = {
     if (message.return !== undefined) {
       obj.return = NodeReturn.toJSON(message.return);
     }
+    if (message.leaving !== undefined) {
+      obj.leaving = Leaving.toJSON(message.leaving);
+    }
     if (message.labels) {
       const entries = globalThis.Object.entries(message.labels) as [string, string][];
       if (entries.length > 0) {
@@ -17739,6 +17854,9 @@ export const Node: MessageFns<Node> = {
       : undefined;
     message.return = (object.return !== undefined && object.return !== null)
       ? NodeReturn.fromPartial(object.return)
+      : undefined;
+    message.leaving = (object.leaving !== undefined && object.leaving !== null)
+      ? Leaving.fromPartial(object.leaving)
       : undefined;
     message.labels = (globalThis.Object.entries(object.labels ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {

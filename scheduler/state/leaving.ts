@@ -1,0 +1,19 @@
+/** Describes nodes whose hosts are about to go down. Pure. */
+
+import { type Leaving, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
+
+export const isShuttingDown = ({ shutdown }: Pick<Leaving, "shutdown">): boolean =>
+  shutdown !== ShutdownKind.UNSPECIFIED;
+
+export const leavingWord = ({ shutdown }: Pick<Leaving, "shutdown">): string =>
+  shutdown === ShutdownKind.REBOOT
+    ? "rebooting"
+    : shutdown === ShutdownKind.POWEROFF
+      ? "shut down"
+      : "leaving";
+
+/** Says why the node takes no containers, and when that ends. */
+export const describeLeaving = (name: string, leaving: Leaving): string =>
+  `node ${name} is ${leavingWord(leaving)}: that ends when its host has booted again${
+    isShuttingDown(leaving) ? "" : `, or with "godwit node leaving --cancel ${name}"`
+  }`;
