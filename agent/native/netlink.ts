@@ -5,10 +5,14 @@
 
 import { closeSync } from "node:fs";
 
+import koffi from "koffi";
+
 import { GodwitError } from "../../shared/error.ts";
 import { macBytes } from "../model/addresses.ts";
 import { acknowledgement, attribute, message, NLM_F_ACK } from "./netlink-message.ts";
 import { openNetlink, openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
+
+const if_nametoindex = koffi.load("libc.so.6").func("uint32_t if_nametoindex(const char *name)");
 
 const NETLINK_ROUTE = 0;
 const RTM_SETLINK = 19;
@@ -28,6 +32,13 @@ export interface LinkChange {
   readonly mtu?: number;
   /** Flags to turn on (netdevice(7)). The others stay as they are. */
   readonly flags?: number;
+}
+
+/** Returns the number of an interface in this thread's network namespace. */
+export function interfaceIndexOf(name: string): number {
+  const index = Number(if_nametoindex(name));
+  if (index === 0) throw new GodwitError("internal", `the network link ${name} does not exist`);
+  return index;
 }
 
 /** An rtnetlink socket. It stays in the network namespace in which it was created. */

@@ -17,6 +17,7 @@ import {
   SOCK_RAW,
   SOL_SOCKET,
   TCP_ACK,
+  TCP_SYN,
 } from "../../shared/linux/kernel-constants.ts";
 
 const libc = koffi.load("libc.so.6");
@@ -94,7 +95,11 @@ const TCP_FLAGS_AT = 47;
 /** The same two for IPv6 without extension headers. */
 const NEXT_HEADER_AT = 20;
 const TCP6_FLAGS_AT = 67;
-const TCP_SYN = 0x02;
+const TCP_PUSH = 0x08;
+const IPPROTO_IGMP = 2;
+const IPPROTO_ICMPV6 = 58;
+const ICMPV6_TYPE_AT = 54;
+const ICMPV6_ECHO_REQUEST = 128;
 
 /** A condition for a field of the frame: it must have this value or, with `isNot`, must not have it. */
 interface Condition {
@@ -117,6 +122,21 @@ const IPV6: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IP
 const byteIs = (at: number, value: number): Condition => ({ load: LOAD_BYTE, at, value });
 const isSyn = (at: number): Condition => ({ load: LOAD_BYTE, at, mask: TCP_SYN | TCP_ACK, value: TCP_SYN });
 
+const byteIsNot = (at: number, value: number): Condition => ({ ...byteIs(at, value), isNot: true });
+/** The last segment of each write has the flag PSH. Acknowledgements and keepalive probes do not. */
+const isSynOrPush = (at: number): Condition => ({ ...byteIsNot(at, 0), mask: TCP_SYN | TCP_PUSH });
+const INCOMING: Condition = { load: LOAD_WORD, at: WAY, value: OUTGOING, isNot: true };
+
+/** A program has sent these frames. A kernel sends the others by itself. */
+const WORK: readonly (readonly Condition[])[] = [
+  [IPV4, byteIs(PROTOCOL_AT, IPPROTO_TCP), isSynOrPush(TCP_FLAGS_AT)],
+  [IPV4, byteIsNot(PROTOCOL_AT, IPPROTO_TCP), byteIsNot(PROTOCOL_AT, IPPROTO_IGMP)],
+  [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_TCP), isSynOrPush(TCP6_FLAGS_AT)],
+  [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_ICMPV6), byteIs(ICMPV6_TYPE_AT, ICMPV6_ECHO_REQUEST)],
+  // The header 0 precedes reports of multicast groups.
+  [IPV6, ...[0, IPPROTO_TCP, IPPROTO_ICMPV6].map((header) => byteIsNot(NEXT_HEADER_AT, header))],
+];
+
 /** A frame is captured if it meets all conditions of one list. */
 const ALTERNATIVES: Record<Heard, readonly (readonly Condition[])[]> = {
   all: [[]],
@@ -128,7 +148,7 @@ const ALTERNATIVES: Record<Heard, readonly (readonly Condition[])[]> = {
     [IPV4, byteIs(PROTOCOL_AT, IPPROTO_TCP), isSyn(TCP_FLAGS_AT)],
     [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_TCP), isSyn(TCP6_FLAGS_AT)],
   ],
-  incoming: [[{ load: LOAD_WORD, at: WAY, value: OUTGOING, isNot: true }]],
+  incoming: [[INCOMING]],
 };
 
 /** Accepts a frame that meets all conditions. For any other, it goes on with the instruction after its last. */
@@ -156,12 +176,20 @@ export const isFrameFor = (mac: Buffer, frame: Buffer): boolean =>
   (frame.readUInt8(0) & FIRST_BYTE_MASK) === mac.readUInt8(0) &&
   (frame.readUInt32BE(2) & TAIL_MASK) === (mac.readUInt32BE(2) & TAIL_MASK);
 
+const addressedTo = (mac: Buffer): Condition[] => [
+  { load: LOAD_WORD, at: 2, mask: TAIL_MASK, value: mac.readUInt32BE(2) & TAIL_MASK },
+  { load: LOAD_BYTE, at: 0, mask: FIRST_BYTE_MASK, value: mac.readUInt8(0) },
+];
+
+/** All sockets read into this buffer, because a host with many sleepers has hundreds of them. */
+const received = Buffer.alloc(FRAME_BYTES);
+
 /** Captures frames of one interface, from the first call of `hear` on, and keeps them until they are taken. */
 export class PacketSocket implements Disposable {
   readonly #descriptor: number;
   readonly #interface: Buffer;
-  readonly #buffer = Buffer.alloc(FRAME_BYTES);
   readonly #from = Buffer.alloc(ADDRESS_BYTES);
+  #poll: ReturnType<typeof koffi.node.poll> | undefined;
 
   private constructor(descriptor: number, interfaceIndex: number) {
     this.#descriptor = descriptor;
@@ -190,16 +218,33 @@ export class PacketSocket implements Disposable {
    * @param mac The address, 6 bytes.
    */
   hear(mac: Buffer, what: Heard = "all"): void {
-    const isOurs: Condition[] = [
-      { load: LOAD_WORD, at: 2, mask: TAIL_MASK, value: mac.readUInt32BE(2) & TAIL_MASK },
-      { load: LOAD_BYTE, at: 0, mask: FIRST_BYTE_MASK, value: mac.readUInt8(0) },
-    ];
-    this.#filter([...ALTERNATIVES[what].flatMap((one) => acceptIf([...isOurs, ...one])), [RETURN, 0, 0, 0]]);
+    this.#accept(ALTERNATIVES[what].map((one) => [...addressedTo(mac), ...one]));
+  }
+
+  /** At the host's end of a container's link, captures what its programs send, and what others send to it alone. */
+  hearWork(mac: Buffer): void {
+    this.#accept([[INCOMING], addressedTo(mac)].flatMap((way) => WORK.map((one) => [...way, ...one])));
+  }
+
+  #accept(alternatives: readonly (readonly Condition[])[]): void {
+    this.#filter([...alternatives.flatMap(acceptIf), [RETURN, 0, 0, 0]]);
+  }
+
+  /** Calls `readable` from the event loop whenever there is a frame to take. This takes no thread. */
+  watch(readable: () => void): void {
+    this.unwatch();
+    this.#poll = koffi.node.poll(this.#descriptor, { readable: true }, readable);
+    this.#poll.unref();
+  }
+
+  unwatch(): void {
+    this.#poll?.close();
+    this.#poll = undefined;
   }
 
   /** Stops capturing. Frames captured before can still be taken. */
   hearNothing(): void {
-    this.#filter([[RETURN, 0, 0, 0]]);
+    this.#accept([]);
   }
 
   /** Sends a frame on the socket's own interface. Returns whether the interface was up. */
@@ -210,10 +255,10 @@ export class PacketSocket implements Disposable {
     throw failed("sendto(AF_PACKET)");
   }
 
-  /** Returns all frames captured so far. */
-  take(): HeardPacket[] {
+  /** Returns the frames captured so far, or the first `most` of them. */
+  take(most = Infinity): HeardPacket[] {
     const heard: HeardPacket[] = [];
-    for (let frame = this.#next(); frame !== undefined; frame = this.#next())
+    for (let frame; heard.length < most && (frame = this.#next()) !== undefined;)
       if (frame.byteLength > 0)
         heard.push({
           packet: Buffer.from(frame),
@@ -237,15 +282,15 @@ export class PacketSocket implements Disposable {
   #next(): Buffer | undefined {
     const flags = MSG_DONTWAIT | MSG_TRUNC;
     const bytes = Number(
-      recvfrom(this.#descriptor, this.#buffer, FRAME_BYTES, flags, this.#from, [ADDRESS_BYTES]),
+      recvfrom(this.#descriptor, received, FRAME_BYTES, flags, this.#from, [ADDRESS_BYTES]),
     );
-    if (bytes >= 0) return this.#buffer.subarray(0, bytes <= FRAME_BYTES ? bytes : 0);
+    if (bytes >= 0) return received.subarray(0, bytes <= FRAME_BYTES ? bytes : 0);
     const errno = koffi.errno();
     if (errno === constants.errno.EAGAIN) return undefined;
     // EINVAL: the frame is of a kind that the header cannot describe. ENETDOWN: reported once after the
     // interface was down for a moment.
     if (errno === constants.errno.EINVAL || errno === constants.errno.ENETDOWN)
-      return this.#buffer.subarray(0, 0);
+      return received.subarray(0, 0);
     throw failed("recvfrom(AF_PACKET)");
   }
 
@@ -275,6 +320,7 @@ export class PacketSocket implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.unwatch();
     // Close on another thread: it takes the kernel some tens of milliseconds, until no CPU uses the socket
     // any more.
     close(this.#descriptor);

@@ -30,7 +30,8 @@ export const ETHERTYPE_IPV4 = 0x0800;
 export const ETHERTYPE_IPV6 = 0x86dd;
 export const IPPROTO_TCP = 6;
 export const IPPROTO_UDP = 17;
-/** Flag in a TCP header. */
+/** Flags in a TCP header. */
+export const TCP_SYN = 0x02;
 export const TCP_ACK = 0x10;
 
 /** With this flag, open(2) only names a file, and does not call its file system or driver. */

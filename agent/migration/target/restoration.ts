@@ -22,7 +22,7 @@ import { isGuest } from "../../model/guest.ts";
 import { userOf } from "../../runtime/container/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { restoreFlows } from "../../runtime/network/moving-flows.ts";
-import type { PacketHold } from "../../runtime/network/packet-hold.ts";
+import type { Hold } from "../../runtime/network/packet-hold.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
 import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
 import { restoreSocketSettings } from "../../criu/settings/socket-settings.ts";
@@ -48,8 +48,8 @@ export interface RestoreOptions {
   readonly isMounted?: boolean;
   /** Waits until the containers that move with this one have verified their files, which a restore may change. */
   readonly meetGroup?: () => Promise<void> | undefined;
-  /** Packets that were sent to the container while it was frozen. */
-  readonly hold?: PacketHold;
+  /** Packets that were sent to the container while it was frozen or asleep. */
+  readonly hold?: Hold;
   /** Resolves when the pager is ready. */
   readonly filling?: Promise<void>;
   /** Aborts when the pager has died. */

@@ -44,7 +44,7 @@ export class RestorePlace implements AsyncDisposable {
     const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
     const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
     await runtime.plug(record);
-    await holdClosings(runtime.attachment);
+    if (!runtime.sleeper.isListening) await holdClosings(runtime.attachment);
     // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
     runtime.cgroup.liftLimits();
     // If this host cannot set these, the move must fail before the switch.

@@ -82,7 +82,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using preparation = tellOfImages(progress, host.images);
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
-  using hold = await (await runtime.plug(record)).openHold(record.address);
+  using hold = (await runtime.plug(record)).openHold(record.address);
   using volumes = await receiveVolumes({ host, record, order }, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();

@@ -27,6 +27,8 @@ export interface ContainerPaths {
   readonly outputNames: string;
   /** File with its boot id; see boot-id.ts. */
   readonly bootId: string;
+  /** File with the TCP connections of a sleeper; see ../network/sleeper-connections.ts. */
+  readonly sleeperConnections: string;
   readonly data: string;
   /** These two paths change when the container gets a disk quota. The folders stay empty if it has a volume at "/". */
   readonly upper: string;
@@ -68,6 +70,7 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     log: `${dir}/log`,
     outputNames: `${dir}/output-pipes.json`,
     bootId: `${dir}/boot-id`,
+    sleeperConnections: `${dir}/sleeper-connections.json`,
     data,
     get upper() {
       return `${layerParentIn(data)}/upper`;

@@ -47,6 +47,9 @@ import {
 } from "./memory-mounts.ts";
 import { fillEtc, takeOverEtc } from "./etc-files.ts";
 import { NetworkPlug } from "../network/plug.ts";
+import { noteConnections } from "../network/sleeper-connections.ts";
+import { SleeperLink } from "../network/sleeper-link.ts";
+import { TrafficWatch } from "../network/traffic-watch.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { findPipe, type OutputNames, readOutputNames, writeOutputNames } from "./output-names.ts";
 import { OutputPipes } from "./output-pipes.ts";
@@ -67,6 +70,7 @@ export class ContainerRuntime {
   readonly cgroup: ContainerCgroup;
   readonly disk: QuotaDisk;
   readonly storage: ContainerStorage;
+  readonly sleeper: SleeperLink;
   readonly #host: RuntimeHost;
   /**
    * Reading ends of the output pipes. The container's writes succeed as long as one reader is open: the
@@ -82,7 +86,9 @@ export class ContainerRuntime {
     this.paths = containerPaths(host.config, id);
     this.attachment = attachmentOf(id);
     this.cgroup = host.cgroups.container(this.paths.cgroup);
-    this.disk = new QuotaDisk(this.paths.data, host.logger.child({ container: id }));
+    const logger = host.logger.child({ container: id });
+    this.disk = new QuotaDisk(this.paths.data, logger);
+    this.sleeper = new SleeperLink(this.attachment, this.paths.sleeperConnections, logger);
     this.storage = new ContainerStorage(host.config, this.paths);
   }
 
@@ -112,6 +118,7 @@ export class ContainerRuntime {
     await this.#host.images.ensure(record.image, signal);
     this.#isAbandoned = false;
     await this.tearDown();
+    this.sleeper.forget();
     await this.makeFolders();
     await this.prepareLayer(record, signal);
     await makeMemoryMounts(spec, this.paths);
@@ -165,7 +172,7 @@ export class ContainerRuntime {
     await prepareProvidedMounts(record.spec, this);
     expectBootId(record.spec, this.paths);
     await prepareVolumeFolders(this.#host, { spec: record.spec, paths: this.paths });
-    await this.prepareNetwork(record);
+    if (!this.sleeper.isListening) await this.prepareNetwork(record);
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
     const spec = placeholderOf(record.spec, upper);
@@ -186,8 +193,7 @@ export class ContainerRuntime {
     endFilling(this.paths.lazyPages);
     await this.#detachOutput();
     // Sockets that had left TCP repair mode linger, and would conflict with a second restore.
-    this.#dropPlug();
-    await this.#host.network.detach(this.id);
+    await this.#detachNetwork();
     await unmountBelow(this.paths.rootfs);
     await this.removePlaceholder();
     await this.#host.runc.forget(this.id);
@@ -262,6 +268,7 @@ export class ContainerRuntime {
 
   async prepareNetwork(record: ContainerRecord): Promise<void> {
     this.#dropPlug();
+    this.sleeper.stopListening();
     await this.#host.network.attach(
       record,
       isGuest(record.spec) ? (name) => makeGuestNamespaces(this.paths, name) : undefined,
@@ -270,10 +277,41 @@ export class ContainerRuntime {
 
   /** Returns the container's connection to the container network. Its network namespace must exist. */
   async plug(record: ContainerRecord): Promise<NetworkPlug> {
-    this.#plug ??= await NetworkPlug.open(this.attachment, record);
-    const plug = this.#plug;
-    await plug.findLinks();
-    return plug;
+    this.#plug ??= NetworkPlug.open(this.attachment, record);
+    this.#plug.findLinks();
+    return this.#plug;
+  }
+
+  watchTraffic({ mac }: ContainerRecord): TrafficWatch {
+    return new TrafficWatch(this.attachment, mac);
+  }
+
+  /**
+   * Keeps what the network of a sleeper needs from its frozen processes, and the packets that come until it listens.
+   * Call this when the container has been saved, before its processes are killed.
+   */
+  fallAsleep(): void {
+    this.sleeper.forget();
+    this.sleeper.inherit(this.#plug?.releaseStragglers()?.asHold());
+    try {
+      noteConnections(this.paths.sleeperConnections, this.cgroup.processes());
+    } catch (error) {
+      this.#host.logger.warn(
+        { container: this.id, err: error },
+        "could not list the container's connections; their keepalive probes will wake it",
+      );
+    }
+  }
+
+  /** Puts a container that has no processes on the network as a sleeper; see `SleeperLink.listen`. */
+  listenAsleep(record: ContainerRecord, onCall: () => void): Promise<void> {
+    return this.sleeper.listen(record, onCall, () => this.prepareNetwork(record));
+  }
+
+  async #detachNetwork(): Promise<void> {
+    this.#dropPlug();
+    this.sleeper.stopListening();
+    await this.#host.network.detach(this.id);
   }
 
   #dropPlug(): void {
@@ -412,8 +450,7 @@ export class ContainerRuntime {
     if (!this.#isAbandoned) await this.cgroup.killAll();
     await this.#detachOutput();
     this.#dropSpareReaders();
-    this.#dropPlug();
-    await this.#host.network.detach(this.id);
+    await this.#detachNetwork();
     await this.storage.unmount();
     await unmountAndRemove(this.paths.staging);
     await unmountBelow(this.paths.dir);
@@ -443,6 +480,7 @@ export class ContainerRuntime {
   /** Tears the container down and removes its files too: nothing is left of it. */
   async remove(): Promise<void> {
     await this.tearDown();
+    this.sleeper.forget();
     await unmountAndRemove(this.paths.data);
     await forgetRecord(this.#host.config, this.id);
     await unmountAndRemove(this.paths.dir);

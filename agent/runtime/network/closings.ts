@@ -1,4 +1,4 @@
-/** Keeps the connections of a container open while it is being restored. */
+/** Keeps the connections of a container open while it sleeps or is being restored. */
 
 import { existsSync } from "node:fs";
 
@@ -10,6 +10,23 @@ const TABLE = "godwit-arrival";
 /** Mark of the packets with which CRIU brings a half-closed connection into its state (SOCCR_MARK). */
 const CRIU_MARK = "0xc114";
 
+/** A sleeper's interfaces are in this netdev group until it runs again. */
+export const MUTED = 0x6779;
+
+/** These chains make a muted interface drop everything but ARP, neighbour discovery and queries for multicast groups. */
+const MUTING = [
+  "  chain muted_in {",
+  "    type filter hook prerouting priority -500;",
+  "    icmpv6 type 130-136 accept",
+  `    iifgroup ${MUTED} drop`,
+  "  }",
+  // A wake may fail and be repeated, so its restored sockets must not send more than the saved ones had.
+  "  chain muted_out {",
+  "    type filter hook postrouting priority -500;",
+  `    oifgroup ${MUTED} meta l4proto tcp drop`,
+  "  }",
+];
+
 /**
  * Until a restored container runs, drops every packet from its namespace that would end a connection.
  *
@@ -17,8 +34,8 @@ const CRIU_MARK = "0xc114";
  * container's connections. They would be lost although the container can still be restored, or is resumed on its source
  * host. TCP retransmits what was dropped.
  */
-export async function holdClosings(attachment: Attachment): Promise<void> {
-  await mustRun("ip", ["netns", "exec", attachment.namespace, "nft", "-f", "-"], {
+export async function holdClosings({ namespacePath }: Attachment, asleep?: "asleep"): Promise<void> {
+  await mustRun("nsenter", [`--net=${namespacePath}`, "nft", "-f", "-"], {
     input: [
       `table inet ${TABLE} {`,
       "  chain out {",
@@ -28,6 +45,7 @@ export async function holdClosings(attachment: Attachment): Promise<void> {
       "    icmp type destination-unreachable drop",
       "    icmpv6 type destination-unreachable drop",
       "  }",
+      ...(asleep === undefined ? [] : MUTING),
       "}\n",
     ].join("\n"),
   });

@@ -11,6 +11,7 @@ import { randomInt } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 
 import { addressBytes } from "../../model/addresses.ts";
+import { checksumOf } from "../../model/frames.ts";
 import { IPPROTO_TCP, TCP_ACK } from "../../../shared/linux/kernel-constants.ts";
 import { sendPacketsFrom } from "../../native/raw-socket.ts";
 import type { ConnectionEnds } from "../../native/socket-queues.ts";
@@ -65,16 +66,9 @@ function probeFor(ends: ConnectionEnds): Buffer {
   segment.writeUInt32BE(randomInt(2 ** 32), 8);
   segment.writeUInt8((TCP_BYTES / 4) << 4, 12);
   segment.writeUInt8(TCP_ACK, 13);
-  segment.writeUInt16BE(checksum(packet), 16);
+  // TCP's checksum also covers both addresses, the protocol and the length.
+  segment.writeUInt16BE(checksumOf(packet.subarray(12), Buffer.from([0, IPPROTO_TCP, 0, TCP_BYTES])), 16);
   return packet;
-}
-
-/** Returns TCP's checksum, which covers the segment and parts of the IP header. */
-function checksum(packet: Buffer): number {
-  let sum = IPPROTO_TCP + TCP_BYTES;
-  for (let at = 12; at < packet.byteLength; at += 2) sum += packet.readUInt16BE(at);
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return ~sum & 0xffff;
 }
 
 function isConnection(value: unknown): value is ConnectionEnds {

@@ -137,7 +137,7 @@ export class EntryGateway implements Disposable {
     this.#filter.redirectDatagrams(forwards, () => [address]);
     if (this.#held?.id === entry.id) return;
 
-    using plug = await NetworkPlug.open(ATTACHMENT, { mac: MAC });
+    using plug = NetworkPlug.open(ATTACHMENT, { mac: MAC });
     if (entry.previousNode !== "")
       await this.#receive(this.#endsOf("target", entry, orders)).catch(this.#warnOfHandover);
     plug.plugIn();
@@ -165,7 +165,7 @@ export class EntryGateway implements Disposable {
 
   async #send(ends: StreamEnds): Promise<void> {
     const { streams } = this.#means;
-    using plug = await NetworkPlug.open(ATTACHMENT, { mac: MAC });
+    using plug = NetworkPlug.open(ATTACHMENT, { mac: MAC });
     await using stream = await openSender({
       streams,
       ends,

@@ -15,6 +15,14 @@ import { withoutCopies } from "./datagram-copies.ts";
 /** Limit of the packets accepted from the source, which is more than its sockets can have kept. */
 const MAX_FIRST_BYTES = 4 * HOLD_BYTES;
 
+/** Keeps packets for a container that cannot take them yet. */
+export interface Hold {
+  /** Stops holding packets. Call it when they reach the container by another way, so that it does not get them twice. */
+  end(): void;
+  /** Delivers the held packets to an interface and returns their number. */
+  deliver(interfaceIndex: number): number;
+}
+
 export interface HeldAddress {
   /** Interface number of the tunnel to the other hosts. */
   readonly tunnelIndex: number;
@@ -36,7 +44,7 @@ export interface HeldAddress {
  * For this, the other hosts are told before the switch to send the container's packets here. Nothing else
  * happens before the switch. If the container stays at its source, the source announces its address again.
  */
-export class PacketHold implements Disposable {
+export class PacketHold implements Hold, Disposable {
   readonly #socket: PacketSocket;
   readonly #mac: Buffer;
   readonly #announcements: readonly Buffer[];
@@ -84,15 +92,10 @@ export class PacketHold implements Disposable {
     this.#first.push(packet);
   }
 
-  /**
-   * Stops holding packets. Call it when they reach the container by another way, so that it does not get them
-   * twice.
-   */
   end(): void {
     this.#socket.hearNothing();
   }
 
-  /** Delivers the held packets to an interface and returns their number. */
   deliver(interfaceIndex: number): number {
     const heard = this.#socket.take();
     // Packets that this host's containers sent through the tunnel may have reached the source as well. The

@@ -1,14 +1,15 @@
 /** Connects a container to the container network and disconnects it. */
 
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
-import { RouteSocket } from "../../native/netlink.ts";
+import { interfaceIndexOf, RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
 import type { Attachment } from "./attachment.ts";
+import { MUTED } from "./closings.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
 import { dropLoopbackTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { BRIDGE, TUNNEL } from "./names.ts";
-import { PacketHold } from "./packet-hold.ts";
+import { type Hold, PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
 
 const LOOPBACK_INDEX = 1;
@@ -49,37 +50,33 @@ export class NetworkPlug implements Disposable {
     this.#plugged = plugged;
   }
 
-  static async open(attachment: Attachment, plugged: Plugged): Promise<NetworkPlug> {
+  static open(attachment: Attachment, plugged: Plugged): NetworkPlug {
     using opened = new DisposableStack();
     const host = opened.use(RouteSocket.open());
     const inside = opened.use(RouteSocket.openIn(attachment.namespacePath));
     const queues = opened.use(SocketQueues.openIn(attachment.namespacePath));
     const plug = new NetworkPlug([host, inside, queues], attachment, plugged);
-    await plug.findLinks();
+    plug.findLinks();
     opened.move();
     return plug;
   }
 
   /** Looks up the container's interface indexes, unless they are cached. They change when a deleted link is recreated. */
-  async findLinks(): Promise<void> {
-    const { hostInterface, namespace } = this.#attachment;
+  findLinks(): void {
+    const { hostInterface, namespacePath } = this.#attachment;
     if (this.#hostIndex !== 0 && this.#hostIndex === hostIndexOf(hostInterface)) return;
     const macs = [this.#plugged, ...(this.#plugged.addresses?.links ?? [])].map(({ mac }) => mac);
-    const linkOf = async (mac: string, at: number): Promise<Link> => ({
-      index: await indexOf(["-n", namespace], `eth${at}`),
-      mac,
-    });
-    [this.#hostIndex, this.#links] = await Promise.all([
-      indexOf([], hostInterface),
-      Promise.all(macs.map(linkOf)),
-    ]);
+    this.#links = withinNetwork(namespacePath, () =>
+      macs.map((mac, at) => ({ index: interfaceIndexOf(`eth${at}`), mac })),
+    );
+    this.#hostIndex = interfaceIndexOf(hostInterface);
   }
 
   /**
    * Connects the container to the container network and announces its address to all hosts. It first gets the
    * packets that were held for it here or at its source. Returns their number.
    */
-  plugIn(hold?: PacketHold): number {
+  plugIn(hold?: Hold): number {
     // Connect the link before delivering packets. Otherwise the container's answers would be lost.
     // If somebody has just deleted the bridge, the repair connects the link to the next one.
     this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.plugged });
@@ -96,6 +93,15 @@ export class NetworkPlug implements Disposable {
     return held + late;
   }
 
+  /** Connects a sleeper, which stays muted until `plugIn`, and announces its address; see sleeper-link.ts. */
+  plugInAsleep(hold?: Hold): void {
+    for (const { index } of this.#links) this.#inside.setLink(index, { group: MUTED });
+    this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.asleep });
+    this.announce();
+    hold?.end();
+    hold?.deliver(this.#hostIndex);
+  }
+
   /** Tells all hosts that the container's address is here. */
   announce(): void {
     // When the address is set again to the same value, the kernel sends a gratuitous ARP (arp_notify).
@@ -103,10 +109,10 @@ export class NetworkPlug implements Disposable {
   }
 
   /** Opens a hold for packets to a container that is on its way to this host. */
-  async openHold(address: string): Promise<PacketHold> {
+  openHold(address: string): PacketHold {
     const { addresses, mac } = this.#plugged;
     return PacketHold.open({
-      tunnelIndex: await indexOf([], TUNNEL),
+      tunnelIndex: interfaceIndexOf(TUNNEL),
       address,
       mac,
       links: addresses?.links ?? [],
@@ -121,7 +127,7 @@ export class NetworkPlug implements Disposable {
    * checkpointed
    */
   async openStragglers(resumesHere: boolean): Promise<Stragglers> {
-    const tunnelIndex = await indexOf([], TUNNEL);
+    const tunnelIndex = interfaceIndexOf(TUNNEL);
     await prepareNewcomersRule(this.#attachment);
     this.dropStragglers();
     this.#stragglers = Stragglers.open({
@@ -131,6 +137,13 @@ export class NetworkPlug implements Disposable {
       resumesHere,
     });
     return this.#stragglers;
+  }
+
+  /** Gives the stragglers to a new owner, so that they outlast this plug. */
+  releaseStragglers(): Stragglers | undefined {
+    const stragglers = this.#stragglers;
+    this.#stragglers = undefined;
+    return stragglers;
   }
 
   dropStragglers(): void {
@@ -184,9 +197,4 @@ export class NetworkPlug implements Disposable {
     this.#host[Symbol.dispose]();
     this.#inside[Symbol.dispose]();
   }
-}
-
-async function indexOf(where: readonly string[], name: string): Promise<number> {
-  const { stdout } = await mustRun("ip", [...where, "-j", "link", "show", "dev", name]);
-  return (JSON.parse(stdout) as { ifindex: number }[])[0]?.ifindex ?? 0;
 }

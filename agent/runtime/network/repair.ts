@@ -143,7 +143,7 @@ export class NetworkRepair implements Disposable {
       const netRate = record.spec.limits?.netRate;
       if (netRate) await limitNetwork(attachment, netRate);
       if (!(await this.#setUpAgain())) throw new Error("the rules for its link could not be set");
-      using plug = await NetworkPlug.open(attachment, record);
+      using plug = NetworkPlug.open(attachment, record);
       // A move may have frozen the container meanwhile; the move plugs it in itself if the container stays.
       if (readRecord(config, id)?.status.kind === "running" && isOwned(id)) plug.plugIn();
       else plug.unplug();

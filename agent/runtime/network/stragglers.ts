@@ -3,6 +3,7 @@
 import { macBytes } from "../../model/addresses.ts";
 import { HOLD_BYTES, LONGEST_HOLD_MS, PacketSocket } from "../../native/packet-socket.ts";
 import { withoutCopies } from "./datagram-copies.ts";
+import type { Hold } from "./packet-hold.ts";
 
 export interface StragglerPaths {
   /** Interface number of the host's end of the container's link. */
@@ -126,6 +127,15 @@ export class Stragglers implements Disposable {
     const late = this.#late.splice(0);
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
     return late.filter((packet) => this.#atTunnel.putOn(this.#paths.containerIndex, packet)).length;
+  }
+
+  /** Returns these packets as a hold for a container that falls asleep. Its sockets are gone, so it needs them all. */
+  asHold(): Hold & Disposable {
+    return {
+      end: () => this.#atTunnel.hearNothing(),
+      deliver: (index) => this.take().filter((packet) => this.#atTunnel.putOn(index, packet)).length,
+      [Symbol.dispose]: () => this[Symbol.dispose](),
+    };
   }
 
   [Symbol.dispose](): void {
