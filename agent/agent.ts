@@ -42,10 +42,11 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
     stack,
   );
   warnOfLacks(host);
-  const reporter = new Reporter(host, await describeNode(host), incarnation);
+  const info = await describeNode(host);
+  const reporter = new Reporter(host, info, incarnation);
   wakeReporter = reporter.wake;
   fence.changed = reporter.wake;
-  const node = new Node(host, reporter.wake);
+  const node = new Node(host, info, reporter.wake);
   exec = stack.use(await serveCommands(host, node, stop.signal));
   host.volumes.whileStill = (volumes, work, except) => node.whileStill(volumes, work, except);
   await serveQuestions(host, node, stop.signal, stack);

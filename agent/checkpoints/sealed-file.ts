@@ -87,10 +87,15 @@ export class SealedFileWriter implements Disposable {
 
   /** Writes the rest. Everything is on disk when it returns. */
   finish(): void {
-    for (const content of this.#aside ?? []) this.#seal(content, true, false);
-    this.#seal(this.#frame.subarray(0, this.#used), true, true);
+    this.end();
     fsyncSync(this.#descriptor);
     this[Symbol.dispose]();
+  }
+
+  /** Writes the rest, for a caller that syncs the file by itself. */
+  end(): void {
+    for (const content of this.#aside ?? []) this.#seal(content, true, false);
+    this.#seal(this.#frame.subarray(0, this.#used), true, true);
   }
 
   [Symbol.dispose](): void {

@@ -84,7 +84,10 @@ export async function takeCheckpoint(
   const before = record();
   const running = before?.status;
   if (before === undefined || running?.kind !== "running")
-    throw new GodwitError("refused", "the container is not running");
+    throw new GodwitError(
+      "refused",
+      `the container is ${running?.kind === "asleep" ? "asleep" : "not running"}`,
+    );
   // A move cannot wait for exec sessions and ends them. A checkpoint can be taken later, so it leaves them
   // alone.
   if (host.exec().isBusy(runtime.id))

@@ -44,6 +44,11 @@ export class MigrationProgress {
     return this.#phase;
   }
 
+  /** The steps since the trace began. */
+  get steps(): readonly BlackoutStep[] {
+    return this.#steps;
+  }
+
   enter(phase: MigrationPhase): void {
     this.#phase = phase;
     this.#changed();

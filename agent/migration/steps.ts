@@ -48,4 +48,17 @@ export const TARGET_STEPS = [
   "CRIU resumes", // step 7
 ] as const;
 
-export type Step = (typeof SOURCE_STEPS)[number] | (typeof TARGET_STEPS)[number];
+/** A sleep takes the source's steps between these two; see agent/sleep/save.ts. */
+export const SLEEP_STEPS = ["sync the files while it runs", "sync the saved memory and the files"] as const;
+
+/** A wake takes these, and then the target's steps that follow "receive"; see agent/sleep/wake.ts. */
+export const WAKE_STEPS = [
+  "make the place, unless it is prepared",
+  "record the wake",
+  "start CRIU",
+  "read the dump and the tmpfs mounts",
+] as const;
+
+export type Step = (
+  typeof SOURCE_STEPS | typeof TARGET_STEPS | typeof SLEEP_STEPS | typeof WAKE_STEPS
+)[number];

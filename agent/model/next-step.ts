@@ -9,10 +9,12 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { type ContainerRecord, lacksMemory, mayResumeAlone } from "./record.ts";
 import { isAmended } from "./amendment.ts";
 import { isRestarted, leftDelayMs } from "./restart-policy.ts";
+import { type SleeperObservation, sleeperStep, type SleepStep } from "./sleep-step.ts";
 
 /** The next step for a container. Each step can be repeated after a crash at any point of it. */
 export type Step =
   | { readonly kind: "none" }
+  | SleepStep
   /** Nothing now; decide again at this time. */
   | { readonly kind: "wait"; readonly untilMs: number }
   | { readonly kind: "start" }
@@ -58,12 +60,14 @@ export interface Observation {
   readonly sentMigration?: string | undefined;
   /** The last checkpoint that was begun here, whether it succeeded or not. */
   readonly begunCheckpoint?: string | undefined;
+  /** It is present while the container is asleep. */
+  readonly sleeper?: SleeperObservation | undefined;
   readonly nowMs: number;
 }
 
 /** Whether the container is frozen during the step, or at its end. */
 export const freezes = ({ kind }: Step): boolean =>
-  ["copy", "checkpoint", "rehearse", "errand"].includes(kind);
+  ["copy", "checkpoint", "rehearse", "errand", "sleep"].includes(kind);
 
 const NONE: Step = { kind: "none" };
 
@@ -83,6 +87,8 @@ export function nextStep(desired: DesiredAllocation | undefined, observed: Obser
   if (record !== undefined && record.epoch < desired.epoch && desired.role !== Role.TARGET)
     return { kind: "remove" };
   if (record !== undefined && record.epoch > desired.epoch) return NONE;
+  // This step first finds out what an interrupted wake has left.
+  if (record?.status.kind === "waking" && desired.role !== Role.TARGET) return { kind: "wake" };
   switch (desired.role) {
     case Role.TARGET:
       if (observed.failedMigrations.has(migrationId)) return NONE;
@@ -142,6 +148,14 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
   switch (status.kind) {
     case "frozen":
       return { kind: "thaw" };
+    case "waking":
+      return { kind: "wake" };
+    case "asleep":
+      // A checkpoint that was ordered as the container fell asleep fails at once.
+      return (
+        (observed.sleeper && sleeperStep(desired, record, status, observed.sleeper, observed.nowMs)) ??
+        checkpointStep(desired, observed)
+      );
     case "restoring":
       if (
         desired.migration?.switched === true &&
@@ -178,9 +192,7 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
         record.spec.keepUnhealthy !== true
       )
         return { kind: "give-up" };
-      return desired.checkpoint === undefined || desired.checkpoint.id === observed.begunCheckpoint
-        ? NONE
-        : { kind: "checkpoint", checkpointId: desired.checkpoint.id };
+      return checkpointStep(desired, observed);
     case "stopped": {
       if (desired.spec !== undefined && isAmended(record.spec, desired.spec)) return { kind: "amend" };
       if (desired.desired !== DesiredState.RUNNING) return NONE;
@@ -192,6 +204,11 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
     }
   }
 }
+
+const checkpointStep = ({ checkpoint }: DesiredAllocation, { begunCheckpoint }: Observation): Step =>
+  checkpoint === undefined || checkpoint.id === begunCheckpoint
+    ? NONE
+    : { kind: "checkpoint", checkpointId: checkpoint.id };
 
 /** Whether the container is stopped under these orders, and this host would not start it again. */
 export function staysStopped(desired: DesiredAllocation, record: ContainerRecord | undefined): boolean {
@@ -295,6 +312,11 @@ export function interruption(step: Step, desired: DesiredAllocation | undefined)
       // This may be the only copy of the container, so go on as long as it belongs here, whatever becomes of
       // the migration. In any other role, the container was removed or has been given back to its source.
       return desired?.role === Role.OWNER || desired?.role === Role.SOURCE ? "none" : "abort";
+    case "wake":
+      // A move that was ordered meanwhile fails, because the container is no longer asleep.
+      return (desired?.role === Role.OWNER || desired?.role === Role.SOURCE) && !isKilled(desired)
+        ? "none"
+        : "abort";
     default:
       return "none";
   }

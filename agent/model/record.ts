@@ -2,6 +2,7 @@
 
 import type { Addresses } from "../../proto/gen/godwit/v1/network.ts";
 import { ContainerSpec, Image, type HealthState } from "../../proto/gen/godwit/v1/spec.ts";
+import type { SleepCause, SleepReport } from "../../proto/gen/godwit/v1/sleep.ts";
 
 /**
  * The agent stores this about each container, in a JSON file of its own. The file is replaced atomically before
@@ -28,6 +29,8 @@ export interface ContainerRecord {
   readonly health?: HealthState;
   /** A user has paused the container, so nothing but a stop may thaw it. */
   readonly paused?: boolean;
+  /** Undefined means that the container has never slept here, nor been asked to. */
+  readonly sleepNotes?: SleepNotes | undefined;
   readonly status: RecordStatus;
 }
 
@@ -43,7 +46,41 @@ export interface FollowingMemory {
   readonly from: string;
 }
 
+export type SleepNotes = Partial<Omit<SleepReport, "asleep">>;
+
+/** Describes the saved state of a sleeping container. None of it depends on the host, so it moves with the files. */
+export interface Sleep {
+  /** It is random, and the keys of the files depend on it. */
+  readonly id: string;
+  readonly cause: SleepCause;
+  readonly sinceMs: number;
+  /** The size of its memory, with its tmpfs mounts. */
+  readonly memoryBytes: number;
+  readonly diskBytes: number;
+  /** These two say what its processes need of a host; see ObservedAllocation. */
+  readonly needs: readonly string[];
+  readonly mostCpus?: number;
+  /** The CheckpointDescription of its dump, in base64. */
+  readonly description: string;
+  /** A restore has been begun, and the container has not run. */
+  readonly wasTried?: true;
+}
+
+/**
+ * No process runs, and the memory is in the container's sealed files. `sent` says whether the target of the move
+ * `migrationId` may have received them. While it falls asleep, a container is "frozen" with the id "sleep".
+ */
+export interface AsleepStatus {
+  readonly kind: "asleep";
+  readonly sleep: Sleep;
+  readonly migrationId?: string;
+  readonly sent: "no" | "maybe" | "yes";
+}
+
 export type RecordStatus =
+  | AsleepStatus
+  /** Being restored from its sealed files. `init` is set before CRIU is told to let it run. */
+  | { readonly kind: "waking"; readonly sleep: Sleep; readonly init?: InitProcess }
   /** No process runs, and the writable layer is there. The container must not start before `startAtMs`. */
   | {
       readonly kind: "stopped";
@@ -128,3 +165,7 @@ export const lacksMemory = (
   status: RecordStatus | undefined,
 ): status is Extract<RecordStatus, { kind: "running" }> & { readonly following: FollowingMemory } =>
   status?.kind === "running" && status.following !== undefined;
+
+/** Returns the saved state of a container that is asleep, or has not finished waking. */
+export const sleepOf = (status: RecordStatus | undefined): Sleep | undefined =>
+  status?.kind === "asleep" || status?.kind === "waking" ? status.sleep : undefined;

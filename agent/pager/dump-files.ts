@@ -4,21 +4,27 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
 import { punchHole } from "../native/files.ts";
 import type { FileRange } from "./dump-pages.ts";
+import { SEALED_NOTE } from "./page-index.ts";
+import { openNotedPages, type SealedPages } from "./sealed-pages.ts";
 
 /** The files with a dump's pages. The memory of pages that are no longer needed is returned to the host. */
 export class DumpFiles implements Disposable {
   readonly #files = new Map<string, number>();
+  /** The pages of a sleeper. They take no memory, so nothing of them is freed. */
+  readonly #sealed: SealedPages | undefined;
   #givesBack = false;
   #keptBytes = 0;
   #kept: FileRange[] = [];
 
   /** Opens all files at once, because the folder may be removed while they are still needed. */
   constructor(folder: string, names: Iterable<string>) {
-    for (const name of names)
-      if (!this.#files.has(name)) this.#files.set(name, openSync(`${folder}/${name}`, "r+"));
+    for (const name of new Set(names))
+      if (name === SEALED_NOTE) this.#sealed = openNotedPages(folder);
+      else this.#files.set(name, openSync(`${folder}/${name}`, "r+"));
   }
 
   read({ file, offset, bytes }: FileRange, buffer: Buffer, at: number): void {
+    if (this.#sealed !== undefined) return this.#sealed.read(offset, buffer.subarray(at, at + bytes));
     const descriptor = this.#descriptor(file);
     for (let filled = 0; filled < bytes;) {
       const read = readSync(descriptor, buffer, at + filled, bytes - filled, offset + filled);
@@ -33,6 +39,7 @@ export class DumpFiles implements Disposable {
    */
   giveBack(ranges: Iterable<FileRange>): void {
     for (const { file, offset, bytes } of ranges) {
+      if (this.#sealed !== undefined) continue;
       if (this.#givesBack) punchHole(this.#descriptor(file), offset, bytes);
       else {
         this.#keptBytes += bytes;
@@ -58,6 +65,7 @@ export class DumpFiles implements Disposable {
    */
   *giveBackAllBut(wanted: Iterable<FileRange>): Generator<void, void, undefined> {
     this.#givesBack = true;
+    if (this.#sealed !== undefined) return;
     for (const { file, offset, bytes } of this.#kept.splice(0)) {
       punchHole(this.#descriptor(file), offset, bytes);
       yield;
@@ -86,5 +94,6 @@ export class DumpFiles implements Disposable {
   [Symbol.dispose](): void {
     for (const descriptor of this.#files.values()) closeSync(descriptor);
     this.#files.clear();
+    this.#sealed?.[Symbol.dispose]();
   }
 }

@@ -1,18 +1,15 @@
 /** The agent's side of the pager: starts it, tells it what has arrived, and ends it. */
 
-import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 
 import { GodwitError } from "../../shared/error.ts";
 import { FILL_NOW, FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
-import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
-import { AGENT_FLAGS } from "../shim/agent-flags.ts";
+import { receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
+import { type SpawnedPager, spawnPager } from "./spare-pager.ts";
 
 const READY_DEADLINE_MS = 30_000;
-const PAGER_PROGRAM = fileURLToPath(new URL("./main.ts", import.meta.url));
 
 /**
  * Fills a restored container's memory on demand and in the background. A separate process (main.ts) does the
@@ -27,7 +24,10 @@ export class LazyPages implements Disposable {
   #filled: Promise<Uint8Array> | undefined;
   readonly #died = new AbortController();
 
-  constructor(imagesDir: string) {
+  readonly #takeSpare: () => SpawnedPager | undefined;
+
+  constructor(imagesDir: string, takeSpare = (): SpawnedPager | undefined => undefined) {
+    this.#takeSpare = takeSpare;
     this.#imagesDir = imagesDir;
   }
 
@@ -37,7 +37,7 @@ export class LazyPages implements Disposable {
    */
   begin(): PagerProcess {
     if (this.#pager !== undefined) return this.#pager;
-    this.#pager = spawnPager(this.#imagesDir);
+    this.#pager = startPager(this.#imagesDir, this.#takeSpare());
     this.#pager.child.once("exit", (code) => {
       if (code !== 0)
         this.#died.abort(new GodwitError("internal", "the pager died before the container ran"));
@@ -102,28 +102,16 @@ export class LazyPages implements Disposable {
   }
 }
 
-interface PagerProcess {
-  readonly child: ChildProcess;
-  readonly socket: number;
+interface PagerProcess extends SpawnedPager {
   readonly ready: Promise<Uint8Array>;
 }
 
-function spawnPager(imagesDir: string): PagerProcess {
-  const [socket, theirs] = openPacketPair();
-  try {
-    const child = spawn(process.execPath, [...AGENT_FLAGS, PAGER_PROGRAM, imagesDir], {
-      stdio: ["ignore", "ignore", "inherit", theirs],
-      detached: true,
-      cwd: "/",
-    });
-    child.once("error", () => undefined); // `ready` then reports the failure
-    child.unref();
-    const ready = receivePacket(socket, 4);
-    ready.catch(() => undefined); // `start` awaits it
-    return { child, socket, ready };
-  } finally {
-    closeSync(theirs);
-  }
+function startPager(imagesDir: string, spare: SpawnedPager | undefined): PagerProcess {
+  if (spare !== undefined) sendPacket(spare.socket, Buffer.from(imagesDir));
+  const { child, socket } = spare ?? spawnPager(imagesDir);
+  const ready = receivePacket(socket, 4);
+  ready.catch(() => undefined); // `start` awaits it
+  return { child, socket, ready };
 }
 
 interface RecordedProcess {

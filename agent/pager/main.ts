@@ -1,6 +1,6 @@
 /**
  * The pager: fills the memory of a restored container from its dump, on demand and in the background, while
- * the container runs. It is called as `pager/main.ts IMAGES_DIR`.
+ * the container runs. It is called as `pager/main.ts [IMAGES_DIR]`; a spare one gets the folder from the agent later.
  *
  * It is a process of its own, so that a container does not depend on the agent. CRIU's tasks connect to the
  * socket LAZY_SOCKET in that folder and hand over the userfaultfds of their missing memory. The pager ends
@@ -40,6 +40,7 @@ import { processOf } from "../model/address-space.ts";
 /** Name of the socket in CRIU (criu/uffd.c). */
 const LAZY_SOCKET = "lazy-pages.socket";
 const AGENT = 3;
+const PATH_MAX = 4096;
 /** CRIU sends this after the last process: "RSTF". */
 const RESTORE_FINISHED = 0x5253_5446;
 
@@ -328,7 +329,15 @@ function listenIn(folder: string, name: string): number {
   }
 }
 
-const [folder = "."] = process.argv.slice(2);
+/** A spare pager waits here. It ends when the agent no longer needs it. */
+function awaitFolder(): string {
+  const packet = Buffer.alloc(PATH_MAX);
+  const bytes = unlessGone(() => readSync(AGENT, packet, 0, packet.byteLength, null));
+  return bytes === 0 ? process.exit(0) : packet.toString("utf8", 0, bytes);
+}
+
+warmUp();
+const folder = process.argv[2] ?? awaitFolder();
 // Another process holds copies of the descriptors. If only the pager had them, they would close when it dies,
 // and missing pages would read as zeros.
 const holder = holdDescriptors();
@@ -337,7 +346,6 @@ try {
   const listener = listenIn(folder, LAZY_SOCKET);
   const pagesListener = listenIn(folder, PAGES_SOCKET);
   const pager = new Pager(folder, listener, pagesListener);
-  warmUp();
   isNeeded = isWanted(holder, pager);
   if (isNeeded) {
     pager.open();

@@ -13,7 +13,12 @@ export interface RoundIndex {
   readonly runs: readonly Pages[];
   /** Post-copy: the file has room for the content, which is still at the source. */
   readonly follows?: true;
+  /** A sleeper: the content is in its sealed pages, where each run begins at this slot. */
+  readonly slots?: readonly number[];
 }
+
+/** This file in the folder of a dump, which is a tmpfs, tells the pager where a sleeper's pages are, and their key. */
+export const SEALED_NOTE = "sealed-pages.json";
 
 export interface PageLocation {
   readonly file: string;
@@ -23,8 +28,8 @@ export interface PageLocation {
 }
 
 /** Returns the path of the file with the content, relative to the dump's folder. */
-export const pagesFileOf = ({ folder, follows, pagesId }: RoundIndex): string =>
-  `${folder}/${follows === true ? "following" : "pages"}-${pagesId}.img`;
+export const pagesFileOf = ({ folder, follows, pagesId, slots }: RoundIndex): string =>
+  slots !== undefined ? SEALED_NOTE : `${folder}/${follows === true ? "following" : "pages"}-${pagesId}.img`;
 
 /** A round's pages of one address space, prepared for searches. */
 class SearchableRound {
@@ -44,7 +49,7 @@ class SearchableRound {
       const { address, pages } = index.runs[at] as Pages;
       this.starts[at] = address;
       this.ends[at] = address + pages * PAGE_BYTES;
-      this.offsets[at] = offset;
+      this.offsets[at] = index.slots === undefined ? offset : (index.slots[at] ?? 0) * PAGE_BYTES;
       offset += pages * PAGE_BYTES;
     }
   }

@@ -14,12 +14,15 @@ interface SignalServiceOptions {
   readonly node: string;
   readonly logger: Logger;
   readonly statusOf: (containerId: string) => RecordStatus | undefined;
+  /** Wakes the container if it sleeps. The API repeats its request meanwhile. */
+  readonly wake: (containerId: string) => void;
 }
 
 /** Answers the API's requests until it is disposed. */
-export function serveSignals({ connection, logger, node, statusOf }: SignalServiceOptions): Disposable {
+export function serveSignals({ connection, logger, node, statusOf, wake }: SignalServiceOptions): Disposable {
   const answer = (request: Uint8Array): SignalAnswer => {
     const { containerId, signal } = SignalQuestion.decode(request);
+    wake(containerId);
     const status = statusOf(containerId);
     // A move records "frozen" before it dumps the processes, so a signal is never left behind in the old copy.
     if (status?.kind !== "running" || !isAlive(status.init.pid, status.init.startTicks))

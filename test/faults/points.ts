@@ -108,7 +108,7 @@ type RestoringStage = Extract<RecordStatus, { kind: "restoring" }>["stage"];
 
 /** Undefined means that no move has this status. */
 export const STATUSES: Record<
-  Exclude<RecordStatus["kind"], "frozen" | "halted" | "restoring">,
+  Exclude<RecordStatus["kind"], "asleep" | "frozen" | "halted" | "restoring" | "waking">,
   string | undefined
 > = {
   stopped: undefined,

@@ -129,6 +129,8 @@ const hostOf = (
     crowdTools: undefined,
     bindProgram: undefined,
     platform: undefined,
+    sparePager: undefined,
+    wakeLimits: undefined,
     shim,
     images: {
       list: async () => {
@@ -189,7 +191,7 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     const host = hostOf(machine, owner, thread, () => wake());
     const reporter = new Reporter(host, infoOf(machine), machine.bootedAs);
     wake = reporter.wake;
-    const node = new CheckedNode(host, reporter.wake);
+    const node = new CheckedNode(host, infoOf(machine), reporter.wake);
     if (context().data !== undefined) serveStorage(host, node);
     node.start();
     reporter.start(node);

@@ -6,12 +6,13 @@ import { Node } from "../../agent/supervisor/node/node.ts";
 import { MigrationPhase, type MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";
 import { context, machineOf } from "./context.ts";
 import type { Machine } from "./machine.ts";
+import type { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 
 export class CheckedNode extends Node {
   readonly #machine: Machine;
 
-  constructor(host: AgentContext, changed: () => void) {
-    super(host, changed);
+  constructor(host: AgentContext, info: NodeInfo, changed: () => void) {
+    super(host, info, changed);
     this.#machine = machineOf(host);
   }
 

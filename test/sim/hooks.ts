@@ -21,6 +21,8 @@ const REPLACED: Readonly<Record<string, string>> = {
   "agent/migration/cold/cold-target.ts": here("cold-target"),
   "agent/checkpoints/restore.ts": here("restore"),
   "agent/checkpoints/take.ts": here("take"),
+  "agent/sleep/save.ts": here("save"),
+  "agent/sleep/wake.ts": here("wake"),
   "agent/criu/resumption.ts": here("resumption"),
   "agent/migration/rehearsal/expected-blackout.ts": here("expected-blackout"),
   "agent/migration/rehearsal/rehearse.ts": here("rehearse"),

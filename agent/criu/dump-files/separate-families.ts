@@ -7,12 +7,11 @@ import { existsSync, readFileSync } from "node:fs";
 
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 import { edited } from "./edited-message.ts";
-import { fieldsOf, FILES_MAGIC, imageEntries, imageOf } from "./image-entries.ts";
+import { fieldsOf, FILES_MAGIC, imageEntries, imageOf, REMAP_MAGIC } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";
 
 /** Field numbers in CRIU's mm_entry, file_entry, reg_file_entry and remap_file_path_entry. */
 const Field = { program: 12, id: 2, regularFile: 3, regularId: 1, remapped: 1 } as const;
-const REMAP_MAGIC = 0x5913_3954;
 
 const numberIn = (entry: Uint8Array, field: number): number => fieldsOf(entry).numbers.get(field) ?? 0;
 

@@ -5,7 +5,7 @@ import { mkdir } from "node:fs/promises";
 
 import { OTHER_NAMES } from "../../criu/dump-files/other-names.ts";
 import { WATCHED_FILES } from "../../criu/dump-files/watched-files.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 
 /** Huge pages cut the time of large writes to a third. A kernel without them refuses the option. */
@@ -22,14 +22,8 @@ export async function makeDumpFolder(folder: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   // There is no size limit: the default of tmpfs, half of the memory, would fail for a larger container. The
   // host's memory is the limit.
-  await mustRun("mount", [
-    "-t",
-    "tmpfs",
-    "-o",
-    `mode=0700,size=0,nosuid,nodev,noexec${LARGE_PAGES}`,
-    "godwit-image",
-    folder,
-  ]);
+  const flags = MountFlag.noSuid + MountFlag.noDev + MountFlag.noExec;
+  mount("godwit-image", folder, "tmpfs", flags, `mode=0700,size=0${LARGE_PAGES}`);
 }
 
 /** Lists the files of a dump, without CRIU's logs and the earlier dumps that it builds upon. */

@@ -6,14 +6,12 @@ import { existsSync } from "node:fs";
 
 import type { Logger } from "pino";
 
-import type { ContainerRecord } from "../../model/record.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { findWriters, type KnownWriters, type Writers } from "../../runtime/layer/writers.ts";
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
-import { TreeCopy, type TreeState } from "./tree-copy.ts";
-import { treesOf } from "./trees.ts";
+import { type Tree, TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const MAX_PASSES = 4;
 /** A pass that has sent less than this is the last: the next would find next to nothing. */
@@ -32,21 +30,14 @@ export class FilesCopy implements Disposable {
 
   /** @param base what the other end has already */
   constructor(
-    {
-      host,
-      record,
-      runtime,
-    }: {
-      readonly host: { readonly logger: Logger };
-      readonly record: ContainerRecord;
-      readonly runtime: ContainerRuntime;
-    },
+    { host, runtime }: { readonly host: { readonly logger: Logger }; readonly runtime: ContainerRuntime },
+    trees: readonly Tree[],
     writer: RecordWriter,
     base: Pick<Copied, "trees"> | undefined,
   ) {
     this.#runtime = runtime;
     this.#records = new HeldRecords(writer);
-    this.#trees = treesOf(record.spec, runtime.paths).map(
+    this.#trees = trees.map(
       (tree) => new TreeCopy(tree, this.#records, { base: base?.trees.get(tree.name), logger: host.logger }),
     );
   }

@@ -17,7 +17,10 @@ export class Files implements Part {
 
   private constructor(copy: Copy) {
     this.#copy = copy;
-    this.trees = copy.afterwards.use(new FilesCopy(copy, copy.writer, baseOf(copy)));
+    const trees = treesOf(copy.record.spec, copy.runtime.paths).filter(
+      ({ isInMemory }) => isInMemory === true || copy.purpose.kind !== "sleep",
+    );
+    this.trees = copy.afterwards.use(new FilesCopy(copy, trees, copy.writer, baseOf(copy)));
   }
 
   static async estimate({ runtime, signal, spec }: Subject): Promise<Amounts> {

@@ -28,6 +28,7 @@ export class Output implements Part {
 
   /** Returns the offset at which the log begins. */
   async copy(): Promise<number> {
+    if (this.#copy.purpose.kind === "sleep") return 0;
     const { startOffset, endOffset } = await sendLog(
       this.#copy.writer,
       this.#copy.runtime.paths.log,

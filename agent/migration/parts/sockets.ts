@@ -1,6 +1,6 @@
 /**
  * A container's sockets and its link to the network. CRIU dumps the sockets; this part adds the settings that it leaves out,
- * and the packets that arrive meanwhile. After a checkpoint the container runs on here and gets those itself.
+ * and the packets that arrive meanwhile. After a checkpoint or a sleep the container gets those on this host.
  */
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
@@ -40,7 +40,7 @@ export class Sockets implements Part {
 
   static async open(copy: Copy): Promise<Sockets> {
     const plug = await copy.runtime.plug(copy.record);
-    return new Sockets(copy, plug, await plug.openStragglers(copy.purpose.kind === "checkpoint"));
+    return new Sockets(copy, plug, await plug.openStragglers(copy.purpose.kind !== "move"));
   }
 
   async settle(): Promise<void> {
@@ -67,7 +67,7 @@ export class Sockets implements Part {
 
   /** Call this as late as possible. */
   async sendPackets(): Promise<void> {
-    if (this.#copy.purpose.kind === "checkpoint") return;
+    if (this.#copy.purpose.kind !== "move") return;
     for (const packet of this.stragglers.take()) await this.#copy.writer.write(RecordKind.PACKET, packet);
   }
 

@@ -33,7 +33,9 @@ export class Volumes implements Part {
   }
 
   static async open(copy: Copy): Promise<Volumes> {
-    return new Volumes(copy, await OutgoingVolumes.open(copy, copy.sender, copy.signal));
+    const { spec } = copy.record;
+    const record = { spec: copy.purpose.kind === "sleep" ? { ...spec, volumes: [] } : spec };
+    return new Volumes(copy, await OutgoingVolumes.open({ ...copy, record }, copy.sender, copy.signal));
   }
 
   /** Bytes sent so far, before compression. */

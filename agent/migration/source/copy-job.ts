@@ -1,4 +1,4 @@
-/** Types shared by everything that copies a container, be it to another host or into a checkpoint. */
+/** Types shared by everything that copies a container, be it to another host, into a checkpoint or for a sleep. */
 
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
@@ -45,7 +45,9 @@ export interface CrowdHistory {
 export type Purpose =
   | { readonly kind: "move"; readonly recording: Recording | undefined; readonly crowd: CrowdHistory }
   /** The container runs on here afterwards. `base` is the earlier checkpoint that this one builds upon. */
-  | { readonly kind: "checkpoint"; readonly base: Copied | undefined };
+  | { readonly kind: "checkpoint"; readonly base: Copied | undefined }
+  /** The writable layer, the volumes and the log stay where they are, and are left out. */
+  | { readonly kind: "sleep" };
 
 export interface CopyJob extends Omit<OutgoingMove, "sampler" | "signal"> {
   readonly running: RunningStatus;

@@ -10,11 +10,13 @@ import type { Copy, CopyJob } from "./copy-job.ts";
 import { FrozenCopy } from "./frozen-copy.ts";
 import { PreparedDump } from "./prepared-dump.ts";
 import { RunningCopy } from "./running-copy.ts";
+import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 
 /** Dispose of it once the container runs again or is gone: ending the tracking of gigabytes takes time. */
 export interface CompleteCopy extends Disposable {
   /** The full size of the container's memory and files, however much of it was sent. */
   readonly wholeBytes: number;
+  readonly description: CheckpointDescription;
   /** Returns what the other end has now, for a later copy to build upon. */
   copied(): Promise<Copied>;
 }
@@ -77,6 +79,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
     get wholeBytes() {
       return frozen.memoryBytes + parts.files.trees.sizeBytes;
     },
+    description: frozen.description,
     copied: async () => ({
       ledger: parts["private memory"].rounds.ledger,
       trees: parts.files.trees.states,

@@ -61,6 +61,10 @@ export class FrozenCopy implements AsyncDisposable {
     );
   }
 
+  get description(): CheckpointDescription {
+    return this.#description;
+  }
+
   get memoryBytes(): number {
     return this.#description.memoryBytes + (this.#description.segments?.contentBytes ?? 0);
   }

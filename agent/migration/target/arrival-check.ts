@@ -7,6 +7,7 @@ import { type Verified, verifyFiles, verifyMemory } from "../verify/verification
 
 export interface ArrivalToCheck extends Verified {
   readonly digests: Digests;
+  readonly verifiesFiles: boolean;
   readonly progress: MigrationProgress;
   /** Puts the memory in place that would otherwise follow while the container runs. */
   readonly fill: () => Promise<void>;
@@ -22,8 +23,9 @@ export class ArrivalCheck {
     this.#arrival = arrival;
   }
 
-  files(): Promise<void> {
-    return this.#timed(() => verifyFiles(this.#arrival, this.#arrival.digests));
+  async files(): Promise<void> {
+    if (this.#arrival.verifiesFiles)
+      await this.#timed(() => verifyFiles(this.#arrival, this.#arrival.digests));
   }
 
   fill(): Promise<void> {

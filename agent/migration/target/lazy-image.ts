@@ -20,7 +20,7 @@ import { pagemapFileOf } from "../pages/page-run.ts";
 export function writeLazyList(
   folder: string,
   { space, pagesId }: { readonly space: string; readonly pagesId: number },
-  { lazy, rest }: LazySplit,
+  split: LazySplit,
   index: PageIndex,
 ): void {
   using files = new DisposableStack();
@@ -36,12 +36,21 @@ export function writeLazyList(
   };
   const target = openSync(`${folder}/pages-${pagesId}.img`, "wx", 0o600);
   files.adopt(target, closeSync);
-  for (const place of index.locateAll(rest)) {
+  for (const place of index.locateAll(split.rest)) {
     const content = Buffer.allocUnsafe(place.pages * PAGE_BYTES);
     const bytes = readSync(sourceOf(place.file), content, 0, content.byteLength, place.offset);
     if (bytes !== content.byteLength) throw new GodwitError("internal", `${place.file} is too short`);
     for (let written = 0; written < bytes;) written += writeSync(target, content, written);
   }
+  writeSplitList(folder, { space, pagesId }, split);
+}
+
+/** Writes the pagemap of an address space whose pages file has the pages of `rest`. */
+export function writeSplitList(
+  folder: string,
+  { space, pagesId }: { readonly space: string; readonly pagesId: number },
+  { lazy, rest }: LazySplit,
+): void {
   const runs: PagemapRun[] = [
     ...lazy.map((run) => ({ ...run, flags: PageFlag.lazy })),
     ...rest.map((run) => ({ ...run, flags: PageFlag.present })),

@@ -32,6 +32,8 @@ interface ReceiveOptions {
   readonly isPostcopy: boolean;
   readonly volumes?: VolumeReceiver;
   readonly segments?: IncomingSegments | undefined;
+  /** Lists the pages of a sleeper, whose stream has none. Its log is here already. */
+  readonly saved?: PageStore["finish"];
 }
 
 export interface ReceiveEvents {
@@ -59,7 +61,7 @@ export interface Received {
 
 /** Writes the received records to the writable layer, the log and the dump folder. */
 export async function receiveStream(
-  { record, runtime, lazyPages, cached, isPostcopy, volumes, segments }: ReceiveOptions,
+  { record, runtime, lazyPages, cached, isPostcopy, volumes, segments, saved }: ReceiveOptions,
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   events: ReceiveEvents = {},
@@ -72,7 +74,7 @@ export async function receiveStream(
   let open: { name: string; descriptor: number } | undefined;
   let files = 0;
   let isStill = false;
-  using log = new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
+  using log = saved ? undefined : new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
   using unsynced = new UnsyncedFiles(runtime.paths.upper);
   using pages = new PageStore(runtime.paths.images, cached);
   const folders = new Map(treesOf(record.spec, runtime.paths).map(({ name, folder }) => [name, folder]));
@@ -116,7 +118,7 @@ export async function receiveStream(
           await segments.take(next.value);
           break;
         case RecordKind.LOG:
-          log.append(Number(header.name), await collect(body));
+          log?.append(Number(header.name), await collect(body));
           break;
         case RecordKind.IMAGE_FILE: {
           // These writes are synchronous: there are tens of small files, on a tmpfs, while the container is frozen.
@@ -165,7 +167,7 @@ export async function receiveStream(
           break;
         case RecordKind.DESCRIPTION:
           description = CheckpointDescription.decode(await collect(body));
-          log.finish(description.logOffset);
+          log?.finish(description.logOffset);
           break;
         case RecordKind.END: {
           receivedAt = performance.now();
@@ -184,7 +186,7 @@ export async function receiveStream(
           const later = isPostcopy
             ? "everything"
             : filledLater(memoryBytes - theirBytes, ownBytes, sent?.contentBytes);
-          const finished = await pages.finish(later, siblings);
+          const finished = await (saved?.(later) ?? pages.finish(later, siblings));
           lazy = finished.lazy;
           // A page that got lost on its way would be restored as zeros.
           if (finished.pages * PAGE_BYTES !== memoryBytes)

@@ -40,6 +40,8 @@ import type { TargetInputs } from "./target.ts";
 export interface RestoreOptions {
   /** Closes TCP connections instead of restoring them. */
   readonly closesConnections?: boolean;
+  /** The container comes from the files of its sleep, and not from another host. */
+  readonly isWake?: boolean;
   readonly receivedAt: number;
   readonly lazy: boolean;
   readonly check?: ArrivalCheck | undefined;
@@ -197,11 +199,11 @@ export class Restoration implements AsyncDisposable {
   #takeOver(): void {
     const { record, runtime } = this.#inputs;
     const { placeholderPid } = this.#place;
-    process.kill(placeholderPid, "SIGKILL");
+    if (placeholderPid !== undefined) process.kill(placeholderPid, "SIGKILL");
     raiseOomScores(runtime.cgroup.processes());
     this.pids = runtime.cgroup.processes().filter((pid) => pid !== placeholderPid);
-    // Not for a checkpoint, which has no source to fall back to.
-    if (this.#options.closesConnections !== true)
+    // Not for a checkpoint or a sleeper, which have no source to fall back to.
+    if (this.#options.closesConnections !== true && this.#options.isWake !== true)
       refuseGrowthOverLimit(runtime.cgroup, this.pids, this.#description, record.spec.limits);
     this.#cgroupsEntered = this.#enterCgroups?.(this.pids);
     this.#cgroupsEntered?.catch(() => undefined); // awaited before the container runs

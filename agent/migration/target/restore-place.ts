@@ -17,14 +17,15 @@ import { holdClosings } from "../../runtime/network/closings.ts";
 export class RestorePlace implements AsyncDisposable {
   readonly session: CriuSession;
   readonly pipes: OutputPipes;
-  readonly placeholderPid: number;
+  /** Undefined for a sleeper, whose placeholder has ended long ago. */
+  readonly placeholderPid: number | undefined;
   readonly admission: Admission;
   #closed = false;
 
   private constructor(
     session: CriuSession,
     pipes: OutputPipes,
-    placeholderPid: number,
+    placeholderPid: number | undefined,
     admission: Admission,
   ) {
     this.session = session;
@@ -41,16 +42,32 @@ export class RestorePlace implements AsyncDisposable {
   ): Promise<RestorePlace> {
     using opened = new DisposableStack();
     const pipes = opened.use(new OutputPipes());
-    const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
-    const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
-    await runtime.plug(record);
-    if (!runtime.sleeper.isListening) await holdClosings(runtime.attachment);
-    // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
-    runtime.cgroup.liftLimits();
-    // If this host cannot set these, the move must fail before the switch.
-    const { cpuset, netRate } = record.spec.limits ?? {};
-    if (cpuset) runtime.cgroup.pinTo(cpuset);
-    if (netRate) await limitNetwork(runtime.attachment, netRate);
+    const { admission, placeholderPid } = await makeSurroundings(host, runtime, record, pipes, signal);
+    const session = await RestorePlace.#startCriu(host, runtime, record, pipes);
+    opened.move();
+    return new RestorePlace(session, pipes, placeholderPid, admission);
+  }
+
+  /** Starts CRIU in surroundings that were made earlier. */
+  static async open(
+    host: MigrationHost,
+    runtime: ContainerRuntime,
+    record: ContainerRecord,
+    admission: Admission,
+  ): Promise<RestorePlace> {
+    using opened = new DisposableStack();
+    const pipes = opened.use(new OutputPipes());
+    const session = await RestorePlace.#startCriu(host, runtime, record, pipes);
+    opened.move();
+    return new RestorePlace(session, pipes, undefined, admission);
+  }
+
+  static async #startCriu(
+    host: MigrationHost,
+    runtime: ContainerRuntime,
+    record: ContainerRecord,
+    pipes: OutputPipes,
+  ): Promise<CriuSession> {
     using lent = new DisposableStack();
     const lend = (path: string): number => lent.adopt(openSync(path, "r"), closeSync);
     const inherit = [lend(runtime.attachment.namespacePath), pipes.writeStdout, pipes.writeStderr];
@@ -58,7 +75,7 @@ export class RestorePlace implements AsyncDisposable {
       ? { userNamespace: runtime.paths.userNamespace, faultDeviceIndex: inherit.length }
       : undefined;
     if (guest !== undefined) inherit.push(lend("/dev/userfaultfd"));
-    const session = await CriuSession.start({
+    return await CriuSession.start({
       criuPath: host.criuPath,
       without: host.config.withoutShortcuts,
       inherit,
@@ -73,8 +90,6 @@ export class RestorePlace implements AsyncDisposable {
       // have gone on without this host, so they must be killed then.
       killedIn: host.cgroups.ownFreezerProcs,
     });
-    opened.move();
-    return new RestorePlace(session, pipes, placeholderPid, admission);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -83,4 +98,25 @@ export class RestorePlace implements AsyncDisposable {
     await this.session[Symbol.asyncDispose]();
     this.pipes[Symbol.dispose]();
   }
+}
+
+/** Makes the cgroups, the network and runc's state, with a placeholder in them. */
+export async function makeSurroundings(
+  host: MigrationHost,
+  runtime: ContainerRuntime,
+  record: ContainerRecord,
+  pipes: OutputPipes,
+  signal: AbortSignal,
+): Promise<{ readonly placeholderPid: number; readonly admission: Admission }> {
+  const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
+  const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
+  await runtime.plug(record);
+  if (!runtime.sleeper.isListening) await holdClosings(runtime.attachment);
+  // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
+  runtime.cgroup.liftLimits();
+  // If this host cannot set these, the move must fail before the switch.
+  const { cpuset, netRate } = record.spec.limits ?? {};
+  if (cpuset) runtime.cgroup.pinTo(cpuset);
+  if (netRate) await limitNetwork(runtime.attachment, netRate);
+  return { placeholderPid, admission };
 }

@@ -165,13 +165,18 @@ export async function restoreReceived(
   place: RestorePlace,
   lazyPages: LazyPages,
   { description, digests, lazy, processes, receivedAt, synced }: Received,
-  options: Pick<RestoreOptions, "closesConnections" | "hold" | "isMounted" | "meetGroup" | "segments"> & {
+  options: Pick<
+    RestoreOptions,
+    "closesConnections" | "hold" | "isMounted" | "isWake" | "meetGroup" | "segments" | "took"
+  > & {
+    /** If this is false, a verification compares only the memory. */
+    readonly verifiesFiles?: boolean;
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
   },
 ): Promise<InitProcess> {
   const { host, migrationId, progress, record, runtime, signal } = inputs;
-  const { following, ...rest } = options;
+  const { following, verifiesFiles = true, ...rest } = options;
   const { memoryBytes, ownMemoryBytes } = description;
   progress.figures({ memoryBytes: memoryBytes + (description.segments?.contentBytes ?? 0) });
   host.logger.info(
@@ -205,7 +210,16 @@ export async function restoreReceived(
     if (lazy) await lazyPages.fillNow();
   };
   const check =
-    digests && new ArrivalCheck({ spec: record.spec, paths: runtime.paths, signal, digests, progress, fill });
+    digests &&
+    new ArrivalCheck({
+      spec: record.spec,
+      paths: runtime.paths,
+      signal,
+      digests,
+      progress,
+      fill,
+      verifiesFiles,
+    });
   return await restoreDump(inputs, place, description, {
     check,
     receivedAt,
@@ -214,8 +228,8 @@ export async function restoreReceived(
     ...(lazy ? { pagerDied: lazyPages.died } : {}),
     synced,
     ...rest,
-    // Learn only from moves: restoring a checkpoint says nothing about their duration.
-    ...(rest.closesConnections === true
+    // Learn only from moves: a checkpoint or a wake says nothing about their duration.
+    ...(rest.closesConnections === true || rest.isWake === true
       ? {}
       : {
           took: (ms) => {

@@ -30,6 +30,8 @@ export interface ContainerPaths {
   /** File with the TCP connections of a sleeper; see ../network/sleeper-connections.ts. */
   readonly sleeperConnections: string;
   readonly data: string;
+  /** Folder with the sealed files of a sleeper; see agent/sleep/sleep-files.ts. */
+  readonly sleep: string;
   /** These two paths change when the container gets a disk quota. The folders stay empty if it has a volume at "/". */
   readonly upper: string;
   readonly work: string;
@@ -72,6 +74,7 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     bootId: `${dir}/boot-id`,
     sleeperConnections: `${dir}/sleeper-connections.json`,
     data,
+    sleep: `${data}/sleep`,
     get upper() {
       return `${layerParentIn(data)}/upper`;
     },

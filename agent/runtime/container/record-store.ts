@@ -24,6 +24,11 @@ export function writeRecord(config: AgentConfig, record: ContainerRecord): void 
   copies.keep(path, text);
 }
 
+/** Resolves when no power cut can bring back a record older than the present one. */
+export async function syncRecord(config: AgentConfig, containerId: string): Promise<void> {
+  await copies.flush(containerPaths(config, containerId).record);
+}
+
 /** Returns undefined when there is no record. A start that fails early leaves a folder without one. */
 export function readRecord(config: AgentConfig, containerId: string): ContainerRecord | undefined {
   const { record: path } = containerPaths(config, containerId);

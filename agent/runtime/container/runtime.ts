@@ -1,7 +1,7 @@
 /** Starts, stops and removes the containers of this host, and prepares what a restored one needs. */
 
-import { closeSync } from "node:fs";
-import { mkdir, writeFile } from "node:fs/promises";
+import { closeSync, existsSync } from "node:fs";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -59,6 +59,7 @@ import { prepareProvidedMounts, providedMountsOf, subpathMountsOf } from "./prov
 import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
+import { syncFolder } from "../../../shared/files/replace-file.ts";
 
 /** One container's presence on this host: its folders, mounts, network, cgroup and processes. */
 export class ContainerRuntime {
@@ -119,6 +120,7 @@ export class ContainerRuntime {
     this.#isAbandoned = false;
     await this.tearDown();
     this.sleeper.forget();
+    await this.dropSleep();
     await this.makeFolders();
     await this.prepareLayer(record, signal);
     await makeMemoryMounts(spec, this.paths);
@@ -306,6 +308,18 @@ export class ContainerRuntime {
   /** Puts a container that has no processes on the network as a sleeper; see `SleeperLink.listen`. */
   listenAsleep(record: ContainerRecord, onCall: () => void): Promise<void> {
     return this.sleeper.listen(record, onCall, () => this.prepareNetwork(record));
+  }
+
+  get hasSleepFiles(): boolean {
+    return existsSync(this.paths.sleep);
+  }
+
+  /** Deletes the saved memory of a sleeper. A power cut afterwards does not bring it back. */
+  async dropSleep(): Promise<void> {
+    if (!this.hasSleepFiles) return;
+    await rm(this.paths.sleeperConnections, { force: true });
+    await unmountAndRemove(this.paths.sleep);
+    await syncFolder(this.paths.data);
   }
 
   async #detachNetwork(): Promise<void> {

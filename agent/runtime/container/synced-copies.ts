@@ -32,7 +32,7 @@ export class SyncedCopies {
     if (copy === undefined)
       this.#copies.set(path, (copy = { text, timer: undefined, writing: Promise.resolve() }));
     copy.text = text;
-    copy.timer ??= setTimeout(() => this.#write(path, copy), DELAY_MS).unref();
+    copy.timer ??= setTimeout(() => void this.#write(path, copy), DELAY_MS).unref();
   }
 
   read(path: string): string | undefined {
@@ -55,9 +55,16 @@ export class SyncedCopies {
     });
   }
 
-  #write(path: string, copy: Copy): void {
+  /** Writes the copy now. That syncs the folder, so the file itself is afterwards either as new or empty. */
+  async flush(path: string): Promise<void> {
+    const copy = this.#copies.get(path);
+    if (copy !== undefined) await this.#write(path, copy);
+  }
+
+  #write(path: string, copy: Copy): Promise<void> {
+    clearTimeout(copy.timer);
     copy.timer = undefined;
-    copy.writing = copy.writing.then(async () => {
+    const written = copy.writing.then(async () => {
       const { text } = copy;
       if (text === undefined) return;
       copy.text = undefined;
@@ -68,7 +75,10 @@ export class SyncedCopies {
         // again until it succeeds.
         if ((error as NodeJS.ErrnoException).code !== "ENOENT" && this.#copies.get(path) === copy)
           this.keep(path, copy.text ?? text);
+        throw error;
       }
     });
+    copy.writing = written.catch(() => undefined);
+    return written;
   }
 }

@@ -19,7 +19,11 @@ import { runShortCommand, type ShortOutcome } from "./short-command.ts";
 
 export interface ExecHost {
   /** Returns the state of a container, or undefined when it is not on this host. */
-  lookup(containerId: string): { state: "running" | "frozen" | "other"; detail: string } | undefined;
+  lookup(
+    containerId: string,
+  ): { state: "running" | "frozen" | "asleep" | "other"; detail: string } | undefined;
+  /** Wakes a container that sleeps or is falling asleep, and resolves when it runs. */
+  wake?(containerId: string): Promise<void>;
   /** runc's global arguments, such as ["--root", "/…/runc"]. */
   readonly runcArguments: readonly string[];
   readonly runcPath: string;
@@ -64,6 +68,8 @@ export interface ExecServiceOptions extends ClientWatchOptions {
 
 export const SESSIONS_PER_CONTAINER = 32;
 const THAWED_WITHIN_MS = 5_000;
+/** After this time the API is told to ask again. */
+const WOKEN_WITHIN_MS = 2_000;
 const THAW_LOOK_MS = 50;
 const QUIESCE_DEADLINE_MS = 15_000;
 
@@ -192,9 +198,12 @@ class Service implements ExecService {
     let opened = false;
     try {
       const open = decodeOpen(message.data);
+      const woken = this.#options.host.wake?.(open.containerId);
+      if (woken !== undefined) await withDeadline(woken, WOKEN_WITHIN_MS);
       await this.#pauses.get(open.containerId);
       await this.#thawed(open.containerId);
-      const blocked = this.#blocked.get(open.containerId);
+      const isAsleep = this.#options.host.lookup(open.containerId)?.state === "asleep";
+      const blocked = isAsleep ? "the container has not woken yet" : this.#blocked.get(open.containerId);
       if (blocked !== undefined) {
         answer({ error: blocked, passing: true });
         return;

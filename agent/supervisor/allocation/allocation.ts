@@ -31,7 +31,7 @@ import {
   staysStopped,
   type Step,
 } from "../../model/next-step.ts";
-import { type ContainerRecord, mayResumeAlone } from "../../model/record.ts";
+import { type ContainerRecord, mayResumeAlone, sleepOf } from "../../model/record.ts";
 import type { RehearsalOutcome } from "../../model/rehearsal-course.ts";
 import type { Findings } from "../../migration/preflight/inspect.ts";
 import { IncomingMigration, type IncomingOrder } from "./incoming-migration.ts";
@@ -48,6 +48,8 @@ import { MigrationAccount } from "./migration-account.ts";
 import { observe, usageOf } from "./observe.ts";
 import { Rehearsing } from "./rehearsing.ts";
 import { CurrentStep } from "./current-step.ts";
+import { Sleeping } from "./sleeping.ts";
+import type { SleepCause, WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
 
 /** Delay before a failed step is retried; the cause may be temporary. */
 const RETRY_MS = 1_000;
@@ -69,6 +71,7 @@ export class Allocation {
   readonly #checkpointing: Checkpointing;
   readonly #rehearsing: Rehearsing;
   readonly #errands: Errands;
+  readonly #sleeping: Sleeping;
   readonly #briefFreeze: BriefFreeze;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
@@ -88,6 +91,7 @@ export class Allocation {
     listeners: {
       readonly changed: () => void;
       readonly leaves: (reason: "moved" | "removed") => Promise<void>;
+      readonly lackToWake: () => string | undefined;
     },
   ) {
     this.#leaves = listeners.leaves;
@@ -104,6 +108,12 @@ export class Allocation {
     this.#checkpointing = new Checkpointing(this.#container);
     this.#rehearsing = new Rehearsing(this.#container);
     this.#errands = new Errands(this.#container);
+    this.#sleeping = new Sleeping(this.#container, {
+      currentStep: this.#currentStep,
+      arrival: this.#arrival,
+      changed: () => this.#wakeUp(),
+      lackToWake: listeners.lackToWake,
+    });
     this.#account = new MigrationAccount(this.#container);
     const isOurs = (): boolean => belongsHere(this.#desired, this.#container.record);
     this.#briefFreeze = new BriefFreeze(this.#container, isOurs);
@@ -178,7 +188,22 @@ export class Allocation {
     const isNeeded =
       status?.kind === "running" ||
       (status?.kind === "frozen" && this.#departure.servesFor(this.#desired?.migration));
-    if (isNeeded && !this.runtime.isRunning(status.init)) this.#wakeUp();
+    if ((isNeeded && !this.runtime.isRunning(status.init)) || this.#sleeping.isRestless) this.#wakeUp();
+  }
+
+  /** Resolves when the container is asleep, and that is on the disk. Rejects with the reason why it still runs. */
+  sleep(cause: SleepCause): Promise<void> {
+    return this.#sleeping.askToSleep(cause);
+  }
+
+  /** Resolves when the container runs; at once unless it is asleep or falling asleep. Rejects if it never will here. */
+  wake(cause: WakeCause): Promise<void> {
+    return this.#sleeping.askToWake(cause);
+  }
+
+  /** Whether the container sleeps, and is not being woken. */
+  get isDormant(): boolean {
+    return this.#sleeping.isDormant;
   }
 
   /** Pid of the init process if the container runs and is not about to be frozen; otherwise undefined. */
@@ -194,8 +219,9 @@ export class Allocation {
     if (record === undefined) return undefined;
     const { status } = record;
     // Inspection findings stay valid during a rehearsal, although the status is not "running" then.
-    const isHere = status.kind === "running" || this.#currentStep.step.kind === "rehearse";
-    const findings = isHere && "init" in status ? findingsOf(this.id, status.init.pid) : undefined;
+    const isHere = status.kind === "running" || ["rehearse", "sleep"].includes(this.#currentStep.step.kind);
+    const findings =
+      isHere && "init" in status && status.init ? findingsOf(this.id, status.init.pid) : undefined;
     const { silent } = this.runtime.storage;
     const obstacles = [
       ...(silent === undefined ? [] : [silentStorageBlocker(silent)]),
@@ -204,7 +230,11 @@ export class Allocation {
     const nowMs = Date.now();
     const inMs = restartInMs(record, this.#desired, nowMs);
     return {
-      seen: { ...observe(record, this.#currentStep.step, findings, obstacles), restartInMs: inMs },
+      seen: {
+        ...observe(record, this.#currentStep.step, findings, obstacles),
+        restartInMs: inMs,
+        sleep: this.#sleeping.report(),
+      },
       restartAtMs: inMs === 0 ? 0 : nowMs + inMs,
       use: () => ({
         ...usageOf(status, this.runtime.cgroup),
@@ -261,7 +291,7 @@ export class Allocation {
   /** Runs `work` while the container cannot write: it is frozen, or has no processes. */
   async whileStill(work: () => Promise<void>): Promise<void> {
     // "copy" is allowed: a move freezes the container only at its end, and updates the record first.
-    if (!["none", "wait", "copy"].includes(this.#currentStep.step.kind))
+    if (!["none", "wait", "copy", "listen"].includes(this.#currentStep.step.kind))
       throw new GodwitError("unavailable", "its container is being started, stopped or frozen");
     await this.#briefFreeze.around(work);
   }
@@ -285,13 +315,20 @@ export class Allocation {
     this.#closed = true;
     this.#departure[Symbol.dispose]();
     this.#checkpointing[Symbol.dispose]();
+    this.#sleeping.close();
     this.#currentStep.giveUp(new GodwitError("cancelled", "the agent is stopping"));
     this.#wakeUp();
     await Promise.all([this.#arrival.close(), this.#departure.endService(), this.#health.close()]);
     await this.#loop;
+    // The last step may have left a sleeper listening.
+    this.#sleeping.close();
   }
 
   #wakeUp(): void {
+    if (!this.#closed) this.#sleeping.follow(this.#desired);
+    // A sleeper that waits for its turn to be prepared gives that up for any other step.
+    if (this.#currentStep.step.kind === "prepare-wake" && this.#nextStep().kind !== "prepare-wake")
+      this.#currentStep.abort(new GodwitError("cancelled", "the container is needed"));
     // A rehearsal gives way to any other order.
     if (this.#currentStep.step.kind === "rehearse" && !isLeftAlone(this.#desired, this.#observed()))
       this.#currentStep.abort(new GodwitError("cancelled", "other orders for the container have arrived"));
@@ -315,6 +352,7 @@ export class Allocation {
         await this.#lifecycle.noticeExit();
         while (this.#briefFreeze.over !== undefined) await this.#briefFreeze.over;
         this.#fenceRecovery.thawIfHeld();
+        this.#sleeping.follow(this.#desired);
         const step = this.#nextStep();
         this.#group.follow(this.#desired, step);
         if (step.kind !== "rehearse") this.#rehearsing.putOff("another step is in progress");
@@ -367,6 +405,8 @@ export class Allocation {
     }
     const step = nextStep(this.#desired, this.#observed());
     if (this.#errands.isAsked && (step.kind === "none" || step.kind === "wait")) return { kind: "errand" };
+    if (step.kind === "none" && this.#sleeping.isDue(this.#desired)) return { kind: "sleep" };
+    if (step.kind === "none" && this.#sleeping.needsPreparing(this.#desired)) return { kind: "prepare-wake" };
     const isRehearsed = step.kind === "none" && this.#rehearsing.isAsked && this.#mayRehearse;
     return isRehearsed ? { kind: "rehearse" } : step;
   }
@@ -377,6 +417,7 @@ export class Allocation {
       begunCheckpoint: this.#checkpointing.begun,
       sentMigration: this.#account.sent,
       failedMigrations: this.#account.failed,
+      sleeper: this.#sleeping.observed(),
       nowMs: Date.now(),
     };
   }
@@ -420,6 +461,17 @@ export class Allocation {
         return await this.#rehearsing.take(this.#currentStep.signal);
       case "errand":
         return await this.#errands.take(this.#currentStep.signal);
+      case "sleep":
+        // Behind a closed fence, only the orders of a leader may let the container run again.
+        return await this.#sleeping.fallAsleep(this.#wanted(), this.#currentStep.signal, async () => {
+          if (!this.#container.host.fence.isClosed) await this.#thaw();
+        });
+      case "listen":
+        return await this.#sleeping.sleeper.listen();
+      case "prepare-wake":
+        return await this.#sleeping.sleeper.prepare(this.#currentStep.signal);
+      case "wake":
+        return await this.#sleeping.wake(this.#wanted(), this.#currentStep.signal);
       case "restore": {
         const wanted = this.#wanted();
         if (wanted.restore === undefined) return;
@@ -470,7 +522,8 @@ export class Allocation {
         // is set again: a move that ended with the earlier agent may have lowered it.
         this.runtime.cgroup.limitCpu(record.spec.limits?.cpuMillis ?? 0);
         this.#arrival.dropImage();
-      } else await this.#arrival.adopt();
+      } else if (sleepOf(status) !== undefined) await this.#sleeping.sleeper.recover();
+      else await this.#arrival.adopt();
       this.#arrival.follow(this.#desired);
       // The earlier agent may have died during a freeze, for which it had lifted the limits of I/O.
       if (record !== undefined && (status?.kind === "running" || status?.kind === "frozen"))

@@ -11,7 +11,7 @@ import { readRecord, writeRecord } from "../../runtime/container/record-store.ts
 import { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { amended, hasOtherLimits } from "../../model/amendment.ts";
-import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
+import type { ContainerRecord, RecordStatus, SleepNotes } from "../../model/record.ts";
 
 const LOOK_MS = 100;
 
@@ -63,6 +63,7 @@ export class RecordedContainer {
       addresses: desired.addresses,
       restartGeneration: desired.restartGeneration,
       ...past,
+      ...(this.#record?.sleepNotes && { sleepNotes: this.#record.sleepNotes }),
       status: { kind: "starting" },
     };
     return this.#record;
@@ -86,6 +87,13 @@ export class RecordedContainer {
   setHealth(health: HealthState): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a health without a record");
     this.#record = { ...this.#record, health };
+    this.#persist();
+    this.changed();
+  }
+
+  noteSleep(notes: SleepNotes): void {
+    if (this.#record === undefined) return;
+    this.#record = { ...this.#record, sleepNotes: { ...this.#record.sleepNotes, ...notes } };
     this.#persist();
     this.changed();
   }

@@ -43,6 +43,9 @@ export class FenceRecovery {
     const { status } = this.#container;
     const isOurs = this.#verdicts.isOurs();
     const isUnsent = status?.kind === "running" || (status?.kind === "frozen" && mayResumeAlone(status));
+    // The processes that a sleep has left must never run again. The two steps kill them before they need the cgroup.
+    if (status?.kind === "asleep" && !["prepare-wake", "wake"].includes(this.#currentStep.step.kind))
+      return false;
     if (this.#currentStep.freezes && isUnsent) this.#endCopy();
     // A container that is frozen for a move may be thawed only by the step that froze it.
     else if (isOurs && !this.#currentStep.freezes && status?.kind !== "frozen") this.#container.thaw();

@@ -28,6 +28,7 @@ import {
 import { type InitProcess, lacksMemory } from "../../model/record.ts";
 import type { RecordedContainer } from "./container.ts";
 import { type GroupArrival, OVERTAKEN } from "./group-arrival.ts";
+import type { Hold } from "../../runtime/network/packet-hold.ts";
 
 /** A migration as a step on the target: what was ordered, and how it learns of the switch. */
 export interface IncomingOrder {
@@ -287,27 +288,37 @@ export class IncomingMigration {
    * returns true. Otherwise nothing of it has run, and the record says that the complete dump is here.
    */
   async adopt(): Promise<boolean> {
-    const { status, runtime, record, host, id } = this.#container;
+    const { status } = this.#container;
     if (status?.kind === "restoring" && status.stage === "given-up") await this.#clear();
-    if (status?.kind !== "restoring" || status.stage !== "ran" || record === undefined) return false;
-    const { init } = status;
-    if (
-      init !== undefined &&
-      (await mayHaveResumed(runtime.paths.images, () => runtime.cgroup.processes()))
-    ) {
-      if (runtime.isRunning(init)) {
-        // CRIU may have finished on its own, before these steps were taken.
-        (await runtime.plug(record)).plugIn();
-        await host.runc.adoptInit(id, init.pid, init.startTicks, runtime.paths.rootfs);
-        await runtime.applyLimits(record.spec);
-        await runtime.reattachOutput(record, init);
-      }
-      this.#runs(init, undefined);
-      return true;
-    }
+    if (status?.kind !== "restoring" || status.stage !== "ran") return false;
+    if (status.init !== undefined && (await this.adoptIfResumed(status.init))) return true;
     // CRIU ended before it let the container run, and the tasks that it created still wait for it.
     this.#container.setStatus({ kind: "restoring", migrationId: status.migrationId, stage: "received" });
     return false;
+  }
+
+  /** Records that the container runs, if a restore that nobody has watched to its end may have let it run. */
+  async adoptIfResumed(init: InitProcess, hold?: Hold): Promise<boolean> {
+    const { host, id, record, runtime } = this.#container;
+    if (
+      record === undefined ||
+      !(await mayHaveResumed(runtime.paths.images, () => runtime.cgroup.processes()))
+    )
+      return false;
+    if (runtime.isRunning(init)) {
+      // CRIU may have finished on its own, before these steps were taken.
+      (await runtime.plug(record)).plugIn(hold);
+      await host.runc.adoptInit(id, init.pid, init.startTicks, runtime.paths.rootfs);
+      await runtime.applyLimits(record.spec);
+      await runtime.reattachOutput(record, init);
+    }
+    this.#runs(init, undefined);
+    return true;
+  }
+
+  /** Records that a sleeper runs again, and watches over the pager that may still be filling its memory. */
+  woke(init: InitProcess): void {
+    this.#runs(init, undefined);
   }
 
   /**
@@ -328,8 +339,9 @@ export class IncomingMigration {
     if (!(await isFilled(runtime, this.#lifetime.signal)) && !this.#isLost) {
       // The container has read no wrong data, since its accesses to the missing pages are still blocked. But
       // it can never run on.
-      this.#container.endedBecause =
-        "killed: the process that filled its memory after the move died, and the missing pages are lost";
+      this.#container.endedBecause = runtime.hasSleepFiles
+        ? "killed: its saved memory is damaged, or the process that filled it in after the wake died"
+        : "killed: the process that filled its memory after the move died, and the missing pages are lost";
       logger.error({ why: this.#container.endedBecause }, "killing the container");
       await runtime.cgroup.killAll();
     }
@@ -337,6 +349,8 @@ export class IncomingMigration {
     // Until the record has been written, only the dump's folder shows that the container has run.
     await this.#container.recorded(this.#lifetime.signal);
     await dropImage(runtime);
+    // The container has woken from these files, or a sleep was interrupted. No sleep begins before this has ended.
+    if (runtime.hasSleepFiles) await runtime.dropSleep();
     await this.#isWhole();
   }
 

@@ -28,7 +28,7 @@ export class Lifecycle {
   /** Returns whether this was the container's present init process. */
   onExit(initPid: number, exitCode: number): boolean {
     const { status } = this.#container;
-    if (status === undefined || !("init" in status) || status.init.pid !== initPid) return false;
+    if (status === undefined || !("init" in status) || status.init?.pid !== initPid) return false;
     this.#exits.set(initPid, exitCode);
     return true;
   }
@@ -117,6 +117,12 @@ export class Lifecycle {
       if (this.#container.isPaused) this.#container.setPaused(false);
       exitCode = (await this.#end(record, status.init, signal)) ?? (kills ? KILLED : 0);
     } else await runtime.tearDown();
+    if (status.kind === "asleep") {
+      // It has got no stop signal.
+      exitCode = KILLED;
+      runtime.sleeper.forget();
+      await runtime.dropSleep();
+    }
     this.#container.recover();
     this.#container.found({ kind: "stopped", exitCode, failed: false, message: "stopped", startAtMs: 0 });
   }

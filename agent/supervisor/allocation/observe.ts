@@ -9,7 +9,7 @@ import type { ContainerCgroup } from "../../runtime/container/cgroup.ts";
 import { freezes, type Step } from "../../model/next-step.ts";
 import { groupPressure } from "../pressure.ts";
 import type { Findings } from "../../migration/preflight/inspect.ts";
-import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
+import { type ContainerRecord, type RecordStatus, sleepOf } from "../../model/record.ts";
 
 /** Returns the part of a container's state that is reported to the leader as soon as it changes. */
 export function observe(
@@ -20,6 +20,7 @@ export function observe(
   obstacles: readonly Blocker[] = [],
 ): Omit<Seen, "restartInMs"> {
   const { status } = record;
+  const { mostCpus, needs = [] } = sleepOf(status) ?? findings ?? {};
   return {
     containerId: record.containerId,
     epoch: record.epoch,
@@ -29,8 +30,8 @@ export function observe(
     message: status.kind === "stopped" ? shorten(status.message, LONGEST_WORDS) : "",
     restartGeneration: record.restartGeneration,
     blockers: [...(findings?.blockers ?? []), ...obstacles],
-    needs: [...(findings?.needs ?? [])],
-    ...(findings?.mostCpus === undefined ? {} : { mostCpus: findings.mostCpus }),
+    needs: [...needs],
+    ...(mostCpus === undefined ? {} : { mostCpus }),
     health: healthOf(record),
   };
 }
@@ -44,7 +45,7 @@ export function usageOf(
   const network = status.kind === "running" ? networkBytes(status.init.pid) : undefined;
   const pressure = cgroup.pressureFolder === undefined ? undefined : groupPressure(cgroup.pressureFolder);
   return {
-    memoryBytes: counted(cgroup.memoryBytes()),
+    memoryBytes: status.kind === "asleep" ? 0 : counted(cgroup.memoryBytes()),
     cpuUsageUsec: counted(cgroup.cpuUsageUsec()),
     pids: cgroup.pidsCount(),
     ...(io === undefined ? {} : { readBytes: counted(io.read), writtenBytes: counted(io.written) }),
@@ -76,6 +77,10 @@ function stateOf(status: RecordStatus, step: Step): AllocationState {
       return AllocationState.STARTING;
     case "running":
       return AllocationState.RUNNING;
+    case "asleep":
+    case "waking":
+      // The step "sleep" still has to kill its processes.
+      return step.kind === "sleep" ? AllocationState.RUNNING : AllocationState.ASLEEP;
     case "frozen":
     case "halted":
       // That a container is frozen for a move is reported as a phase of the migration; the container itself

@@ -79,6 +79,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
     [Feature.signals]: true,
+    [Feature.sleep]: true,
     [Feature.subpaths]: true,
     [Feature.unconfined]: true,
     [Feature.relay]: findOwnProgram("relay") !== undefined,

@@ -17,6 +17,8 @@ import { tellable } from "../../model/tellable.ts";
 import { Inspector } from "../../migration/preflight/inspector.ts";
 import { type RehearsableContainer, Rehearser } from "../../migration/rehearsal/rehearser.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { lackToWake } from "../../../proto/contract/sleep.ts";
+import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 
 /** Interval for checking that the containers that should run still do, in addition to the shim's reports. */
 const CHECK_MS = 1_000;
@@ -38,7 +40,14 @@ export class Node implements AsyncDisposable {
   readonly #inspector: Inspector;
   readonly #rehearser: Rehearser;
 
-  constructor(host: AgentContext, changed: () => void) {
+  readonly #capacity: Pick<NodeInfo, "cpuMillis" | "memoryBytes">;
+
+  constructor(
+    host: AgentContext,
+    capacity: Pick<NodeInfo, "cpuMillis" | "memoryBytes">,
+    changed: () => void,
+  ) {
+    this.#capacity = capacity;
     this.#host = host;
     this.#logger = host.logger;
     this.#changed = changed;
@@ -282,12 +291,24 @@ export class Node implements AsyncDisposable {
     return reports;
   }
 
+  #lackToWake(id: string): string | undefined {
+    const { allocations } = this.#orders;
+    const sleeps = (other: string): boolean => this.#allocations.get(other)?.isDormant === true;
+    return lackToWake(
+      this.#capacity,
+      allocations.get(id) ?? { containerId: id },
+      allocations.values(),
+      sleeps,
+    );
+  }
+
   #allocation(id: string): Allocation {
     let allocation = this.#allocations.get(id);
     if (allocation === undefined) {
       allocation = new Allocation(this.#host, id, {
         changed: this.#changed,
         leaves: (reason) => this.onLeave(id, reason),
+        lackToWake: () => this.#lackToWake(id),
       });
       this.#allocations.set(id, allocation);
     }

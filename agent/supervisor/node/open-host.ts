@@ -34,6 +34,7 @@ import { StreamHost } from "../../stream/stream-host.ts";
 import { VolumeStore } from "../../volumes/volume-store.ts";
 import { detectWriteTracking } from "../../memory/tracking/support.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
+import { SparePager } from "../../pager/spare-pager.ts";
 
 /**
  * Largest number of containers copied at once: each copy has up to 20 MB of buffers, and all share one event loop.
@@ -141,6 +142,8 @@ export async function openHost(
       copies: new ConcurrencyLimit(COPIES_AT_A_TIME),
       freezes: new ConcurrencyLimit(1, STANDSTILL_PATIENCE_MS),
     },
+    sparePager: stack.use(new SparePager()),
+    wakeLimits: { wakes: new ConcurrencyLimit(COPIES_AT_A_TIME), preparations: new ConcurrencyLimit(1) },
     exec,
   };
 }

@@ -12,6 +12,8 @@ import { hardLimit } from "../../../shared/linux/process.ts";
 import type { Node } from "./node.ts";
 import { keptCopiesOf } from "../../volumes/kept-copies.ts";
 import { serveVolumes } from "../../volumes/volume-service.ts";
+import { WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
+import { sleepOf } from "../../model/record.ts";
 
 export function serveCommands(
   host: AgentContext,
@@ -33,9 +35,11 @@ export function serveCommands(
         if (status === undefined) return undefined;
         if (paused === true) return { state: "other", detail: "paused" };
         if (fence.isClosed) return { state: "frozen", detail: "frozen: its host has lost the scheduler" };
+        if (sleepOf(status) !== undefined) return { state: "asleep", detail: "asleep" };
         if (status.kind === "running") return { state: "running", detail: "running" };
         return { state: status.kind === "frozen" ? "frozen" : "other", detail: status.kind };
       },
+      wake: async (id) => await node.container(id)?.wake(WakeCause.EXEC),
       defaults: (id) => {
         const record = node.container(id)?.record;
         if (record?.image.config === undefined) return { env: [], cwd: "/" };
@@ -89,7 +93,8 @@ export async function serveQuestions(
   stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
   stack.use(serveVolumes(host));
   const statusOf = (id: string) => node.container(id)?.record?.status;
-  stack.use(serveSignals({ connection, node: config.node, logger, statusOf }));
+  const wake = (id: string): void => void node.container(id)?.wake(WakeCause.EXEC);
+  stack.use(serveSignals({ connection, node: config.node, logger, statusOf, wake }));
   stack.use(
     serveLayers(host, (id) => {
       const container = node.container(id);

@@ -29,3 +29,6 @@ export const forgetRecord = (): Promise<void> => Promise.resolve();
   typeof import("../../../agent/runtime/container/record-store.ts"),
   "forgetRecord" | "writeRecord" | "readRecord" | "listContainers"
 >;
+
+/** A simulated disk loses no record. */
+export const syncRecord = (): Promise<void> => Promise.resolve();

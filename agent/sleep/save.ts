@@ -1,0 +1,197 @@
+/** Saves a running container into the files of a sleep. */
+
+import { randomUUID } from "node:crypto";
+import { mkdir } from "node:fs/promises";
+
+import { MigrationOrder, MigrationPhase, Role } from "../../proto/gen/godwit/v1/agent.ts";
+import { SleepCause } from "../../proto/gen/godwit/v1/sleep.ts";
+import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { CheckpointDescription } from "../../proto/gen/godwit/v1/stream.ts";
+import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { makeDumpFolder } from "../migration/files/dump-folder.ts";
+import { inspect } from "../migration/preflight/inspect.ts";
+import { MigrationProgress } from "../migration/progress.ts";
+import type { Steering } from "../migration/source/copy-job.ts";
+import { copyContainer } from "../migration/source/copy.ts";
+import { untilAborted } from "../migration/until-aborted.ts";
+import type { ContainerRecord, RecordStatus, Sleep } from "../model/record.ts";
+import { roomIn } from "../native/disk-room.ts";
+import { syncFileSystemAt } from "../native/files.ts";
+import { unmountAndRemove } from "../native/remove-tree.ts";
+import { filled } from "../pager/lazy-pages.ts";
+import type { ContainerRuntime } from "../runtime/container/runtime.ts";
+import { diskError } from "../runtime/layer/apply.ts";
+import { volumesOf } from "../volumes/moving-volumes.ts";
+import { RemapLinks } from "./remap-links.ts";
+import { sleepFilesOf } from "./sleep-files.ts";
+import type { SleepHost } from "./sleep-host.ts";
+import { SleepSink } from "./sleep-sink.ts";
+import type { TrafficWatch } from "../runtime/network/traffic-watch.ts";
+
+/** A sleep leaves this much of the disk to the records and logs of the host's other containers. */
+const SPARE_BYTES = 64 * 1024 * 1024;
+const LOOK_MS = 10;
+
+export interface SaveInputs {
+  readonly host: SleepHost;
+  readonly runtime: ContainerRuntime;
+  readonly record: ContainerRecord;
+  readonly key: Uint8Array;
+  readonly cause: SleepCause;
+  readonly verify: boolean;
+  readonly signal: AbortSignal;
+  /** Persists the status before it returns. */
+  readonly setStatus: (status: RecordStatus) => void;
+}
+
+/** Disposing removes the files again, unless `keep` was called. */
+export interface Saved extends AsyncDisposable {
+  readonly sleep: Sleep;
+  readonly figures: { readonly tookMs: number; readonly frozenMs: number };
+  keep(): void;
+}
+
+/**
+ * Copies as a move does, but the writable layer, the volumes and the log stay where they are. When this resolves, they
+ * and the copy are on the disk, and the container is frozen. If this throws, the record says whether it is frozen.
+ */
+export async function saveContainer(inputs: SaveInputs): Promise<Saved> {
+  try {
+    return await save(inputs);
+  } catch (error) {
+    throw diskError(error);
+  }
+}
+
+async function save(inputs: SaveInputs): Promise<Saved> {
+  const { cause, host, key, record, runtime, verify } = inputs;
+  const { images, lazyPages, sleep: folder } = runtime.paths;
+  const running = record.status;
+  if (running.kind !== "running") throw new GodwitError("refused", "it does not run");
+  if (cause === SleepCause.IDLE && host.exec().isBusy(runtime.id))
+    throw new GodwitError("cancelled", 'a "godwit exec" session is open in it');
+  const beganAt = performance.now();
+  using quiet = cause === SleepCause.SHUTDOWN ? undefined : new Quiet(runtime.watchTraffic(record));
+  const signal = AbortSignal.any([inputs.signal, ...(quiet === undefined ? [] : [quiet.broken])]);
+  await filled(lazyPages, signal);
+  using _turn = await host.limits.copies.take(signal);
+  refuseWithoutRoom(runtime);
+  const { mostCpus, needs } = await inspect({
+    initPid: running.init.pid,
+    pids: runtime.cgroup.processes(),
+    watchedPaths: runtime.watchedPaths,
+    volumes: record.spec.volumes,
+  });
+
+  await using undo = new AsyncDisposableStack();
+  let isKept = false;
+  undo.defer(async () => {
+    if (isKept) return;
+    await unmountAndRemove(images);
+    await runtime.dropSleep();
+  });
+  await runtime.dropSleep();
+  await mkdir(folder, { mode: 0o700 });
+  await makeDumpFolder(images);
+  const links = undo.use(new RemapLinks());
+  const id = randomUUID();
+  await using sink = await SleepSink.create(sleepFilesOf(folder, key, id));
+
+  const progress = new MigrationProgress(
+    "sleep",
+    runtime.id,
+    Role.OWNER,
+    MigrationPhase.COPYING,
+    () => undefined,
+  );
+  // Pages that are written again take their room on the disk twice. At a shutdown nobody gains from a short freeze.
+  let roundsLeft = cause === SleepCause.SHUTDOWN ? 0 : 1;
+  let frozenAt = 0;
+  const pilot: Steering = {
+    signal,
+    follow: () => undefined,
+    wantsAnotherRound: () => roundsLeft > 0,
+    add: () => void (roundsLeft -= 1),
+    freezes: () => {
+      frozenAt = performance.now();
+      // A CPU limit would also slow down CRIU's work inside the container. A thaw sets it again.
+      runtime.cgroup.limitCpu(0);
+    },
+    committed: () => links.hold(running.init.pid, images),
+    sent: () => undefined,
+  };
+  // Nobody answers for the frozen container, so most of its files are synced before.
+  await progress.step("sync the files while it runs", () => untilAborted(syncFiles(inputs), signal));
+  using copy = await copyContainer({
+    ...{ purpose: { kind: "sleep" }, sender: sink, pilot, running, host, runtime, record, progress },
+    farewell: "the container is being put to sleep",
+    order: MigrationOrder.fromPartial({ id: "sleep", mode: MigrationMode.PRECOPY, verify }),
+    // No other host runs this copy, so an agent that finds the container frozen may thaw it.
+    setStatus: (status) => inputs.setStatus(status.kind === "frozen" ? { ...status, sent: "no" } : status),
+  }).catch((error: unknown) => {
+    throw signal.aborted ? signal.reason : error;
+  });
+  links.putBack();
+  await progress.step("sync the saved memory and the files", () => untilAborted(syncFiles(inputs), signal));
+  quiet?.look();
+  signal.throwIfAborted();
+
+  const { description } = copy;
+  const kept = undo.move();
+  return {
+    sleep: {
+      ...{ id, cause, sinceMs: Date.now(), memoryBytes: copy.wholeBytes, diskBytes: sink.sentBytes },
+      ...{ needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
+      description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
+    },
+    figures: { tookMs: performance.now() - beganAt, frozenMs: performance.now() - frozenAt },
+    keep: () => {
+      isKept = true;
+      links.keep();
+    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+}
+
+/**
+ * Calls a sleep off when a request reaches the container. Its kernel acknowledges that also in the freeze, so the client
+ * would never send it again, and would wait until something else wakes the container.
+ */
+class Quiet implements Disposable {
+  readonly #traffic: TrafficWatch;
+  readonly #broken = new AbortController();
+  readonly #timer = setInterval(() => this.look(), LOOK_MS);
+  readonly broken = this.#broken.signal;
+
+  constructor(traffic: TrafficWatch) {
+    this.#traffic = traffic;
+  }
+
+  look(): void {
+    if (this.#traffic.take().some(({ isForContainer }) => isForContainer))
+      this.#broken.abort(new GodwitError("cancelled", "a packet has arrived for it"));
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+    this.#traffic[Symbol.dispose]();
+  }
+}
+
+/** Filling the disk would harm the containers that are awake. */
+function refuseWithoutRoom({ cgroup, paths }: ContainerRuntime): void {
+  const neededBytes = (cgroup.ownMemoryBytes() ?? 0) + SPARE_BYTES;
+  if (roomIn(paths.data).freeBytes < neededBytes)
+    throw new GodwitError(
+      "exhausted",
+      `the disk of this host lacks room for its memory; it needs ${Math.ceil(neededBytes / 2 ** 20)} MiB`,
+    );
+}
+
+/** The dump names the sizes of open files, so it fits them after a power cut only if they are on the disk. */
+async function syncFiles({ host, record, runtime }: SaveInputs): Promise<void> {
+  for (const volume of volumesOf(host, record.spec, VolumeRole.HOME)) await volume.files.sync();
+  if (runtime.disk.exists) await syncFileSystemAt(runtime.paths.upper);
+  await syncFileSystemAt(runtime.paths.data);
+}

@@ -1,0 +1,139 @@
+/** Takes the place of the stream to a target, and writes a copy into the files of a sleep. */
+
+import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { SealedFileWriter } from "../checkpoints/sealed-file.ts";
+import { decodePageRun, LAST_ROUND, PAGE_RUN_HEAD_BYTES } from "../migration/pages/page-run.ts";
+import { SealedPagesWriter } from "../pager/sealed-pages.ts";
+import { encodeRecordHeader, readRecords, type StreamRecord } from "../stream/records.ts";
+import type { ImageSender } from "../stream/sender.ts";
+import type { SleepFiles } from "./sleep-files.ts";
+import { SlotIndexWriter } from "./slot-index.ts";
+
+/** Bytes that wait to be stored. Their writer must not change them until `taken` has settled. */
+interface Offer {
+  readonly bytes: Uint8Array;
+  readonly taken: PromiseWithResolvers<void>;
+}
+
+export class SleepSink implements ImageSender {
+  readonly offersPages = false;
+  /** Optional formats are off. Any host may have to wake the container, and may have to try more than once. */
+  readonly takesSegments = false;
+  readonly takesArchive = false;
+  readonly takesCrowd = false;
+  readonly takesInherited = false;
+  rawBytes = 0;
+  readonly #files: SleepFiles;
+  readonly #pages: SealedPagesWriter;
+  readonly #stream: SealedFileWriter;
+  readonly #index = new SlotIndexWriter();
+  readonly #stored: Promise<void>;
+  /** Resolves with undefined at the end of the stream. */
+  #offered = Promise.withResolvers<Offer | undefined>();
+  #last: Offer | undefined;
+  #failure: { readonly error: unknown } | undefined;
+  #indexBytes = 0;
+
+  private constructor(files: SleepFiles, pages: SealedPagesWriter, stream: SealedFileWriter) {
+    this.#files = files;
+    this.#pages = pages;
+    this.#stream = stream;
+    this.#stored = this.#store();
+    this.#stored.catch((error: unknown) => {
+      this.#failure = { error };
+      this.#last?.taken.reject(error);
+    });
+  }
+
+  static async create(files: SleepFiles): Promise<SleepSink> {
+    await using opened = new AsyncDisposableStack();
+    const pages = opened.use(await SealedPagesWriter.create(files.pages));
+    const stream = opened.use(new SealedFileWriter(files.stream.path, files.stream.key, files.stream.base));
+    opened.move();
+    return new SleepSink(files, pages, stream);
+  }
+
+  /** The size of the files. */
+  get sentBytes(): number {
+    return this.#pages.sizeBytes + this.#stream.sizeBytes + this.#indexBytes;
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    this.rawBytes += bytes.byteLength;
+    this.#last = { bytes, taken: Promise.withResolvers() };
+    this.#offered.resolve(this.#last);
+    await this.#last.taken.promise;
+  }
+
+  async *#chunks(): AsyncGenerator<Uint8Array, void, undefined> {
+    for (let offer = await this.#offered.promise; offer !== undefined; offer = await this.#offered.promise) {
+      this.#offered = Promise.withResolvers();
+      yield offer.bytes;
+      offer.taken.resolve();
+    }
+  }
+
+  async #store(): Promise<void> {
+    for await (const record of readRecords(this.#chunks())) {
+      const { body, header } = record;
+      if (header.kind === RecordKind.PAGES) await this.#storePages(record);
+      else if (header.kind !== RecordKind.ROUND_END) {
+        this.#stream.write(encodeRecordHeader(header));
+        for await (const piece of body) this.#stream.write(piece);
+      } else if (header.name !== LAST_ROUND) this.#index.endRound();
+    }
+    await this.#pages.end();
+    this.#stream.end();
+    const { base, key, path } = this.#files.index;
+    using index = new SealedFileWriter(path, key, base);
+    index.write(this.#index.encode());
+    index.end();
+    this.#indexBytes = index.sizeBytes;
+  }
+
+  async #storePages({ body, header }: StreamRecord): Promise<void> {
+    const head = new Uint8Array(PAGE_RUN_HEAD_BYTES);
+    const { slot } = this.#pages;
+    let filled = 0;
+    for await (const piece of body) {
+      const part = piece.subarray(0, PAGE_RUN_HEAD_BYTES - filled);
+      head.set(part, filled);
+      filled += part.byteLength;
+      await this.#pages.write(piece.subarray(part.byteLength));
+    }
+    const { address = 0, kind, pages = 0 } = decodePageRun(head, header.length - PAGE_RUN_HEAD_BYTES) ?? {};
+    if (kind === "content") this.#index.add(header.name, { address, pages }, slot);
+    else if (kind === "gone") this.#index.remove(header.name, { address, pages });
+    else throw new GodwitError("internal", "a sleep cannot store this record of pages");
+  }
+
+  /** Resolves when the files are complete. The caller syncs them. */
+  async finish(): Promise<void> {
+    this.#offered.resolve(undefined);
+    await this.#stored;
+  }
+
+  flush(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  drain(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  hurry(): void {
+    // No client waits for the freeze: the first that needs the container calls the sleep off.
+  }
+
+  abort(): void {
+    // saveContainer removes the files after an error.
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled([this.finish()]);
+    this.#stream[Symbol.dispose]();
+    await this.#pages[Symbol.asyncDispose]();
+  }
+}
