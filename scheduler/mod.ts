@@ -18,6 +18,7 @@ export { placeOf } from "./state/fit/spread-demand.ts";
 export { refOf, refsOf, secretOf, versionKey, withoutVersions } from "./state/secret-versions.ts";
 export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
+export { openRequestOf } from "./state/sleep.ts";
 export { verificationOf } from "./state/verification.ts";
 export { zoneOf } from "./state/zones.ts";
 export { startScheduler } from "./leader/start.ts";

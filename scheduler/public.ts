@@ -8,6 +8,7 @@ import type { Load, MigrationReport } from "../proto/gen/godwit/v1/agent.ts";
 import type { Event } from "../proto/gen/godwit/v1/api.ts";
 import type { Disk } from "../proto/gen/godwit/v1/scheduler.ts";
 import type { AllocationState, State } from "../proto/gen/godwit/v1/log.ts";
+import type { SleepReport } from "../proto/gen/godwit/v1/sleep.ts";
 import type { Blocker, MemoryKills } from "../proto/gen/godwit/v1/spec.ts";
 import type { EventBacklog, EventQuery } from "./log/event-log.ts";
 import type { WhyView } from "./plan/movable.ts";
@@ -128,6 +129,7 @@ export interface ContainerRuntime {
   /** Undefined means that the kernel has killed none of its processes for lack of memory. */
   readonly memoryKills?: MemoryKills | undefined;
   readonly diskUsedBytes?: number | undefined;
+  readonly sleep?: Readonly<SleepReport> | undefined;
 }
 export interface MigrationRuntime {
   readonly source?: MigrationReport;

@@ -42,6 +42,7 @@ import { machineWarnings, stuckWarnings } from "./requests/machine-warnings.ts";
 import { Leader } from "./leader.ts";
 import { commandForAll, SINCE } from "../state/log-version.ts";
 import { Membership } from "./election/membership.ts";
+import { sleepWarnings } from "../plan/sleep-warnings.ts";
 import { nodeWarnings } from "./requests/node-warnings.ts";
 import { runtimeOf } from "./requests/runtime.ts";
 import { auditWarnings } from "../resources/access/audit.ts";
@@ -313,6 +314,7 @@ export class RunningScheduler implements Scheduler {
     if (paused !== "") warnings.push(`the balancer has paused itself: ${paused}`);
     const stranded = strandedWarning(this.#cluster);
     if (stranded !== undefined) warnings.push(stranded);
+    warnings.push(...sleepWarnings(this.#cluster));
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
     // Replicas' times come from the hosts' system clocks, and `machine.nowMs` ignores corrections of the system clock.
     if (this.#leader !== undefined) warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now()));

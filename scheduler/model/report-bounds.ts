@@ -4,6 +4,7 @@ import { isId } from "../../proto/contract/ids.ts";
 import { LONGEST_WORDS, shorten } from "../../shared/text/shorten.ts";
 import type { Load, ObservedAllocation, Report } from "../../proto/gen/godwit/v1/agent.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
+import type { SleepReport } from "../../proto/gen/godwit/v1/sleep.ts";
 import type { Pressure } from "../../proto/gen/godwit/v1/spec.ts";
 import { LONGEST_FENCE_MS } from "./lease.ts";
 import { MAX_STOPPED, MAX_TEXT, standstillFault } from "./report-check.ts";
@@ -11,6 +12,7 @@ import { MAX_STOPPED, MAX_TEXT, standstillFault } from "./report-check.ts";
 const MAX_BLOCKERS = 32;
 const MAX_EXAMPLES = 8;
 const MAX_STANDSTILLS = 16;
+const MAX_SLEEPER_BYTES = 2 ** 44;
 /** The last time that a Date can hold. */
 const LATEST_MS = 8.64e15;
 
@@ -67,6 +69,7 @@ const COUNTS = [
 function boundAllocation(observed: ObservedAllocation): void {
   observed.message = shorten(observed.message, LONGEST_WORDS);
   boundUsage(observed);
+  if (observed.sleep !== undefined) boundSleep(observed.sleep);
   if (observed.blockers.length > 0)
     observed.blockers = observed.blockers.slice(0, MAX_BLOCKERS).map(({ kind, passing, reason }) => ({
       kind: shorten(kind, MAX_TEXT),
@@ -76,6 +79,19 @@ function boundAllocation(observed: ObservedAllocation): void {
   // A shortened name matches no node's features, so the container then stays where it is.
   if (observed.needs.length > 0)
     observed.needs = observed.needs.slice(0, MAX_BLOCKERS).map((need) => shorten(need, MAX_TEXT));
+}
+
+/** The log counts on from the generation, and adds up the sizes. */
+function boundSleep(sleep: SleepReport): void {
+  sleep.answeredGeneration = Math.min(sleep.answeredGeneration, 2 ** 31);
+  sleep.failure = shorten(sleep.failure, LONGEST_WORDS);
+  sleep.wakeMs = amount(sleep.wakeMs);
+  const { asleep } = sleep;
+  if (asleep === undefined) return;
+  asleep.sinceMs = Math.min(amount(asleep.sinceMs), LATEST_MS);
+  asleep.memoryBytes = Math.min(asleep.memoryBytes, MAX_SLEEPER_BYTES);
+  asleep.diskBytes = Math.min(asleep.diskBytes, MAX_SLEEPER_BYTES);
+  asleep.lacks = shorten(asleep.lacks, MAX_TEXT);
 }
 
 function boundUsage(used: Used): void {

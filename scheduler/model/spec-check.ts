@@ -174,6 +174,12 @@ export const checkSpec = (spec: ContainerSpec): void => {
     throw invalid(
       `backups cannot be taken every ${spec.backupEverySeconds} s: use at least ${MIN_BACKUP_SECONDS} s, or 0 for none`,
     );
+  if (spec.sleepAfterSeconds === 0)
+    throw invalid("a container cannot sleep after 0 s: use at least 1 s, or leave the setting out");
+  if (spec.sleepAfterSeconds !== undefined && spec.volumes.some(({ shared }) => shared))
+    throw invalid(
+      "a container with a shared volume cannot sleep, because others could change its files meanwhile",
+    );
   if (spec.backupKeep !== "") parseKeep(spec.backupKeep);
   if (spec.stopGraceSeconds > MAX_STOP_GRACE_SECONDS)
     throw invalid(

@@ -27,15 +27,17 @@ const hasEnded = (seen: ObservedMoves, migration: Migration): boolean => {
 const isFenceClosed = ({ nodes }: ObservedNodes, node: string): boolean =>
   nodes.get(node)?.report.fenceClosed === true;
 
-/** Whether the target has taken over the container: it runs there, or ran there and ended. */
+/** Whether the target has taken over the container: it runs or sleeps there, or ran there and ended. */
 export const hasArrived = (seen: ObservedMoves, migration: Migration): boolean => {
   if (hasEnded(seen, migration)) return true;
   if (isFenceClosed(seen, migration.to)) return false;
   const phase = seen.migrations.get(migration.id)?.target?.phase;
+  const state = stateAtTarget(seen, migration);
   return (
     phase === MigrationPhase.RUNNING ||
     phase === MigrationPhase.FILLING ||
-    stateAtTarget(seen, migration) === AllocationState.RUNNING
+    state === AllocationState.RUNNING ||
+    state === AllocationState.ASLEEP
   );
 };
 

@@ -34,7 +34,7 @@ import { specWithDefaults } from "../resources/limits/commands.ts";
 import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { movesWith } from "../state/sharing.ts";
-import { withSleepOrder } from "./sleep-orders.ts";
+import { mayReturnAsleep, withSleepOrder } from "./sleep-orders.ts";
 
 /**
  * Key for streams to and from a node. Empty when the node has none or its host is marked as stolen; no stream is
@@ -276,7 +276,10 @@ const allocationByRole = (
   const epoch = role === Role.TARGET ? migration.epoch : migration.epoch - 1;
   // The source keeps its frozen copy unchanged until the container runs at its target with all of its memory.
   const pageSession = observed.migrations.get(migration.id)?.target?.pageSession;
-  const isNeeded = !mayBeReleased(observed, migration) || mayReturnWithGroup(cluster, migration);
+  const isNeeded =
+    !mayBeReleased(observed, migration) ||
+    mayReturnWithGroup(cluster, migration) ||
+    mayReturnAsleep(cluster, migration);
   const held = role === Role.RELEASED && isNeeded ? Role.SOURCE : role;
   const order = orderOf(cluster, migration, held, false, pageSession);
   return allocationFor(cluster, container, held, epoch, order);

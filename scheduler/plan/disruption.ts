@@ -10,6 +10,7 @@ import { isAvailable } from "../state/availability.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { companionsOf } from "../state/group-move.ts";
 import { reject, type Outcome } from "../state/rejection.ts";
+import { isAsleep } from "../state/sleep.ts";
 
 /**
  * Disruptions that are planned in one round and not in the log yet. All planners of a round share one
@@ -111,7 +112,8 @@ export const needsStandIn = (
   nowMs: number,
 ): boolean => {
   const node = allocation?.node ?? "";
-  if (!index.draining.has(node) || spec?.migration === MigrationPolicy.NEVER) return false;
+  if (!index.draining.has(node) || spec?.migration === MigrationPolicy.NEVER || isAsleep({ allocation }))
+    return false;
   const deadlineMs = state.nodes[node]?.drain?.deadlineMs ?? 0;
   return spec?.migration === MigrationPolicy.COLD || (deadlineMs > 0 && nowMs >= deadlineMs);
 };

@@ -17,6 +17,7 @@ import { isResting } from "../state/failover.ts";
 import { companionsCheck } from "../state/group-move.ts";
 import { leaveCheck, staysStopped } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { isAsleep } from "../state/sleep.ts";
 import { disruptionCheck, type PlannedDisruptions } from "./disruption.ts";
 import { blockersOf, chooseStoppedTarget, chooseTarget, stayCheck } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
@@ -30,7 +31,7 @@ type LowerRung =
   | { readonly kind: "stop"; readonly why: string };
 
 export type Course =
-  /** `why` says why a less usual course was taken; empty for the usual one. */
+  /** This also stands for a sleeper's move. `why` says why a less usual course was taken; empty for the usual one. */
   | { readonly kind: "live"; readonly to: string; readonly why: string }
   | LowerRung
   /** The container is stopped, and only its files move. */
@@ -80,6 +81,7 @@ export const idleness = (
   if (allocation?.paused === true) return { kind: "failed", why: "is paused: unpause or stop it first" };
   switch (allocation?.state) {
     case AllocationState.RUNNING:
+    case AllocationState.ASLEEP:
       return stopping ? { kind: "wait", why: "is being stopped" } : undefined;
     case AllocationState.EXITED:
       if (stopping) return { kind: "stay", why: `stopped: ${STAYS}` };
@@ -182,7 +184,10 @@ export const courseOf = (options: CourseOptions, container: Container): Course =
   if (idle?.kind === "stay" && options.all) return copyOf(options, container);
   if (idle !== undefined) {
     const canBeStopped =
-      idle.kind !== "stay" && !container.removing && container.desired === DesiredState.RUNNING;
+      idle.kind !== "stay" &&
+      !container.removing &&
+      !isAsleep(container) &&
+      container.desired === DesiredState.RUNNING;
     if (!force || !canBeStopped) return idle;
     return isLate ? stopOf(options, container, idle.why) : idle;
   }
@@ -190,6 +195,12 @@ export const courseOf = (options: CourseOptions, container: Container): Course =
     return { kind: "wait", why: "its node is lost" };
   const last = attempts.at(-1);
   if (last?.cancelRequested === true) return { kind: "failed", why: "its move was cancelled", last };
+  // A sleeper moves asleep or not at all: a cold move or a stop would discard its memory.
+  if (isAsleep(container)) {
+    const move = moveOf(options, container, MigrationMode.PRECOPY);
+    if (typeof move === "string") return { kind: "live", to: move, why: "" };
+    return { kind: "failed", why: move.why, ...(move.last && { last: move.last }) };
+  }
   const policy = container.spec?.migration;
   let live: Failing | undefined;
   if (policy !== MigrationPolicy.COLD) {

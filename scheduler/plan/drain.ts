@@ -15,6 +15,7 @@ import {
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { someOf } from "../model/quantity.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
+import { isAsleep } from "../state/sleep.ts";
 import { command } from "./command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
 import type { Course } from "./drain-course.ts";
@@ -127,6 +128,7 @@ export const movedItem = (migration: Migration): DrainItem =>
     migrationId: migration.id,
     blackoutMs: migration.figures?.blackoutMs ?? 0,
     mode: migration.mode,
+    asleep: migration.asleep,
   });
 
 const viewAt = (
@@ -365,6 +367,7 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
           bandwidthBytesPerSecond: 0,
           reason: "drain",
           ...(stopped && { stopped }),
+          ...(isAsleep(container) && { asleep: true }),
         }),
       );
     }

@@ -13,7 +13,7 @@ import {
 import { type MigrationForecast, MigrationFigures, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
 import { formatSeconds } from "../model/quantity.ts";
-import { isHeldBySource } from "../resources/migrations/commands.ts";
+import { isHeldBySource, sleepMismatch } from "../resources/migrations/commands.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isWhole, memoryLost } from "./arrived.ts";
 import { command, LONGEST_REASON } from "./command.ts";
@@ -126,7 +126,7 @@ const outerReason = (cluster: Cluster, migration: Migration): string | undefined
   if (container.desired !== DesiredState.RUNNING && migration.stoppedWith === undefined)
     return "the container was stopped";
   // A lost source may still hold the frozen copy and thaw it when it is back, so it keeps ownership.
-  return lost(cluster, migration.from) ?? lost(cluster, migration.to);
+  return lost(cluster, migration.from) ?? lost(cluster, migration.to) ?? sleepMismatch(migration, container);
 };
 
 const endReason = (cluster: Cluster, observed: ObservedCluster, migration: Migration): string | undefined => {
@@ -189,7 +189,8 @@ const mergeFigures = (
     verifyMs: migration.verify ? source.verifyMs + target.verifyMs : 0,
     verified: migration.verify === true && target.verified,
   };
-  if (merged.blackoutMs === 0)
+  if (migration.asleep === true) merged.blackoutMs = 0;
+  else if (merged.blackoutMs === 0)
     merged.blackoutMs =
       merged.freezeMs + merged.dumpMs + merged.transferMs + merged.restoreMs + merged.resumeMs;
   return merged;
@@ -212,7 +213,7 @@ const targetDone = (
   // left to do.
   if (after === AllocationState.EXITED || after === AllocationState.FAILED) return true;
   // An agent that was restarted after the switch may run the container and no longer know of the migration.
-  if (after !== AllocationState.RUNNING) return false;
+  if (after !== AllocationState.RUNNING && after !== AllocationState.ASLEEP) return false;
   return seen?.target === undefined || hasFailed(seen.target) || sinceSwitchMs > RELEASE_SILENCE_MS;
 };
 

@@ -13,13 +13,14 @@ import { companionsCheck, companionsOf, heldBy } from "../state/group-move.ts";
 import {
   leaveCheck,
   modeCheck,
-  resolveMode,
+  modeFor,
   staysStopped,
   stoppedMoveCheck,
   targetReasons,
 } from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
 import { volumesOf } from "../state/sharing.ts";
+import { isAsleep } from "../state/sleep.ts";
 import { ReasonTally, type ReasonCount } from "./placement/explain.ts";
 import { describeScore } from "./placement/score.ts";
 import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement/choose-node.ts";
@@ -45,7 +46,9 @@ export const blockersOf = (
   mode: MigrationMode = MigrationMode.PRECOPY,
 ): readonly Blocker[] => {
   const blockers = observedNow(seen, container)?.blockers ?? [];
-  return mode === MigrationMode.COLD ? blockers.filter(({ kind }) => kind === SILENT_STORAGE) : blockers;
+  return mode === MigrationMode.COLD || isAsleep(container)
+    ? blockers.filter(({ kind }) => kind === SILENT_STORAGE)
+    : blockers;
 };
 
 const asRejection = (name: string, blockers: readonly Blocker[]): Outcome => {
@@ -91,7 +94,7 @@ const groupCheck = (
 
 /** Mode of a move that leaves it to the container's policy. */
 export const usualMode = (container: Container): MigrationMode =>
-  resolveMode(MigrationMode.AUTO, container.spec?.migration) ?? MigrationMode.PRECOPY;
+  modeFor(container, MigrationMode.AUTO) ?? MigrationMode.PRECOPY;
 
 /**
  * Why the container cannot leave its node, whatever the target. A container that cannot be checkpointed can
@@ -222,6 +225,7 @@ const MOVED_BY: Readonly<Record<string, string>> = {
   balance: "to balance the load",
   spread: "to spread its service",
   preemption: "to make room for a container of a higher priority",
+  wake: "because a wake needed more room than there was",
 };
 
 /** Explains why a container is where it is, and where it could go. */

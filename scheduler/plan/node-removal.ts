@@ -7,6 +7,7 @@ import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { needsItsFiles } from "../state/failover.ts";
 import { userOf, volumesOf } from "../state/sharing.ts";
+import { isAsleep } from "../state/sleep.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
 import { choosePlacement } from "./placement/choose-node.ts";
 import { allCopiedAtMs } from "./volume-health.ts";
@@ -58,6 +59,7 @@ export function removalOf(
       removal.returned.push(nameOf(container));
       continue;
     }
+    if (isAsleep(container)) removal.notices.push(`${nameOf(container)} was asleep, and has lost its memory`);
     const fate = fateOf(cluster, seen, container);
     if (fate === undefined) removal.placedAnew.push(nameOf(container));
     else removal.notices.push(`${nameOf(container)} ${fate}`);

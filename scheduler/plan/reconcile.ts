@@ -28,6 +28,7 @@ import { planReturns } from "./return.ts";
 import type { VoterPlanner } from "./voters.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { planSleepSecret } from "./sleep-orders.ts";
+import { planWakes } from "./wakes.ts";
 
 export interface ReconcileOptions {
   readonly leaseMs: number;
@@ -59,6 +60,8 @@ const planNodes = (
 ): Command[] => {
   const planned = new PlannedUse(cluster);
   return [
+    // A client waits for a wake, so it gets free room before new containers do.
+    ...planWakes(cluster, observed, { planned, newId, nowMs }),
     ...planPlacements(cluster, observed, { planned, room, nowMs }),
     ...planPreemptions(cluster, observed, { planned, disruptions, room, newId, nowMs }),
   ];

@@ -15,6 +15,7 @@ import { idleness, MOVE_ATTEMPTS } from "./drain-course.ts";
 import { stayCheck, targetRefusals, usualMode } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { sharersOf } from "../state/sharing.ts";
+import { isAsleep } from "../state/sleep.ts";
 
 export interface ReturnView {
   readonly moved: DrainItem[];
@@ -165,6 +166,7 @@ export const planReturns = (cluster: Cluster, seen: ObservedMoves, round: DrainR
           returnId: back.id,
           bandwidthBytesPerSecond: 0,
           reason: "return",
+          ...(isAsleep(container) && { asleep: true }),
         }),
       );
     }

@@ -271,6 +271,7 @@ const removeRetired = (look: Look): Command[] =>
       const mayRun =
         state === AllocationState.RUNNING ||
         state === AllocationState.STARTING ||
+        state === AllocationState.ASLEEP ||
         state === AllocationState.FROZEN;
       return !mayRun && !isLost(look, container) && container.migrationId === "";
     })

@@ -36,6 +36,8 @@ export const stalledReason = (
   const allocation = cluster.state.containers[containerId]?.allocation;
   const hasRun = allocation?.state === AllocationState.RUNNING || hasArrived(seen, migration);
   const why = `${target} after ${containerName} was switched to it`;
+  if (allocation?.state === AllocationState.ASLEEP)
+    return `${why}, where it sleeps: it can wake when ${to} is back`;
   if (hasRun) return `${why} and ran there: it continues when ${to} is back`;
   const kept = source === undefined ? `${from} keeps its frozen copy` : `${source} too, with its frozen copy`;
   const node = cluster.state.nodes[to];

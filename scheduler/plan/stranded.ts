@@ -9,7 +9,7 @@ import { takeOverCheck } from "../resources/volumes/commands.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import { completeCheckpoints } from "../state/checkpoint-fit.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { needsItsFiles, unfencedStorage, whyItWaits } from "../state/failover.ts";
+import { needsItsFiles, needsItsMemory, unfencedStorage, whyPoliciesWait } from "../state/failover.ts";
 import { volumesNeededBy, volumesOf } from "../state/sharing.ts";
 import { heldBackReason } from "./held-back.ts";
 import { formatTime } from "../model/quantity.ts";
@@ -49,12 +49,17 @@ const volumeReason = (
 const storageReason = (container: Container, node: string, storage: string): string =>
   `${node} is lost and may still write to the storage ${storage}, which is not fenced: it continues when ${node} is back; once ${node} is off or shut out of ${storage}, "godwit start --anew ${nameOf(container)}" starts it elsewhere`;
 
+const memoryReason = (container: Container, node: string): string =>
+  `it is asleep, and its memory is on ${node}, which is lost: it can wake when ${node} is back; to give that memory up and go on elsewhere, "godwit start --anew ${nameOf(container)}"`;
+
 /** Returns undefined when the container does not wait for files that it would otherwise lose. */
 export const strandingOf = (cluster: Cluster, container: Container): Stranding | undefined => {
   const { allocation, migrationId } = container;
   if (allocation === undefined || migrationId !== "" || container.removing) return undefined;
   const node = cluster.state.nodes[allocation.node];
-  if (node?.state === NodeState.READY || whyItWaits(container) !== undefined) return undefined;
+  if (node?.state === NodeState.READY || whyPoliciesWait(container) !== undefined) return undefined;
+  if (node !== undefined && needsItsMemory(container) && !isStolen(cluster.state, allocation.node))
+    return { node: allocation.node, reason: memoryReason(container, allocation.node) };
   const storage = unfencedStorage(cluster.state.nodes, container);
   if (storage !== undefined)
     return { node: allocation.node, reason: storageReason(container, allocation.node, storage) };

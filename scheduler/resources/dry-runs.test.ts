@@ -26,6 +26,7 @@ test.each<[Parameters<typeof ContainerSpec.fromPartial>[0], RegExp]>([
   [{ secrets: [{ name: "key", path: "/key" }] }, /key/],
   [memoryLimit(5_000), /more than any node has/],
   [{ verifyMoves: true }, /earlier version/],
+  [{ sleepAfterSeconds: 60 }, /earlier version/],
 ])("run with %j", async (given, refusal) => {
   const { containers } = operations(new Drive("n1"), { logVersion: () => SINCE.v0_2 });
   const spec = ContainerSpec.fromPartial({ name: "a", image: "redis", ...given });

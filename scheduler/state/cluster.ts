@@ -72,6 +72,10 @@ interface ClusterIndex {
   readonly unplaced: Set<string>;
   /** The unplaced containers whose files are on a lost node and are not given up automatically; see failover.ts. */
   readonly stranded: Set<string>;
+  /** Containers whose memory is on their node's disk. */
+  readonly asleep: Set<string>;
+  /** Those of them that should wake, and for which their node has no room. */
+  readonly roomless: Set<string>;
   readonly removing: Set<string>;
   /** Containers that are removed when they have ended. */
   readonly transient: Set<string>;
@@ -269,6 +273,10 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
   else index.removing.delete(id);
   if (sign === 1 && spec?.autoRemove === true && !container.removing) index.transient.add(id);
   else index.transient.delete(id);
+  if (sign === 1 && allocation?.asleep) index.asleep.add(id);
+  else index.asleep.delete(id);
+  if (sign === 1 && allocation?.asleep?.lacks) index.roomless.add(id);
+  else index.roomless.delete(id);
   if (allocation !== undefined) {
     put(index.onNode, allocation.node, id);
     reserve(cluster, allocation.node, container, sign);
@@ -482,6 +490,8 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       use: new Map(),
       unplaced: new Set(),
       stranded: new Set(),
+      asleep: new Set(),
+      roomless: new Set(),
       removing: new Set(),
       moving: new Set(),
       ended: [],

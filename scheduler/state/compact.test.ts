@@ -27,6 +27,7 @@ const anySpec = fc
     node: word,
     noCures: fc.boolean(),
     verifyMoves: fc.constantFrom(undefined, true, false),
+    sleepAfterSeconds: fc.constantFrom(undefined, 60),
     blackoutBudgetMs: fc.nat(9),
     stopGraceSeconds: fc.nat(9),
     constraints: fc.array(fc.record({ key: word, value: word, unequal: fc.boolean() }), { maxLength: 1 }),

@@ -33,16 +33,25 @@ export const isGivenUp = (container: {
   return givenUpEpoch > 0 && givenUpEpoch === allocation?.epoch;
 };
 
-/**
- * Returns why the container's own policies make it wait for its node; undefined means that they let it be
- * started elsewhere.
- */
-export const whyItWaits = (container: {
+interface Waiter {
   readonly desired: Container["desired"];
-  readonly allocation?: Pick<Allocation, "epoch" | "state" | "exitCode" | "paused"> | undefined;
-  readonly spec?: Pick<ContainerSpec, "failover" | "restart"> | undefined;
+  readonly service: string;
+  readonly allocation?: Pick<Allocation, "asleep" | "epoch" | "state" | "exitCode" | "paused"> | undefined;
+  readonly spec?: Pick<ContainerSpec, "failover" | "failoverSaid" | "restart"> | undefined;
   readonly givenUpEpoch?: number;
-}): string | undefined => {
+}
+
+/** Whether the container sleeps, and neither its policy nor an operator lets it go on without that memory. */
+export const needsItsMemory = (container: Waiter): boolean =>
+  container.allocation?.asleep !== undefined && !beginsAnew(container) && !isGivenUp(container);
+
+/** Returns why the container waits for its node; undefined means that it may be started elsewhere. */
+export const whyItWaits = (container: Waiter): string | undefined =>
+  whyPoliciesWait(container) ??
+  (needsItsMemory(container) ? "it is asleep, and its memory is there" : undefined);
+
+/** Returns why the container's own policies make it wait for its node. */
+export const whyPoliciesWait = (container: Waiter): string | undefined => {
   const { allocation, desired, spec } = container;
   if (desired !== DesiredState.RUNNING) return "it was told to stop";
   if (isGivenUp(container)) return undefined;
@@ -99,7 +108,7 @@ export const observeState = (allocation: Allocation, seen: Pick<Allocation, "exi
  * Whether the container may be restarted from its image without a decision. The failover policy AUTO must
  * have been asked for explicitly, because clients of earlier versions sent it by default.
  */
-export const beginsAnew = ({ service, spec }: Pick<Container, "service" | "spec">): boolean =>
+export const beginsAnew = ({ service, spec }: Pick<Waiter, "service" | "spec">): boolean =>
   service !== "" || (spec?.failover === FailoverPolicy.AUTO && spec.failoverSaid);
 
 /**

@@ -9,6 +9,7 @@ import { isResting } from "./failover.ts";
 import { groupDemandOf } from "./fit/group-demand.ts";
 import { obstaclesOf, spotOf } from "./fit/fit.ts";
 import { noSuchNode, reject, type Outcome, type Rejection } from "./rejection.ts";
+import { isAsleep } from "./sleep.ts";
 
 const notRunning = (container: Container): string => {
   const allocation = container.allocation;
@@ -42,7 +43,8 @@ const runningCheck = (container: Container): Outcome => {
   const name = nameOf(container);
   if (container.allocation?.paused === true)
     return reject("refused", `${name} is paused, and would run after a move: unpause or stop it first`);
-  if (container.allocation?.state !== AllocationState.RUNNING)
+  const state = container.allocation?.state;
+  if (state !== AllocationState.RUNNING && state !== AllocationState.ASLEEP)
     return reject(
       "refused",
       `${name} ${notRunning(container)}: ${staysStopped(container) ? "start it first, or move its files with --stopped" : "only a running container can be moved"}`,
@@ -148,11 +150,28 @@ const isAutomatic = (mode: MigrationMode): boolean =>
 export const resolveMode = (mode: MigrationMode, policy?: MigrationPolicy): MigrationMode | undefined =>
   policy === MigrationPolicy.COLD && isAutomatic(mode) ? MigrationMode.COLD : RESOLVED[mode];
 
-/** Refuses a live move for a container whose policy is to be moved by a stop and a start. */
-export const modeCheck = (container: Container, mode: MigrationMode, force: boolean): Outcome =>
-  container.spec?.migration === MigrationPolicy.COLD && mode !== MigrationMode.COLD && !force
+/** Like `resolveMode`. A sleeper keeps its memory, so its move is planned like a live one, whatever its policy. */
+export const modeFor = (container: Container, mode: MigrationMode): MigrationMode | undefined =>
+  isAsleep(container) && mode !== MigrationMode.COLD
+    ? MigrationMode.PRECOPY
+    : resolveMode(mode, container.spec?.migration);
+
+/**
+ * Refuses a live move for a container whose policy is to be moved by a stop and a start, and a cold move for a
+ * sleeper.
+ */
+export const modeCheck = (container: Container, mode: MigrationMode, force: boolean): Outcome => {
+  if (isAsleep(container))
+    return mode === MigrationMode.COLD
+      ? reject(
+          "refused",
+          `${nameOf(container)} is asleep, and a cold move would discard its memory: leave out --mode, or stop it first`,
+        )
+      : undefined;
+  return container.spec?.migration === MigrationPolicy.COLD && mode !== MigrationMode.COLD && !force
     ? reject(
         "refused",
         `${nameOf(container)} has the migration policy "cold": it can only be moved by a stop and a start (--mode cold), not live`,
       )
     : undefined;
+};

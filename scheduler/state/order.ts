@@ -87,7 +87,7 @@ function serviceUnmet(
   const { name = "", replicas = 0 } = service.spec ?? {};
   const hasStarted = ({ allocation, retiring }: Container): boolean =>
     !retiring &&
-    allocation?.state === AllocationState.RUNNING &&
+    (allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.ASLEEP) &&
     state.nodes[allocation.node]?.state === NodeState.READY;
   const ready = [...(index.ofService.get(name) ?? [])]
     .flatMap((id) => state.containers[id] ?? [])

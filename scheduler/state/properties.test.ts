@@ -55,6 +55,8 @@ const indexAsText = (cluster: Cluster): string => {
     taking: [...index.taking].toSorted(),
     periodic: [...index.periodic].toSorted(),
     transient: [...index.transient].toSorted(),
+    asleep: [...index.asleep].toSorted(),
+    roomless: [...index.roomless].toSorted(),
     backedUp: [...index.backedUp].toSorted(),
     requests: [...index.requests],
     volumesOnNode: sets(index.volumes.onNode),

@@ -26,9 +26,13 @@ export const isWaking = (container: Sleeper): boolean => {
 /** Whether the container sleeps, and nothing has asked for it. */
 export const isDormant = (container: Sleeper): boolean => isAsleep(container) && !isWaking(container);
 
-/** Returns those limits that take room on a node now. */
-export const reservedOf = (container: Sleeper, limits: Resources): Resources =>
-  isDormant(container) ? { ...limits, memoryBytes: 0, cpuMillis: 0, pids: 0 } : limits;
+/** Returns the room that a container with these limits takes on a node now. */
+export function reservedOf(container: Sleeper, limits: Resources): Resources {
+  const asleep = container.allocation?.asleep;
+  if (asleep === undefined) return limits;
+  const withFiles = { ...limits, diskBytes: limits.diskBytes + asleep.diskBytes };
+  return isWaking(container) ? withFiles : { ...withFiles, memoryBytes: 0, cpuMillis: 0, pids: 0 };
+}
 
 /** Call this within `reindex`. */
 export function request(container: Container, wake: boolean): void {

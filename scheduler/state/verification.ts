@@ -5,6 +5,7 @@ import type { Migration, VerifyMovesSet } from "../../proto/gen/godwit/v1/log.ts
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "./cluster.ts";
 import { reject, type Outcome } from "./rejection.ts";
+import { touchContainer } from "./touched.ts";
 
 /** The parts of the state that decide it. The API has a read-only state, and passes that. */
 interface Settings {
@@ -26,8 +27,12 @@ interface Terms {
 
 export type Verification = Pick<Migration, "verify" | "whyUnverified">;
 
-export const verifyMovesSet = ({ state }: Cluster, { enabled }: VerifyMovesSet): Outcome => {
+export const verifyMovesSet = (cluster: Cluster, { enabled }: VerifyMovesSet): Outcome => {
+  const { state } = cluster;
   state.verifyMoves = enabled;
+  // Hosts also verify sleeps, and learn that from each container's orders.
+  if (state.sleepSecret !== undefined)
+    for (const container of Object.values(state.containers)) touchContainer(cluster, container);
   return undefined;
 };
 

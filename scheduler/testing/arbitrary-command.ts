@@ -20,6 +20,7 @@ import { applicationCommands } from "./arbitrary-applications.ts";
 import { jobCommands } from "./arbitrary-jobs.ts";
 import { networkCommands } from "./arbitrary-networks.ts";
 import { anyRules, fitPlacement, placementCommands } from "./arbitrary-placement.ts";
+import { sleepCommands } from "./arbitrary-sleep.ts";
 import { volumeCommands } from "./arbitrary-volumes.ts";
 import { idOf, type Drive } from "./drive.ts";
 import { digestOf, memoryLimit, sampleImage, sampleSpec, sampleVoter } from "./sample.ts";
@@ -106,7 +107,9 @@ const plainCommand = fc.oneof(
     arbitrary: fc
       .record({
         info: node.map((name) =>
-          sampleVoter(name, { features: [Feature.volumes, Feature.sharedVolumes, Feature.verify] }),
+          sampleVoter(name, {
+            features: [Feature.volumes, Feature.sharedVolumes, Feature.verify, Feature.sleep],
+          }),
         ),
         incarnation: fc.constantFrom("a", "b"),
       })
@@ -243,6 +246,7 @@ const plainCommand = fc.oneof(
     })
     .map(make("containerDesiredSet")),
   fc.record({ id, paused: fc.boolean() }).map(make("containerPauseSet")),
+  sleepCommands,
   fc.record({ id, force: fc.boolean() }).map(make("containerRemoveRequested")),
   fc.record({ id }).map(make("containerRemoved")),
   { weight: 10, arbitrary: fc.record({ containerId: id, node, epoch }).map(make("allocationPlaced")) },

@@ -18,6 +18,7 @@ import {
   type DesiredAllocation,
 } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, DesiredState, type NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
+import { Asleep, SleepCause, SleepReport, WakeCause } from "../../proto/gen/godwit/v1/sleep.ts";
 import { MigrationFigures } from "../../proto/gen/godwit/v1/spec.ts";
 import { connectionOptions } from "../log/connection.ts";
 import { sampleNode, sampleSight } from "./sample.ts";
@@ -31,6 +32,8 @@ export interface AgentScript {
    * Returns the error with which this host fails instead of entering the phase; undefined when it enters it.
    */
   readonly fails?: (phase: Phase, containerId: string) => string | undefined;
+  /** Returns why this host cannot do what a request for sleep or a wake asks; undefined when it can. */
+  readonly refusesSleep?: (wake: boolean, containerId: string) => string | undefined;
 }
 
 interface Held {
@@ -38,7 +41,15 @@ interface Held {
   state: AllocationState;
   exitCode: number;
   generation: number;
+  sleep?: SleepReport;
 }
+
+const ASLEEP = Asleep.create({
+  sinceMs: 1,
+  cause: SleepCause.REQUEST,
+  memoryBytes: 2 ** 21,
+  diskBytes: 2 ** 20,
+});
 
 export class SimulatedAgent implements AsyncDisposable {
   readonly info: NodeInfo;
@@ -185,7 +196,23 @@ export class SimulatedAgent implements AsyncDisposable {
           if (this.#phaseOf(allocation) !== MigrationPhase.RUNNING) return;
         }
         this.#run(allocation);
+        this.#answer(allocation);
     }
+  }
+
+  #answer({ containerId, sleep: order }: DesiredAllocation): void {
+    const held = this.held.get(containerId);
+    if (held === undefined || order?.request === undefined || order.held) return;
+    const { generation: answeredGeneration, wake } = order.request;
+    if (answeredGeneration <= (held.sleep?.answeredGeneration ?? 0)) return;
+    const failure = this.script.refusesSleep?.(wake, containerId);
+    held.sleep = SleepReport.create({ ...held.sleep, answeredGeneration, failure: failure ?? "" });
+    if (failure !== undefined) return;
+    held.state = wake ? AllocationState.RUNNING : AllocationState.ASLEEP;
+    Object.assign(
+      held.sleep,
+      wake ? { asleep: undefined, wokenBy: WakeCause.REQUEST, wakeMs: 80 } : { asleep: ASLEEP },
+    );
   }
 
   /**
@@ -203,7 +230,7 @@ export class SimulatedAgent implements AsyncDisposable {
     const held = this.held.get(allocation.containerId);
     const phase = this.#phaseOf(allocation);
     if (phase === MigrationPhase.FROZEN || phase === MigrationPhase.DUMPED)
-      if (held !== undefined) held.state = AllocationState.FROZEN;
+      if (held !== undefined && allocation.migration.asleep !== true) held.state = AllocationState.FROZEN;
     if (phase === MigrationPhase.DUMPED) SimulatedAgent.sent.add(allocation.migration.id);
   }
 
@@ -214,8 +241,18 @@ export class SimulatedAgent implements AsyncDisposable {
     this.held.set(containerId, held);
   }
 
-  #run({ containerId, desired, epoch, restartGeneration, restore, role }: DesiredAllocation): void {
+  #run({
+    containerId,
+    desired,
+    epoch,
+    migration,
+    restartGeneration,
+    restore,
+    role,
+  }: DesiredAllocation): void {
     const held = this.held.get(containerId);
+    if (held?.state === AllocationState.STARTING && migration?.asleep === true)
+      Object.assign(held, { state: AllocationState.ASLEEP, sleep: SleepReport.create({ asleep: ASLEEP }) });
     const isHeldBack = held?.state === AllocationState.STARTING;
     if (held === undefined || isHeldBack || held.generation < restartGeneration) {
       const state = desired === DesiredState.STOPPED ? AllocationState.EXITED : AllocationState.RUNNING;
@@ -315,8 +352,8 @@ export class SimulatedAgent implements AsyncDisposable {
       ...this.#book.next({
         info: this.info,
         images: [],
-        sights: [...this.held].map(([containerId, { epoch, exitCode, generation, state }]) =>
-          sampleSight({ containerId, epoch, state, exitCode, restartGeneration: generation }),
+        sights: [...this.held].map(([containerId, { epoch, exitCode, generation, sleep, state }]) =>
+          sampleSight({ containerId, epoch, state, exitCode, sleep, restartGeneration: generation }),
         ),
         checkpoints: this.#checkpointReports(),
         nowMs: performance.now(),

@@ -160,6 +160,8 @@ describe("commands that change something refuse an incomplete name", () => {
     kill: ["other", container],
     pause: ["other", container],
     unpause: ["other", container],
+    sleep: ["other", container],
+    wake: ["other", container],
     attach: [container],
     wait: [container],
     start: ["other", container],

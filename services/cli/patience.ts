@@ -68,7 +68,7 @@ export const waitForContainer = <T>(
 ): Promise<T> => {
   const name = spec?.name ?? id;
   const hint = (): string => `the cluster keeps trying; check it with 'godwit inspect ${name}'`;
-  const expectedMs = state === "running" || state === "stopping" ? stopGraceMs(spec) : 0;
+  const expectedMs = ["running", "stopping", "asleep"].includes(state) ? stopGraceMs(spec) : 0;
   return patiently({ hint, expectedMs }, interrupted, (signal, waitsFor) =>
     work(signal, ({ message, node, state }) =>
       waitsFor(`${name} is ${state}${node && ` on ${node}`}${message && `: ${message}`}`),

@@ -182,6 +182,20 @@ export function addContainerVerbs(program: Command): void {
         const { setPaused } = await import("./verb/signal.ts");
         await setPaused(action, names, self.optsWithGlobals());
       });
+  for (const [action, text] of [
+    ["sleep", "save containers to disk and free their memory; the next packet wakes them"],
+    ["wake", "let sleeping containers run again"],
+  ] as const)
+    program
+      .command(action)
+      .description(text)
+      .argument("<names...>")
+      .addOption(detachOption())
+      .addOption(apiOption())
+      .action(async (names: string[], _: unknown, self: Command) => {
+        const { sleepOrWake } = await import("./verb/sleep.ts");
+        await sleepOrWake(action, names, self.optsWithGlobals());
+      });
   addEndVerbs(program);
   program
     .command("rm")

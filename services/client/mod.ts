@@ -12,6 +12,7 @@ export type { Calls, Godwit } from "./calls.ts";
 export { type ErrorCode, GodwitError } from "../../shared/error.ts";
 export type * from "../../proto/gen/godwit/v1/api.ts";
 export { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
+export { type Asleep, SleepCause, type SleepInfo, WakeCause } from "../../proto/gen/godwit/v1/sleep.ts";
 export { ContainerSpec, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 
 export interface ConnectOptions {

@@ -33,6 +33,7 @@ export const runtimeOf = (cluster: Cluster, reports: Reports | undefined, nowMs:
         diskUsedBytes: observed.diskUsedBytes,
         state: observed.state,
         blockers: observed.blockers,
+        sleep: observed.sleep,
         healthOutput: observed.healthOutput,
         restartInMs: reports.restartInMs(id, nowMs),
         ...(observed.memoryKills === undefined ? {} : { memoryKills: observed.memoryKills }),

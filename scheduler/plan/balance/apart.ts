@@ -15,6 +15,7 @@ import { MoveLimits } from "../move-limits.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { PlannedUse } from "../placement/choose-node.ts";
 import { movesAsGroup } from "../../state/group-move.ts";
+import { isAsleep } from "../../state/sleep.ts";
 
 const APART = "spread";
 
@@ -127,7 +128,11 @@ const moveApart = (
     return node === undefined ? Infinity : (rank?.of(name, node) ?? 0);
   };
   if (rank === undefined || crowdOn(from) <= rank.least()) return undefined;
-  if (usualMode(container) === MigrationMode.COLD || failuresOf(cluster, container) >= ATTEMPTS)
+  if (
+    isAsleep(container) ||
+    usualMode(container) === MigrationMode.COLD ||
+    failuresOf(cluster, container) >= ATTEMPTS
+  )
     return undefined;
   if (movesAsGroup(cluster, container) || stayCheck(cluster, seen, container, false) !== undefined)
     return undefined;

@@ -17,6 +17,7 @@ import type { HostForecasts } from "./forecasts.ts";
 import { loadOf, strainOf, type ContainerLoad, type LoadBook, type NodeLoad } from "./load.ts";
 import type { Effect, Simulation } from "./simulate.ts";
 import { movesAsGroup } from "../../state/group-move.ts";
+import { isAsleep } from "../../state/sleep.ts";
 
 /** Number of the coldest nodes that are considered as targets. */
 const TARGETS_LOOKED_AT = 8;
@@ -308,7 +309,8 @@ class Chooser {
   #refusal({ container, to }: Option): string | undefined {
     const { cluster, seen } = this.#inputs;
     if (movesAsGroup(cluster, container)) return "tied to others by a shared volume";
-    if (stayCheck(cluster, seen, container, false) !== undefined) return "not movable now";
+    if (isAsleep(container) || stayCheck(cluster, seen, container, false) !== undefined)
+      return "not movable now";
     if (targetRefusals(cluster, seen, container, to.node).length > 0) return "refused by cooler nodes";
     const node = cluster.state.nodes[to.node];
     if (this.#crowds(container, to.node)) return "would join others of its service";

@@ -8,11 +8,12 @@ import { MigrationMode, PreemptionPolicy } from "../../../proto/gen/godwit/v1/sp
 import { labelText } from "../../model/labels.ts";
 import { portsOverlap } from "../../model/placement-check.ts";
 import { hasRoom } from "../../state/capacity.ts";
-import { limitsOf, type Cluster, type NodeUse } from "../../state/cluster.ts";
+import { limitsOf, roomOf, type Cluster, type NodeUse } from "../../state/cluster.ts";
 import { isResting, needsItsFiles } from "../../state/failover.ts";
 import { demandOf, hasLabel, NO_CONTAINERS, repels, type Demand } from "../../state/fit/demand.ts";
 import { filtersFor, firstBlocking, lastingFiltersFor, spotOf } from "../../state/fit/fit.ts";
 import { priorityOf } from "../../state/placement-index.ts";
+import { isAsleep } from "../../state/sleep.ts";
 import { disruptionCheck, PlannedDisruptions } from "../disruption.ts";
 import { findTarget, stayCheck, usualMode } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
@@ -71,7 +72,7 @@ const without = (
 ): NodeUse => {
   const rest = { ...use };
   for (const container of leaving) {
-    const limits = limitsOf(container);
+    const limits = roomOf(container);
     rest.memoryBytes -= limits.memoryBytes;
     rest.cpuMillis -= limits.cpuMillis;
     rest.pids -= limits.pids;
@@ -131,7 +132,8 @@ const siteOf = (
   if (!hasRoom(node, without(use, yielding), limits)) return undefined;
   const inTheWay = here.filter((other) => conflict(container, other));
   if (!inTheWay.every((other) => yielding.includes(other))) return undefined;
-  const others = yielding.filter((other) => !inTheWay.includes(other)).sort(byImportance);
+  // A sleeper has no room to give, or is about to use it.
+  const others = yielding.filter((other) => !inTheWay.includes(other) && !isAsleep(other)).sort(byImportance);
   return { name, node, use, here, inTheWay, others };
 };
 
@@ -229,7 +231,7 @@ class Attempt {
 
   /** Stops a container that may be stopped, or moves it cold if possible: it then runs again sooner. */
   #stop(victim: Container): boolean {
-    if (victim.spec?.preemption !== PreemptionPolicy.STOP) return false;
+    if (victim.spec?.preemption !== PreemptionPolicy.STOP || isAsleep(victim)) return false;
     for (const known of [this.#disruptions, this.#ownDisruptions])
       if (disruptionCheck(this.#cluster, known, victim) !== undefined) return false;
     this.#ownDisruptions.add(victim);

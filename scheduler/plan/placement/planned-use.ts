@@ -3,8 +3,8 @@
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { useOf } from "../../state/capacity.ts";
 import { Crowds } from "./keep-apart.ts";
-import { limitsOf, type Cluster, type NodeUse } from "../../state/cluster.ts";
-import { NO_CONTAINERS } from "../../state/fit/demand.ts";
+import type { Cluster, NodeUse } from "../../state/cluster.ts";
+import { NO_CONTAINERS, roomWanted } from "../../state/fit/demand.ts";
 import type { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ObservedNodes } from "../observed-cluster.ts";
 import { candidateOf, NodeOrder, type ImagePlaces } from "./node-order.ts";
@@ -86,7 +86,7 @@ export class PlannedUse {
   }
 
   add(node: string, container: Container): void {
-    const limits = limitsOf(container);
+    const limits = roomWanted(this.#cluster, container);
     let use = this.#use.get(node);
     if (use === undefined) this.#use.set(node, (use = { ...useOf(this.#cluster, node) }));
     use.memoryBytes += limits.memoryBytes;

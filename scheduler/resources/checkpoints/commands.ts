@@ -37,6 +37,7 @@ import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state
 import { roomCheck } from "../../state/resting.ts";
 import { zoneOf, zoneWords } from "../../state/zones.ts";
 import { verificationOf } from "../../state/verification.ts";
+import { closeRequest, isAsleep } from "../../state/sleep.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -105,6 +106,7 @@ export const checkpointStarted = (
   if (container.spec?.volumes[0] !== undefined) return reject("refused", NO_CHECKPOINTS);
   if (container.migrationId !== "")
     return reject("refused", `${name} is being moved: try again after the move`);
+  if (isAsleep(container)) return reject("refused", `${name} is asleep: wake it first`);
   if (allocation?.epoch !== epoch || allocation.state !== AllocationState.RUNNING)
     return reject("refused", `${name} is not running, so no checkpoint of it can be taken`);
   const source = state.nodes[allocation.node];
@@ -318,6 +320,7 @@ export const beginOn = (
   reindex(cluster, container, () => {
     container.desired = DesiredState.RUNNING;
     endBackupSeries(container);
+    closeRequest(container);
     container.allocation = {
       node: keptName(cluster, node),
       epoch,

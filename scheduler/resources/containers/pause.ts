@@ -10,6 +10,7 @@ import {
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
+import { isAsleep } from "../../state/sleep.ts";
 
 /** Returns why the container's node would ignore a pause, a kill or a signal. */
 export const signalsCheck = ({ state }: Cluster, { allocation }: Container): Outcome =>
@@ -24,6 +25,7 @@ const pauseCheck = (cluster: Cluster, container: Container): Outcome => {
   const { allocation, desired, migrationId, removing, retiring } = container;
   const name = nameOf(container);
   if (migrationId !== "") return reject("refused", `${name} is moving: pause it when it has arrived`);
+  if (isAsleep(container)) return reject("refused", `${name} is asleep: wake it first`);
   const isUp = allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.FROZEN;
   if (!isUp || desired !== DesiredState.RUNNING || removing || retiring)
     return reject("refused", `${name} is not running`);

@@ -26,6 +26,7 @@ import {
 } from "../../state/log-version.ts";
 import { withoutVersions } from "../../state/secret-versions.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
+import { isAsleep } from "../../state/sleep.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownImage, unknownNode, knownContainer } from "../unknown.ts";
 import {
@@ -151,6 +152,10 @@ export class ContainerOperations extends Operations {
       await this.propose(
         command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
       );
+      return;
+    }
+    if (action === "start" && desired === DesiredState.RUNNING && isAsleep(container)) {
+      await this.propose(command("sleepRequested", { containerId: id, wake: true }));
       return;
     }
     const state = container.allocation?.state;

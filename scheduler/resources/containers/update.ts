@@ -2,6 +2,7 @@
 
 import { featuresOfNetworking, interfaceFeature } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import { type Container, type ContainerUpdated, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../../model/labels.ts";
@@ -59,6 +60,7 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
   const needs = [
     ...featuresFor(after.limits),
     ...featuresOfNetworking(after),
+    ...(after.sleepAfterSeconds === undefined ? [] : [Feature.sleep]),
     ...(external ? [interfaceFeature(external)] : []),
   ];
   const [missing] = node.info === undefined ? [] : missingFeatures(needs, node.info);

@@ -12,7 +12,7 @@ import {
   type NodeFenceSet,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { LONGEST_FENCE_MS } from "../../model/lease.ts";
-import { unfencedStorage, whyItWaits } from "../../state/failover.ts";
+import { unfencedStorage, whyItWaits, whyPoliciesWait } from "../../state/failover.ts";
 import { endMigration, isHeldBySource, isLostWithSource, returnToSource } from "../migrations/commands.ts";
 import { nameOf, reindex, reindexNode, type Cluster } from "../../state/cluster.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
@@ -104,9 +104,13 @@ export const endMovesOf = (
 };
 
 /** Whether a container that was switched to a fenced node may continue on its source. */
-export const leavesFencedNode = ({ state }: Cluster, container: Container, holdsWriters = true): boolean =>
-  whyItWaits(container) === undefined &&
-  !(holdsWriters && unfencedStorage(state.nodes, container) !== undefined);
+export const leavesFencedNode = (cluster: Cluster, container: Container, holdsWriters = true): boolean => {
+  const { migrations, nodes } = cluster.state;
+  const migration = migrations[container.migrationId];
+  // A sleeper loses nothing if its source still has its memory.
+  const why = migration !== undefined && isHeldBySource(cluster, migration) ? whyPoliciesWait : whyItWaits;
+  return why(container) === undefined && !(holdsWriters && unfencedStorage(nodes, container) !== undefined);
+};
 
 export const nodeFenced = (
   cluster: Cluster,

@@ -18,6 +18,7 @@ import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { viewReturn, type ReturnView } from "../../plan/return.ts";
 import { trafficNotices } from "../../plan/through-traffic.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
+import { isAsleep } from "../../state/sleep.ts";
 
 export interface DrainProgress {
   readonly node: string;
@@ -94,7 +95,7 @@ const coursePlan = (container: Container, course: Course): DrainPlanItem => {
     case "live":
     case "cold":
     case "copy":
-      return of({ action: course.kind, to: course.to, reason: course.why });
+      return of({ action: isAsleep(container) ? "asleep" : course.kind, to: course.to, reason: course.why });
     case "later": {
       const { rung, why } = course;
       return of({
@@ -217,7 +218,7 @@ export const plannedReturn = (cluster: Cluster, seen: ObservedMoves, node: strin
   const arriving = view.arrivals.map(({ container, mode }) =>
     planItem(nameOf(container), {
       containerId: container.id,
-      action: mode === MigrationMode.COLD ? "cold" : "live",
+      action: isAsleep(container) ? "asleep" : mode === MigrationMode.COLD ? "cold" : "live",
       to: node,
       reason: `from ${container.allocation?.node ?? "no node"}`,
     }),

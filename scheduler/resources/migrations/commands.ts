@@ -21,6 +21,7 @@ import { staysStopped } from "../../state/move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { carryVolumes } from "../../state/volumes.ts";
 import { movesWith } from "../../state/sharing.ts";
+import { isAsleep, isWaking, request } from "../../state/sleep.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
 const ENDED_MIGRATIONS_KEPT = 500;
@@ -148,6 +149,12 @@ const containerOn = (
     : undefined;
 };
 
+/** Returns why the move no longer fits its container, which has woken or fallen asleep on the source. */
+export const sleepMismatch = (migration: Migration, container: Container | undefined): string | undefined => {
+  if (container === undefined || isAsleep(container) === (migration.asleep === true)) return undefined;
+  return `the container ${migration.asleep === true ? "woke" : "fell asleep"} during the move`;
+};
+
 /** The switch: gives the container, and its whole group, to the target. No other command does this. */
 export const migrationSwitched = (
   cluster: Cluster,
@@ -161,8 +168,11 @@ export const migrationSwitched = (
   const stolen = stolenCheck(cluster, migration.to);
   if (stolen !== undefined) return stolen;
   const moves = movesWith(cluster, migration);
-  if (moves.some((one) => containerOn(cluster, one, one.from, one.epoch - 1) === undefined))
-    return reject("refused", `migration ${id} no longer fits its container`);
+  const fits = (one: Migration): boolean => {
+    const container = containerOn(cluster, one, one.from, one.epoch - 1);
+    return container !== undefined && sleepMismatch(one, container) === undefined;
+  };
+  if (!moves.every(fits)) return reject("refused", `migration ${id} no longer fits its container`);
   for (const one of moves) switchOne(cluster, one, atMs);
   return undefined;
 };
@@ -171,8 +181,12 @@ const switchOne = (cluster: Cluster, migration: Migration, atMs: number): void =
   const container = cluster.state.containers[migration.containerId];
   const allocation = container?.allocation;
   if (container === undefined || allocation === undefined) return;
+  const { asleep } = allocation;
   reindex(cluster, container, () => {
+    // Only the source knows that a sleeper should wake, so the target is asked to wake it.
+    if (isWaking(container)) request(container, true);
     container.allocation = {
+      ...(asleep && { asleep: { ...asleep, lacks: "", wakesAfterBoot: false } }),
       node: keptName(cluster, migration.to),
       epoch: migration.epoch,
       state: AllocationState.STARTING,

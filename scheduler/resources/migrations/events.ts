@@ -78,8 +78,9 @@ export const events: Events = {
   ]),
   migrationReturned: ofMigration((migration, { reason }, cluster) => allAborted(cluster, migration, reason)),
   migrationLost: ofMigration((migration, { reason }) => lost(migration, reason)),
-  migrationFinished: ofMigration(({ containerName, from, id, to }, { figures }) => {
-    const message = `${id} ${from} → ${to}: blackout ${Math.round(figures?.blackoutMs ?? 0)} ms of ${Math.round(figures?.totalMs ?? 0)} ms${figures?.verified ? ", verified" : ""}`;
+  migrationFinished: ofMigration(({ asleep, containerName, from, id, to }, { figures }) => {
+    const how = asleep === true ? "asleep, in" : `blackout ${Math.round(figures?.blackoutMs ?? 0)} ms of`;
+    const message = `${id} ${from} → ${to}: ${how} ${Math.round(figures?.totalMs ?? 0)} ms${figures?.verified ? ", verified" : ""}`;
     return event("migration.finished", containerName, message);
   }),
   migrationCancelRequested: ofMigration(({ containerName, id }) =>

@@ -10,8 +10,9 @@ import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { companionsCheck } from "../../state/group-move.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { leaveCheck, resolveMode, staysStopped, stoppedMoveCheck } from "../../state/move-check.ts";
+import { leaveCheck, modeFor, resolveMode, staysStopped, stoppedMoveCheck } from "../../state/move-check.ts";
 import { sharersOf } from "../../state/sharing.ts";
+import { isAsleep } from "../../state/sleep.ts";
 import { verificationOf, verifyCheck, type Verification, verifyMovesSet } from "../../state/verification.ts";
 import { allow, Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
@@ -61,6 +62,8 @@ export interface MovePlan extends Readonly<Verification> {
   readonly bandwidthBytesPerSecond: number;
   /** The container is stopped, and only its files move. */
   readonly stopped?: true;
+  /** The container sleeps, and its sealed memory moves with its files. */
+  readonly asleep?: true;
 }
 
 export class MigrationOperations extends Operations {
@@ -71,7 +74,7 @@ export class MigrationOperations extends Operations {
     const seen = this.seen;
     const from = container.allocation?.node ?? "";
     if (request.stopped === true && staysStopped(container)) return this.#planStoppedMove(container, request);
-    const mode = resolveMode(request.mode, container.spec?.migration);
+    const mode = modeFor(container, request.mode);
     if (mode === undefined)
       throw new GodwitError(
         "refused",
@@ -79,6 +82,22 @@ export class MigrationOperations extends Operations {
       );
     allow(stayCheck(this.cluster, seen, container, false, mode, request.isTried));
     const to = this.#target(seen, container, mode, request.to);
+    const { bandwidthBytesPerSecond = 0 } = request;
+    if (isAsleep(container)) {
+      if (request.verify === true)
+        throw new GodwitError(
+          "refused",
+          `${nameOf(container)} is asleep, and only live moves can be verified`,
+        );
+      return {
+        from,
+        to,
+        mode: MigrationMode.CHECKPOINT,
+        blackoutBudgetMs: 0,
+        bandwidthBytesPerSecond,
+        asleep: true,
+      };
+    }
     const terms = { nodes: [from, to], mode, asked: request.verify };
     allow(verifyCheck(this.cluster.state, terms));
     return {
@@ -86,7 +105,7 @@ export class MigrationOperations extends Operations {
       to,
       mode,
       blackoutBudgetMs: request.blackoutBudgetMs || (container.spec?.blackoutBudgetMs ?? 0),
-      bandwidthBytesPerSecond: request.bandwidthBytesPerSecond ?? 0,
+      bandwidthBytesPerSecond,
       ...verificationOf(this.cluster.state, container.spec, terms),
     };
   }
@@ -137,7 +156,7 @@ export class MigrationOperations extends Operations {
     const id = request ?? this.context.newId();
     const known = this.cluster.state.migrations[id];
     if (known !== undefined) return Migration.fromPartial(known);
-    const { from, to, mode, blackoutBudgetMs, bandwidthBytesPerSecond, stopped } = this.plan(order);
+    const { from, to, mode, blackoutBudgetMs, bandwidthBytesPerSecond, stopped, asleep } = this.plan(order);
     const container = knownContainer(this.cluster, order.containerId);
     await this.propose(
       command("migrationStarted", {
@@ -152,6 +171,7 @@ export class MigrationOperations extends Operations {
         reason: order.reason,
         bandwidthBytesPerSecond,
         ...(stopped && { stopped }),
+        ...(asleep && { asleep }),
         ...(order.verify === undefined ? {} : { verify: order.verify }),
         ...(order.predicted === undefined ? {} : { predicted: checkedForecast(order.predicted) }),
       }),

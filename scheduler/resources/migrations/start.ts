@@ -6,9 +6,10 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MigrationGroup } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { companionsCheck, companionsOf, movesAsGroup } from "../../state/group-move.ts";
-import { leaveCheck, modeCheck, resolveMode, stoppedMoveCheck, targetCheck } from "../../state/move-check.ts";
+import { leaveCheck, modeCheck, modeFor, stoppedMoveCheck, targetCheck } from "../../state/move-check.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 import { volumesWith } from "../../state/sharing.ts";
+import { isAsleep } from "../../state/sleep.ts";
 import { verificationOf, verifyCheck } from "../../state/verification.ts";
 import { balanceCheck } from "../balancing/commands.ts";
 import { yieldCheck } from "../placement/commands.ts";
@@ -71,7 +72,9 @@ function begin(
       ...(start.balance === undefined ? {} : { balance: start.balance }),
       ...(start.returnId === undefined ? {} : { returnId: start.returnId }),
       ...(start.stopped ? { stoppedWith: allocation.exitCode } : {}),
-      ...verificationOf(state, container.spec, terms),
+      ...(isAsleep(container)
+        ? { asleep: true, mode: MigrationMode.CHECKPOINT, blackoutBudgetMs: 0 }
+        : verificationOf(state, container.spec, terms)),
       ...(state.directMoves === true && { direct: true }),
       ...(group && { group }),
     };
@@ -91,9 +94,11 @@ export const migrationStarted = (
     return reject("exists", `there is a migration ${start.id} already`);
   const container = state.containers[start.containerId];
   if (container === undefined) return reject("not-found", `there is no container ${start.containerId}`);
+  if (isAsleep(container) ? start.balance !== undefined : start.asleep === true)
+    return reject("refused", `${nameOf(container)} has woken or fallen asleep since this move was planned`);
   const drain = state.nodes[start.from]?.drain;
   const force = start.drainId !== "" && drain?.id === start.drainId && drain.force;
-  const mode = start.stopped ? MigrationMode.COLD : resolveMode(start.mode, container.spec?.migration);
+  const mode = start.stopped ? MigrationMode.COLD : modeFor(container, start.mode);
   if (mode === undefined)
     return reject("refused", "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold");
   const terms = { nodes: [start.from, start.to], mode, asked: start.verify };

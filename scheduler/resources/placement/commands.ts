@@ -21,6 +21,7 @@ import { priorityOf } from "../../state/placement-index.ts";
 import { whenStopped } from "../../state/resting.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { rememberZone } from "../../state/zones.ts";
+import { isAsleep } from "../../state/sleep.ts";
 
 export const nodeLabelsSet = (cluster: Cluster, { node: name, set, remove }: NodeLabelsSet): Outcome => {
   const node = cluster.state.nodes[name];
@@ -103,6 +104,8 @@ export const containerPreempted = (
     return reject("refused", `${forContainerId} has a node already and needs no room`);
   if (container.spec?.preemption !== PreemptionPolicy.STOP)
     return reject("refused", `${nameOf(container)} may be moved to make room, but not stopped`);
+  if (isAsleep(container))
+    return reject("refused", `${nameOf(container)} is asleep, and a stop would discard its memory`);
   reindex(cluster, container, () => {
     container.preemption = {
       forContainerId,

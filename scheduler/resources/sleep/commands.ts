@@ -39,6 +39,8 @@ export const requestCheck = (cluster: Cluster, container: Container, wake: boole
   const { allocation, desired, job, migrationId, removing, retiring } = container;
   const name = nameOf(container);
   if (!wake && job !== undefined) return reject("refused", `${name} belongs to a job, and jobs do not sleep`);
+  if (!wake && container.spec?.volumes.some(({ shared }) => shared) === true)
+    return reject("refused", `${name} has a shared volume, which others could change while it sleeps`);
   if (allocation?.paused === true) return reject("refused", `${name} is paused: unpause it first`);
   if (!wake && migrationId !== "")
     return reject("refused", `${name} is moving: put it to sleep when it has arrived`);
@@ -76,11 +78,16 @@ export const answers = (container: Container, { sleep, state }: Seen): boolean =
   return open !== undefined && (isOver(state) || (sleep?.answeredGeneration ?? 0) >= open.generation);
 };
 
+/** A host has answered requests that the log does not know if the cluster was restored from a backup. */
+const isAhead = ({ sleepRequests }: Container, { sleep }: Seen): boolean =>
+  (sleep?.answeredGeneration ?? 0) > (sleepRequests?.last?.generation ?? 0);
+
 /** Whether the report says something about sleep that the log does not have. */
 export const hasSleepNews = (container: Container, seen: Seen): boolean =>
   !sameValue(asleepAfter(container, seen), container.allocation?.asleep) ||
   (seen.sleep?.failure ?? "") !== (container.allocation?.sleepFailure ?? "") ||
-  answers(container, seen);
+  answers(container, seen) ||
+  isAhead(container, seen);
 
 /** Records what a report says about sleep, which releases or takes the container's reservation. */
 export function observeSleep(cluster: Cluster, container: Container, seen: Seen): void {
@@ -88,6 +95,11 @@ export function observeSleep(cluster: Cluster, container: Container, seen: Seen)
   if (allocation === undefined || !hasSleepNews(container, seen)) return;
   reindex(cluster, container, () => {
     if (answers(container, seen)) closeRequest(container);
+    if (isAhead(container, seen))
+      container.sleepRequests = {
+        last: { generation: seen.sleep?.answeredGeneration ?? 0, wake: false },
+        open: false,
+      };
     allocation.asleep = asleepAfter(container, seen);
     allocation.sleepFailure = seen.sleep?.failure || undefined;
   });

@@ -25,13 +25,14 @@ const WOKEN: Readonly<Record<WakeCause, string>> = {
 export function sleepEventsOf(cluster: Cluster, seen: AllocationObserved): EventDraft[] {
   const container = cluster.state.containers[seen.containerId];
   if (container === undefined || seen.sleep === undefined) return [];
-  const { asleep: before, sleepFailure } = container.allocation ?? {};
+  const { asleep: before, restarts, sleepFailure } = container.allocation ?? {};
   const { asleep, failure, wakeMs, wokenBy } = seen.sleep;
   const [name, where] = [nameOf(container), `on ${seen.node}`];
   // A container may wake and fall asleep again between two reports.
   const isAnotherSleep = asleep !== undefined && asleep.sinceMs !== before?.sinceMs;
   const found: EventDraft[] = [];
-  if (before !== undefined && (seen.state === AllocationState.RUNNING || isAnotherSleep))
+  const hasRun = seen.state === AllocationState.RUNNING || isAnotherSleep;
+  if (before !== undefined && hasRun && seen.restarts === restarts)
     found.push(event("container.awake", name, `${where}${WOKEN[wokenBy]}, in ${Math.round(wakeMs)} ms`));
   if (isAnotherSleep) {
     const size = `${formatBytes(asleep.memoryBytes)} of memory in ${formatBytes(asleep.diskBytes)}`;
@@ -47,10 +48,10 @@ export function sleepEventsOf(cluster: Cluster, seen: AllocationObserved): Event
 }
 
 export const events: Events = {
-  sleepRequested: ({ containerId, forContainerId, wake }, cluster) =>
+  sleepRequested: ({ containerId, makesRoom, wake }, cluster) =>
     event(
       wake ? "container.wake" : "container.sleep",
       containerName(cluster, containerId),
-      forContainerId === undefined ? "" : "to make room for a container that should wake",
+      makesRoom === true ? "it is idle, and others on its node need its room" : "",
     ),
 };

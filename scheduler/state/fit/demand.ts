@@ -21,9 +21,10 @@ import {
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { labelText, matchText } from "../../model/labels.ts";
 import { imageOf } from "../image-of.ts";
-import { limitsOf, type Cluster, type NodeUse } from "../cluster.ts";
+import { limitsOf, roomOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
 import { migrationOf, volumesOf, volumesWith } from "../sharing.ts";
+import { isAsleep } from "../sleep.ts";
 import { volumesToCreate } from "../volumes.ts";
 import { ownZone } from "../zones.ts";
 import { spreadDemandsOf, type SpreadDemand } from "./spread-demand.ts";
@@ -122,6 +123,10 @@ const isFirst = (
   return true;
 };
 
+/** Returns the room that the container needs on its next node. One that starts anew there does not sleep. */
+export const roomWanted = ({ index }: Cluster, container: Container, mode?: MigrationMode): Resources =>
+  mode === MigrationMode.COLD || index.unplaced.has(container.id) ? limitsOf(container) : roomOf(container);
+
 export const demandOf = (cluster: Cluster, container: Container, context: DemandContext = {}): Demand => {
   const { spec } = container;
   const { labelled, ports, repelling } = cluster.index.placement;
@@ -147,9 +152,11 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
           ...new Set([...volumesOf(cluster, container), ...volumesWith(cluster, container)]),
           ...volumesToCreate(cluster, container),
         ];
+  const movesAsleep =
+    isAsleep(container) && mode !== MigrationMode.COLD && !cluster.index.unplaced.has(container.id);
   return {
     container,
-    limits: limitsOf(container),
+    limits: roomWanted(cluster, container, mode),
     constraints: spec?.constraints ?? [],
     arch: spec === undefined ? "" : (imageOf(cluster, spec)?.arch ?? ""),
     ports: spec?.ports ?? [],
@@ -176,6 +183,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...(spec?.secrets[0]?.bound === true ? [Feature.secretFiles] : []),
       ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
       ...(spec?.keepUnhealthy === true ? [Feature.keepUnhealthy] : []),
+      ...(spec?.sleepAfterSeconds !== undefined || movesAsleep ? [Feature.sleep] : []),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),

@@ -27,6 +27,8 @@ interface Group {
   readonly grown: number[];
   readonly pressures: number[];
   memoryBytes: number;
+  asleepBytes: number;
+  roomless: number;
   failedBackups: number;
 }
 
@@ -39,6 +41,11 @@ export function containerMetrics(
     gauge(registry, name, help, "project", "service", ...more);
   const states = make("containers", "Containers in each state.", "state");
   const memory = make("container_memory_bytes", "Memory that containers use.");
+  const asleep = make("container_asleep_bytes", "Memory that sleeping containers need when they wake.");
+  const roomless = make(
+    "containers_waiting_to_wake",
+    "Sleeping containers whose node has no room to wake them.",
+  );
   const pressure = make(
     "container_pressure_ratio",
     "Share of time that the worst container waits.",
@@ -73,6 +80,8 @@ export function containerMetrics(
       );
       group.states.set(state, (group.states.get(state) ?? 0) + 1);
       if (container.lastBackup?.error) group.failedBackups += 1;
+      group.asleepBytes += container.allocation?.asleep?.memoryBytes ?? 0;
+      if (container.allocation?.asleep?.lacks) group.roomless += 1;
       const observed = scheduler.balancing.usageOf(container.id)?.observed;
       if (observed === undefined) continue;
       group.memoryBytes += observed.memoryBytes;
@@ -90,6 +99,8 @@ export function containerMetrics(
     for (const { labels, ...group } of groups.values()) {
       for (const [state, count] of group.states) states.set({ ...labels, state }, count);
       memory.set(labels, group.memoryBytes);
+      asleep.set(labels, group.asleepBytes);
+      roomless.set(labels, group.roomless);
       backups.set(labels, group.failedBackups);
       for (const [at, [resource]] of PRESSURES.entries())
         pressure.set({ ...labels, resource }, (group.pressures[at] ?? 0) / 100);
@@ -104,7 +115,16 @@ function groupOf(groups: Map<string, Group>, labels: Group["labels"]): Group {
   const known = groups.get(key);
   if (known !== undefined) return known;
   if (groups.size >= MAX_GROUPS && labels !== OTHERS) return groupOf(groups, OTHERS);
-  const group = { labels, states: new Map(), grown: [], pressures: [], memoryBytes: 0, failedBackups: 0 };
+  const group = {
+    labels,
+    states: new Map(),
+    grown: [],
+    pressures: [],
+    memoryBytes: 0,
+    asleepBytes: 0,
+    roomless: 0,
+    failedBackups: 0,
+  };
   groups.set(key, group);
   return group;
 }

@@ -69,8 +69,9 @@ export function counted(registry: Registry, hooks: readonly string[]): Counted {
     onMove: (move) => {
       const { figures, predicted, state } = migrationInfo(move, undefined);
       moves.inc({ result: state === "aborted" && move.cancelRequested ? "cancelled" : state });
-      if (state !== "finished" || !figures?.blackoutMs) return;
+      if (state !== "finished" || figures === undefined) return;
       sent.inc(figures.sentBytes);
+      if (!figures.blackoutMs) return;
       blackouts.observe(figures.blackoutMs / 1_000);
       if (predicted?.blackoutMs) misses.observe(Math.abs(predicted.blackoutMs / figures.blackoutMs - 1));
     },

@@ -17,6 +17,9 @@ import { nodeSummary } from "../view/node.ts";
 import { nodeStats } from "../view/stats.ts";
 import { type Census, rackOf, SLICE } from "./census.ts";
 
+/** Containers in these states come last, in this order. */
+const DULLNESS: readonly string[] = ["running", "asleep"];
+
 const HOSTS_PER_SCREEN = 24;
 const TILES_PER_HOST = 24;
 const TILES_OF_ONE_HOST = 1_000;
@@ -44,9 +47,7 @@ function tilesOf(containers: readonly StateContainer[], isLost: boolean, count: 
       project: projectOfSpec(container.spec) ?? "",
       state: containerState(container, isLost),
     }))
-    .sort(
-      (a, b) => Number(a.state === "running") - Number(b.state === "running") || (a.name < b.name ? -1 : 1),
-    )
+    .sort((a, b) => DULLNESS.indexOf(a.state) - DULLNESS.indexOf(b.state) || (a.name < b.name ? -1 : 1))
     .slice(0, count);
 }
 

@@ -141,7 +141,8 @@ export class ContainerService {
 
   async update({ nameOrId, ...change }: UpdateContainerRequest): Promise<ContainerInfo> {
     const { id } = findContainer(this.#scheduler.state(), nameOrId);
-    const { diskUsedBytes = 0, memoryBytes: usedBytes, spec, state } = this.#info(id);
+    const { diskUsedBytes = 0, memoryBytes, sleep, spec, state } = this.#info(id);
+    const usedBytes = sleep?.asleep?.memoryBytes ?? memoryBytes;
     checkPrivileges(change.after, spec);
     const quotaBytes = change.after?.limits?.diskBytes || Infinity;
     if (quotaBytes < diskUsedBytes && quotaBytes < (spec?.limits?.diskBytes || Infinity))
@@ -151,7 +152,7 @@ export class ContainerService {
       );
     const limitBytes = change.after?.limits?.memoryBytes ?? 0;
     const isNew = limitBytes > 0 && limitBytes !== spec?.limits?.memoryBytes;
-    if (isNew && limitBytes < usedBytes && state === "running" && !change.restart)
+    if (isNew && limitBytes < usedBytes && (state === "running" || state === "asleep") && !change.restart)
       throw new GodwitError(
         "refused",
         `${spec?.name} uses ${Math.ceil(usedBytes / 2 ** 20)} MiB, and a lower limit could kill its processes; add --restart`,

@@ -59,7 +59,7 @@ export class MigrationService {
     // A forecast takes a second to measure. It is awaited only where a blackout budget may forbid the move, or
     // where the caller asked for the forecast itself.
     const { forecast, remark, rehearsal } =
-      !plan.stopped && (request.dryRun || plan.blackoutBudgetMs > 0)
+      !plan.stopped && !plan.asleep && (request.dryRun || plan.blackoutBudgetMs > 0)
         ? await askForecast(this.#connection, containerId, plan, request.dryRun)
         : NO_FORECAST;
     if (forecast !== undefined && forecast.refusal !== "")
@@ -78,7 +78,12 @@ export class MigrationService {
     }
     return {
       predicted: forecast,
-      remark: plan.stopped ? "it is stopped, and only its files move" : remark,
+      remark: plan.stopped
+        ? "it is stopped, and only its files move"
+        : plan.asleep
+          ? "its memory moves with its files"
+          : remark,
+      asleep: plan.asleep,
       rehearsal: rehearsal ?? "",
       id: "",
       container: name,

@@ -73,10 +73,8 @@ export class NodeService {
     const lost = nodes.filter(([, node]) => node.state === NodeState.LOST).map(([name]) => name);
     const sees = sight();
     const containers = Object.values(state.containers).filter(({ spec }) => sees(projectOfSpec(spec)));
-    const running = containers.filter((container) => {
-      const name = containerState(container, lost.includes(container.allocation?.node ?? ""));
-      return name === "running" || name === "migrating";
-    });
+    const states = containers.map((one) => containerState(one, lost.includes(one.allocation?.node ?? "")));
+    const running = states.filter((name) => name === "running" || name === "migrating");
     const warnings = [...doubts, ...visibleTexts(warningsOf(this.#scheduler, containers, status))];
     return {
       leader: status.leaderId,
@@ -89,6 +87,7 @@ export class NodeService {
       nodesReady: nodes.length - lost.length,
       nodesTotal: nodes.length,
       containersRunning: running.length,
+      containersAsleep: states.filter((name) => name === "asleep").length || undefined,
       containersTotal: containers.length,
       migrationsRunning: Object.values(state.migrations).filter(
         (one) => !migrationEnded(one) && sees(projectOfContainer(state, one.containerId)),

@@ -34,7 +34,10 @@ export const isMigrating = (scheduler: Scheduler, id: string): boolean =>
 const isNodeLost = (scheduler: Scheduler, node: string): boolean =>
   scheduler.state().nodes[node]?.state === NodeState.LOST;
 
-/** Waits until a container that is moving or starting runs. Refuses one that will not run by itself. */
+/**
+ * Waits until a container that is moving or starting runs. Refuses one that will not run by itself. A sleeper counts as
+ * running, because its agent wakes it for the request.
+ */
 export async function runningPlace(
   scheduler: Scheduler,
   id: string,
@@ -57,6 +60,7 @@ export async function runningPlace(
       seen = containerState(container, node !== undefined && isNodeLost(scheduler, node));
       switch (seen) {
         case "running":
+        case "asleep":
           return placeOf(scheduler, id);
         case "migrating":
         case "starting":

@@ -19,6 +19,7 @@ import {
   type DeepReadonlyState,
   type Stranding,
 } from "../../../scheduler/mod.ts";
+import { sleepInfo, sleepMessage } from "./sleep.ts";
 
 export type StateContainer = DeepReadonlyState["containers"][string];
 
@@ -85,7 +86,11 @@ function lostMessage(state: DeepReadonlyState, container: StateContainer, name: 
   const lost = `its node ${name} is not reporting`;
   if (node === undefined || node.fenceMs === 0 || state.failoverOff)
     return `${lost}; the container may still run there`;
-  const frozen = node.fenced ? "is frozen there" : "will freeze there soon";
+  const frozen = container.allocation?.asleep
+    ? "sleeps there"
+    : node.fenced
+      ? "is frozen there"
+      : "will freeze there soon";
   return why === undefined
     ? `${lost}; the container ${frozen}, and then continues elsewhere`
     : `${lost}; the container ${frozen} and waits: ${why}`;
@@ -129,7 +134,10 @@ export function containerInfo(
     stranding?.reason ??
     (allocation === undefined || nodeLost || isResting(container)
       ? waitingMessage(container)
-      : (runtime?.blockers?.find(({ kind }) => kind === SILENT_STORAGE)?.reason ?? allocation.message));
+      : (runtime?.blockers?.find(({ kind }) => kind === SILENT_STORAGE)?.reason ??
+        sleepMessage(container) ??
+        allocation.message));
+  const sleep = sleepInfo(container, runtime?.sleep);
   return {
     id: container.id,
     spec: specOf(container),
@@ -152,6 +160,7 @@ export function containerInfo(
       : {}),
     ...(container.defaultLimits === undefined ? {} : { defaultLimits: { ...container.defaultLimits } }),
     ...(zone === "" ? {} : { zone }),
+    ...(sleep && { sleep }),
     memoryBytes: runtime?.memoryBytes ?? 0,
     ...(runtime?.memoryKills === undefined ? {} : { memoryKills: { ...runtime.memoryKills } }),
     diskUsedBytes: runtime?.diskUsedBytes,

@@ -79,6 +79,7 @@ export function migrationInfo(record: MigrationRecord, runtime: MigrationRuntime
     balance: record.balance,
     balanceOutcome: record.balanceOutcome,
     verify: record.verify,
+    asleep: record.asleep,
     whyUnverified: record.whyUnverified,
     group: record.group && {
       migrationIds: [...record.group.migrationIds],

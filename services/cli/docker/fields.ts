@@ -11,7 +11,7 @@ import { restartWord, timeOrNull } from "../shape/words.ts";
 
 const STATUSES: Readonly<Record<string, string>> = {
   ...{ pending: "created", starting: "created", stopped: "exited", failed: "exited", lost: "dead" },
-  ...{ migrating: "running", stopping: "running", frozen: "paused" },
+  ...{ migrating: "running", stopping: "running", asleep: "running", frozen: "paused" },
 };
 
 /** Returns Docker's word for the container's state. */

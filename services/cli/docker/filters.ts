@@ -35,7 +35,7 @@ function numberOf(value: string): number {
 const isCalled = (name: string, value: string): boolean => name === value || shortName(name) === value;
 
 const STATES =
-  "created running paused restarting exited dead removing pending starting migrating frozen stopping stopped failed lost";
+  "created running paused restarting exited dead removing pending starting migrating frozen asleep stopping stopped failed lost";
 
 const FILTERS: Readonly<Record<string, (value: string) => Test>> = {
   name: (value) => {

@@ -14,6 +14,7 @@ import { changedNetworking, networkingChanges } from "./networking.ts";
 const REPLACED = [
   "workingDir", "user", "health", "migration", "blackoutBudgetMs", "stopGraceSeconds", "stopSignal", "priority",
   "preemption", "failover", "checkpointEverySeconds", "backupEverySeconds", "backupKeep", "verifyMoves",
+  "sleepAfterSeconds",
 ] as const; // prettier-ignore
 /** A flag for one of these changes or adds one entry. */
 const MERGED = ["limits", "env", "labels", "ports", "networking"] as const;
@@ -66,6 +67,7 @@ export function changedSpec(before: ContainerSpec, given: GivenFlags): Container
     ...before,
     ...Object.fromEntries(REPLACED.map((name) => [name, CONTAINER[name].flag?.value(given) ?? before[name]])),
     ...(OWN.unsetVerify.value(given) && { verifyMoves: undefined }),
+    ...(CONTAINER.sleepAfterSeconds.flag?.value(given) === 0 && { sleepAfterSeconds: undefined }),
     restart: OWN.policy.value(given) ?? before.restart,
     limits: changedLimits(before.limits, given),
     networking: changedNetworking(before.networking, given),

@@ -177,10 +177,10 @@ export const CONTAINER: Table<Settings> = {
     absent: undefined,
   },
   sleepAfterSeconds: {
-    flag: flag(
+    flag: flag<number | undefined>(
       "--sleep-after <duration>",
       "put it to sleep when it has been idle for this long, such as 10m; the next packet wakes it; 0 for never",
-      (text) => parseSeconds(text) || undefined,
+      parseSeconds,
     ),
     key: key<number | undefined>(
       "sleepAfter",
@@ -281,6 +281,7 @@ export const CONTAINER: Table<Settings> = {
 const toSpec = ({ restart: { policy, ...backoff }, ...rest }: Settings): ContainerSpec =>
   ContainerSpec.fromPartial({
     ...rest,
+    sleepAfterSeconds: rest.sleepAfterSeconds || undefined,
     restart: policy,
     ...(Object.values(backoff).some((ms) => ms !== 0) ? { backoff } : {}),
   });

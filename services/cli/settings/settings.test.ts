@@ -82,6 +82,8 @@ test.each([
   [["--volume", "data:/a:ro,subpath=b/c/"], ["volumes: ['data:/a:subpath=b/c,ro']"]],
   [["--verify-moves"], ["verifyMoves: true"]],
   [["--no-verify-moves"], ["verifyMoves: false"]],
+  [["--sleep-after", "10m"], ["sleepAfter: 600s"]],
+  [["--sleep-after", "0"], []],
   [["--hostname", "db.example.org"], ["hostname: db.example.org"]],
 ])("flags %j mean the same as keys %j", (flags, lines) => {
   const defaults = {

@@ -13,7 +13,11 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
     stateHash: status.stateHash,
     versions: { godwit: status.version, nats: status.natsVersion },
     nodes: { ready: status.nodesReady, total: status.nodesTotal },
-    containers: { running: status.containersRunning, total: status.containersTotal },
+    containers: {
+      running: status.containersRunning,
+      total: status.containersTotal,
+      asleep: status.containersAsleep ?? 0,
+    },
     migrationsRunning: status.migrationsRunning,
     schedulers: status.schedulers.map(({ id, role, logSequence, addresses, server, silentMs, version }) => ({
       id,
@@ -47,7 +51,10 @@ export function statusFields(status: ClusterStatus): (readonly [string, string])
     ...serverFields(status),
     ["Versions", `godwit ${status.version}, nats-server ${status.natsVersion}`],
     ["Nodes", `${status.nodesReady} of ${status.nodesTotal} ready`],
-    ["Containers", `${status.containersRunning} of ${status.containersTotal} running`],
+    [
+      "Containers",
+      `${status.containersRunning} of ${status.containersTotal} running${status.containersAsleep ? `, ${status.containersAsleep} asleep` : ""}`,
+    ],
     ["Migrations", `${status.migrationsRunning} running`],
     ["Failover", status.failoverOff ? "off" : "on"],
     ["Verify moves", status.verifyMoves ? "on" : "off"],

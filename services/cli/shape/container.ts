@@ -19,6 +19,7 @@ import {
   processLimitFields,
 } from "./limits.ts";
 import { constraintText, matchText, portText } from "./placement.ts";
+import { sleepDocument, sleepPhrases } from "./sleep.ts";
 import {
   dash,
   failoverWord,
@@ -70,6 +71,7 @@ export function containerRow(info: ContainerInfo): Record<string, unknown> {
     diskUsedBytes: info.diskUsedBytes ?? null,
     exitCode:
       info.state === "exited" || info.state === "failed" || info.state === "stopped" ? info.exitCode : null,
+    sleep: sleepDocument(info),
   };
 }
 
@@ -96,11 +98,13 @@ export function stateWord(info: ContainerInfo): string {
   const state = info.state === "exited" && info.exitCode >= 0 ? `exited (${info.exitCode})` : info.state;
   if (info.restartInMs > 0) return `${state}${kill}, restarting in ${Math.ceil(info.restartInMs / 1_000)}s`;
   if (info.waitsFor !== undefined) return `${info.state}, waits for ${info.waitsFor}`;
+  if (info.state === "asleep" && info.sleep?.asleep?.lacks) return "asleep, waits for room";
   return `${isUp && info.health !== "" ? `${state} (${info.health})` : state}${kill}`;
 }
 
 /** Says in a few words whether the container can be moved, or what prevents it. */
 function movableWord(info: ContainerInfo): string {
+  if (info.state === "asleep") return info.spec?.migration === MigrationPolicy.NEVER ? "never" : "yes";
   if (info.state !== "running") return "-";
   if (info.spec?.migration === MigrationPolicy.NEVER || info.spec?.migration === MigrationPolicy.COLD)
     return policyWord(info.spec.migration);
@@ -150,6 +154,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
             backupKeep: spec.backupKeep || DEFAULT_KEEP,
             blackoutBudgetMs: spec.blackoutBudgetMs,
             verifyMoves: spec.verifyMoves ?? null,
+            sleepAfterSeconds: spec.sleepAfterSeconds ?? null,
             labels: spec.labels,
             node: textOrNull(spec.node),
             cures: !spec.noCures,
@@ -283,6 +288,8 @@ export function containerFields(info: ContainerInfo, nowMs: number): (readonly [
     ],
     ["Created", `${formatAge(nowMs - info.createdAtMs)} ago`],
   ];
+  const sleep = sleepPhrases(info, nowMs);
+  if (sleep.length > 0) rows.push(["Sleep", sleep.join("; ")]);
   if (hasEnded(info)) rows.push(["Exit code", String(info.exitCode)]);
   if (spec?.autoRemove === true) rows.push(["Removed", "when it ends"]);
   if (info.health !== "")

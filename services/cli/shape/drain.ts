@@ -3,7 +3,7 @@
 import type { DrainItem, DrainPlanItem, DrainStatus } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Column } from "../output.ts";
 import { formatBytes, formatDuration } from "../quantity.ts";
-import { modeWord, textOrNull } from "./words.ts";
+import { howWord, modeWord, textOrNull } from "./words.ts";
 
 const drainItem = (item: DrainItem): Record<string, unknown> => ({
   container: item.container,
@@ -71,7 +71,10 @@ export function drainLines(status: DrainStatus): DrainLine[] {
 export const DRAIN_COLUMNS: readonly Column<DrainLine>[] = [
   { title: "CONTAINER", cell: (line) => line.item.container },
   { title: "OUTCOME", cell: (line) => line.outcome },
-  { title: "MODE", cell: ({ item }) => (item.mode === undefined ? "-" : modeWord(item.mode)) },
+  {
+    title: "MODE",
+    cell: ({ item }) => (item.mode === undefined ? "-" : howWord({ ...item, mode: item.mode })),
+  },
   { title: "TO", cell: (line) => (line.item.to === "" ? "-" : line.item.to) },
   {
     title: "BLACKOUT",
@@ -88,6 +91,7 @@ const ACTIONS: { readonly [action: string]: string } = {
   live: "live move",
   cold: "stop, start there",
   copy: "copy files",
+  asleep: "move asleep",
   stop: "stop",
   wait: "wait",
   stay: "stays",

@@ -9,7 +9,7 @@ import {
 import type { Column } from "../output.ts";
 import { formatAge, formatBytes, formatDuration } from "../quantity.ts";
 import { balanceDocument, gainWords } from "./balance.ts";
-import { modeWord, textOrNull, timeOrNull } from "./words.ts";
+import { howWord, modeWord, textOrNull, timeOrNull } from "./words.ts";
 
 /** Returns the fields that scripts rely on, the same for `move` and `migrations`. */
 export function migrationRow(info: MigrationInfo): Record<string, unknown> {
@@ -34,6 +34,7 @@ export function migrationRow(info: MigrationInfo): Record<string, unknown> {
     error: textOrNull(info.error),
     errorCode: textOrNull(info.errorCode ?? ""),
     predicted: predictedDocument(info.predicted),
+    asleep: info.asleep === true,
     ...(info.state === "planned"
       ? { remark: textOrNull(info.remark ?? ""), rehearsal: textOrNull(info.rehearsal ?? "") }
       : {}),
@@ -100,7 +101,7 @@ export function migrationColumns(nowMs: number): Column<MigrationInfo>[] {
     { title: "CONTAINER", cell: (info) => info.container },
     { title: "FROM", cell: (info) => info.from },
     { title: "TO", cell: (info) => info.to },
-    { title: "MODE", cell: (info) => modeWord(info.mode) },
+    { title: "MODE", cell: (info) => howWord(info) },
     { title: "STATE", cell: (info) => (info.phase === "" ? info.state : `${info.state} (${info.phase})`) },
     { title: "BLACKOUT", cell: (info) => known(info.figures?.blackoutMs, formatDuration), right: true },
     { title: "TOTAL", cell: (info) => known(info.figures?.totalMs, formatDuration), right: true },
@@ -171,7 +172,7 @@ export function migrationFields(info: MigrationInfo, nowMs: number): [string, st
     ["container", info.container],
     ["from", info.from],
     ["to", info.to],
-    ["mode", modeWord(info.mode)],
+    ["mode", howWord(info)],
     ["state", info.phase === "" ? info.state : `${info.state} (${info.phase})`],
     ["reason", info.reason],
     ["started", `${formatAge(nowMs - info.startedAtMs)} ago`],
@@ -256,7 +257,7 @@ export function migrationSummary(info: MigrationInfo): string {
 function moveWords(info: MigrationInfo): string {
   const { figures, predicted } = info;
   if (info.state === "planned") {
-    const would = `${info.container} would move from ${info.from} to ${info.to} (${modeWord(info.mode)})`;
+    const would = `${info.container} would move from ${info.from} to ${info.to} (${howWord(info)})`;
     if (predicted === undefined) return info.remark ? `${would}; ${info.remark}` : would;
     if (predicted.mode === MigrationMode.COLD) return `${would}: ${forecastWords(predicted)}`;
     const writes = `it writes ${rate(predicted.dirtyBytesPerSecond)}, ${rate(predicted.copyBytesPerSecond)} can be copied`;
@@ -264,10 +265,10 @@ function moveWords(info: MigrationInfo): string {
     return `${would}: ${forecastWords(predicted)} (${writes})${tried}`;
   }
   const parts = [
-    `blackout ${known(figures?.blackoutMs, formatDuration)}`,
+    ...(info.asleep === true ? [] : [`blackout ${known(figures?.blackoutMs, formatDuration)}`]),
     `total ${known(figures?.totalMs, formatDuration)}`,
     `memory ${known(figures?.memoryBytes, formatBytes)}`,
     `sent ${known(figures?.sentBytes, formatBytes)}`,
   ];
-  return `${info.container} moved from ${info.from} to ${info.to} (${modeWord(info.mode)}): ${parts.join(", ")}`;
+  return `${info.container} moved from ${info.from} to ${info.to} (${howWord(info)}): ${parts.join(", ")}`;
 }

@@ -52,6 +52,7 @@ test("JSON output has the documented fields", () => {
   });
   expect(migrationRow(move)).toEqual({
     verified: false,
+    asleep: false,
     verifyMs: 0,
     way: "nats",
     id: "m",

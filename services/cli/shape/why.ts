@@ -7,6 +7,7 @@ import { gainWords } from "./balance.ts";
 import { memoryKillsText } from "./container.ts";
 import { reasonLines } from "./placement.ts";
 import { migrationDetail, migrationSummary } from "./migration.ts";
+import { sleepDocument, sleepPhrases } from "./sleep.ts";
 import { timeOrNull } from "./words.ts";
 import { oneLine } from "../say.ts";
 
@@ -24,6 +25,7 @@ export function whyDocument(report: WhyReport): Record<string, unknown> {
     reasons: report.reasons,
     lastMove: report.lastMove === undefined ? null : migrationDetail(report.lastMove),
     lastFailure: report.lastFailure === undefined ? null : migrationDetail(report.lastFailure),
+    sleep: container === undefined ? null : sleepDocument(container),
   };
 }
 
@@ -42,6 +44,7 @@ export function whyLines(report: WhyReport, nowMs: number): string[] {
   const ago = (atMs: number): string => `${formatAge(nowMs - atMs)} ago`;
   const kills = container === undefined ? undefined : memoryKillsText(container);
   if (kills !== undefined) lines.push(`  ${kills}`);
+  if (container !== undefined) lines.push(...sleepPhrases(container, nowMs).map((phrase) => `  ${phrase}`));
   for (const { atMs, text } of history) lines.push(`  ${ago(atMs)}: ${text}`);
   if (lastMove !== undefined) lines.push(`Last move: ${migrationSummary(lastMove)}`);
   const gain = lastMove === undefined ? undefined : gainWords(lastMove);

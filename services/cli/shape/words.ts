@@ -80,3 +80,9 @@ export const preemptionWord = namer<PreemptionPolicy>(PREEMPTIONS, "move");
 export const timeOrNull = (ms: number): string | null => (ms === 0 ? null : new Date(ms).toISOString());
 export const textOrNull = (text: string): string | null => (text === "" ? null : text);
 export const dash = (text: string): string => (text === "" ? "-" : text);
+
+/** Names the mode of a move for people. The sleeper's mode in JSON is "checkpoint", which earlier programs know. */
+export const howWord = (move: {
+  readonly mode: MigrationMode;
+  readonly asleep?: boolean | undefined;
+}): string => (move.asleep === true ? "asleep" : modeWord(move.mode));

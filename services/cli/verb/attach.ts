@@ -87,7 +87,7 @@ async function relayUntilEnded(api: ApiClient, container: ContainerInfo): Promis
     // The relay ends only when this side has all output. The last connection ends with it.
     while (!isEnded) {
       let failure: unknown;
-      if (state === "running" || state === "migrating")
+      if (state === "running" || state === "migrating" || state === "asleep")
         failure = await link.connect(deliver, over.signal).catch((error: unknown) => error);
       over.signal.throwIfAborted();
       if (failure !== undefined && (!isCallFailure(failure) || FINAL.has(failure.code))) throw failure;

@@ -17,7 +17,7 @@ export interface WaitOptions {
 }
 
 const ENDED: ReadonlySet<string> = new Set(["stopped", "exited", "failed"]);
-const RUNNING: ReadonlySet<string> = new Set(["running", "stopping", "paused", "frozen"]);
+const RUNNING: ReadonlySet<string> = new Set(["running", "stopping", "paused", "frozen", "asleep"]);
 /**
  * Time within which a change should become visible, in addition to the container's grace period for stopping.
  */
@@ -130,7 +130,7 @@ async function untilSettled(
     throw new ExitWith(EXIT.refused, `${name} is paused; 'godwit unpause ${name}' lets it run`);
   const patience = new AbortController();
   // States from before the action, which the container may still show until its node has acted.
-  const stale = before.state === "running" || before.state === "paused" ? RUNNING : ENDED;
+  const stale = ["running", "paused", "asleep"].includes(before.state) ? RUNNING : ENDED;
   const graceMs = stale === RUNNING ? (before.spec?.stopGraceSeconds || DEFAULT_GRACE_SECONDS) * 1000 : 0;
   const timer = action === "stop" ? undefined : setTimeout(() => patience.abort(), graceMs + UNSEEN_MS);
   let last = before;
@@ -170,11 +170,16 @@ async function untilSettled(
 }
 
 /**
- * Returns true when the container runs or has finished successfully, and false while it is on its way.
+ * Returns true when the container runs, has finished successfully or sleeps already, and false while it is on its way.
  * @throws ExitWith when it failed.
  */
 function isUpOrOver(info: ContainerInfo, name: string): boolean {
   if (info.state === "running" || (info.state === "exited" && info.exitCode === 0)) return true;
+  if (info.state === "asleep" && info.sleep?.requested === "") {
+    if (info.sleep.failure !== "")
+      throw new ExitWith(EXIT.failed, `${name} could not wake: ${info.sleep.failure}`);
+    return true;
+  }
   if (info.state !== "failed" && info.state !== "exited") return false;
   const why =
     info.message === "" || info.message === info.state ? `exit code ${info.exitCode}` : info.message;

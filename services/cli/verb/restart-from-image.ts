@@ -27,7 +27,7 @@ export async function restartFromImage(
     await api.call("setDesired", { nameOrId: id, action: "start", anew: true });
     const volumes =
       spec?.volumes.some(isVolume) === true ? ", and its volumes continue with their replicas" : "";
-    const loss = `its files on ${node} are given up${volumes}`;
+    const loss = `its files${before.sleep?.asleep ? " and its sleeping memory" : ""} on ${node} are given up${volumes}`;
     if (options.detach) {
       say(`${name} restarts from its image as soon as a node can take it; ${loss}`);
       continue;

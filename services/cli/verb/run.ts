@@ -188,7 +188,7 @@ async function untilStarted(
     for await (const info of followStream(() => api.stub.watchContainer({ nameOrId: recorded.id }), signal)) {
       last = info;
       see(info);
-      if (info.state === "running") return info;
+      if (info.state === "running" || info.state === "asleep") return info;
       if (info.state === "exited" && (info.exitCode === 0 || mayFail)) return info;
       if (info.state === "failed" || info.state === "exited")
         throw new ExitWith(EXIT.failed, `${name} did not start: ${reasonOf(info)}`);

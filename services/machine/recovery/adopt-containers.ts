@@ -83,6 +83,8 @@ function adopted({ node, record }: Copy, known: Container | undefined, nowMs: nu
     epoch,
     restarts,
     inheritsEpoch: 0,
+    // The host's first report says whether it sleeps.
+    asleep: undefined,
     hasRun: true,
     state: ended === undefined ? AllocationState.RUNNING : AllocationState.EXITED,
     exitCode: ended?.exitCode ?? 0,
@@ -106,6 +108,7 @@ function adopted({ node, record }: Copy, known: Container | undefined, nowMs: nu
     givenUpEpoch: 0,
     preemption: undefined,
     heldBack: undefined,
+    sleepRequests: undefined,
   });
 }
 

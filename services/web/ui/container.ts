@@ -10,6 +10,7 @@ import type { ContainerInfo, WhyReport } from "../../../proto/gen/godwit/v1/api.
 import { harmless } from "../../../shared/text/harmless.ts";
 import { formatCpus } from "../../cli/quantity.ts";
 import { diskAndRateFields, memoryLimitText, processLimitFields } from "../../cli/shape/limits.ts";
+import { sleepPhrases } from "../../cli/shape/sleep.ts";
 import { ContainerCharts } from "./chart.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { Logs } from "./logs.ts";
@@ -38,6 +39,7 @@ function about(container: ContainerInfo): ComponentChildren {
   ]);
   return facts([
     ["State", [stateWord(state), ` ${harmless([health, message].filter(Boolean).join(": "))}`]],
+    ["Sleep", harmless(sleepPhrases(container, Date.now()).join("; "))],
     ["Host", node && linkTo("host", node)],
     ["Project", spec?.project || DEFAULT_PROJECT],
     ["Service", service && [linkTo("service", service), `, revision ${serviceRevision}`]],
@@ -105,7 +107,7 @@ export function ContainerPanel({ name: nameOrId }: { name: string }): ComponentC
   if (report === undefined || container === undefined)
     return h(Panel, { title: "Container" }, h("p", null, error ?? "Loading…"));
 
-  const { desired, id, spec } = container;
+  const { desired, id, job, spec, state } = container;
   const project = spec?.project || DEFAULT_PROJECT;
   const tabs = [
     "Overview",
@@ -131,7 +133,12 @@ export function ContainerPanel({ name: nameOrId }: { name: string }): ComponentC
         })
       : desired === "stopped"
         ? [button("Start", () => order("start"))]
-        : [button("Restart", () => setAsked("restart")), button("Stop", () => setAsked("stop"))];
+        : [
+            state === "asleep" && button("Wake", () => order("wake")),
+            state === "running" && job === undefined && button("Sleep", () => order("sleep")),
+            button("Restart", () => setAsked("restart")),
+            button("Stop", () => setAsked("stop")),
+          ];
   return h(
     Panel,
     { title: spec?.name ?? id },

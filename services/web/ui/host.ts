@@ -36,9 +36,9 @@ const progressOf = ({ error, failed, moved, notices, remaining, state }: DrainSt
     "Progress of the drain",
     ["Container", "Result"],
     [
-      ...moved.map(({ blackoutMs, container, to }) => [
+      ...moved.map(({ asleep, blackoutMs, container, to }) => [
         container,
-        `on ${to}, blackout ${formatDuration(blackoutMs)}`,
+        `on ${to}, ${asleep === true ? "asleep" : `blackout ${formatDuration(blackoutMs)}`}`,
       ]),
       ...[...failed, ...remaining].map(({ container, reason }) => [container, reason || "waiting"]),
     ],

@@ -18,9 +18,10 @@ function progress({ bytesDone, bytesTotal, copy, phase }: MigrationInfo): Compon
   ];
 }
 
-function outcome({ error, figures, state }: MigrationInfo): ComponentChildren {
+function outcome({ asleep, error, figures, state }: MigrationInfo): ComponentChildren {
   if (state !== "finished" || figures === undefined) return h("p", { class: "bad" }, `${state}: ${error}`);
   const { blackoutMs, rounds, sentBytes, totalMs, verified } = figures;
+  if (asleep === true) return h("p", null, `asleep, ${formatBytes(sentBytes)} in ${formatDuration(totalMs)}`);
   const parts = PHASES.map((name) => ({ name, ms: figures[`${name}Ms`] })).map((one) => ({
     ...one,
     text: `${one.name} ${formatDuration(one.ms)}`,

@@ -50,7 +50,7 @@ function evidence(
 
 function containers({ containers: all }: ServiceInfo): ComponentChildren {
   const isFine = ({ health, state }: (typeof all)[number]): number =>
-    Number(state === "running" && health !== "unhealthy");
+    Number((state === "running" || state === "asleep") && health !== "unhealthy");
   const rows = all
     .toSorted((a, b) => isFine(a) - isFine(b))
     .slice(0, MAX_CONTAINERS)

@@ -876,6 +876,7 @@ export interface DrainItem {
   migrationId: string;
   blackoutMs: number;
   mode?: MigrationMode | undefined;
+  asleep?: boolean | undefined;
 }
 
 export interface EventsRequest {
@@ -10106,7 +10107,7 @@ export const DrainPlanItem: MessageFns<DrainPlanItem> = {
 };
 
 function createBaseDrainItem(): DrainItem {
-  return { container: "", to: "", reason: "", migrationId: "", blackoutMs: 0, mode: undefined };
+  return { container: "", to: "", reason: "", migrationId: "", blackoutMs: 0, mode: undefined, asleep: undefined };
 }
 
 export const DrainItem: MessageFns<DrainItem> = {
@@ -10128,6 +10129,9 @@ export const DrainItem: MessageFns<DrainItem> = {
     }
     if (message.mode !== undefined) {
       writer.uint32(1040).int32(migrationModeToNumber(message.mode));
+    }
+    if (message.asleep !== undefined) {
+      writer.uint32(21600).bool(message.asleep);
     }
     return writer;
   },
@@ -10193,6 +10197,14 @@ export const DrainItem: MessageFns<DrainItem> = {
             message.mode = migrationModeFromJSON(reader.int32());
             continue;
           }
+          case 2700: {
+            if (tag !== 21600) {
+              break;
+            }
+
+            message.asleep = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10221,6 +10233,7 @@ export const DrainItem: MessageFns<DrainItem> = {
         ? globalThis.Number(object.blackout_ms)
         : 0,
       mode: isSet(object.mode) ? migrationModeFromJSON(object.mode) : undefined,
+      asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
     };
   },
 
@@ -10244,6 +10257,9 @@ export const DrainItem: MessageFns<DrainItem> = {
     if (message.mode !== undefined) {
       obj.mode = migrationModeToJSON(message.mode);
     }
+    if (message.asleep !== undefined) {
+      obj.asleep = message.asleep;
+    }
     return obj;
   },
 
@@ -10258,6 +10274,7 @@ export const DrainItem: MessageFns<DrainItem> = {
     message.migrationId = object.migrationId ?? "";
     message.blackoutMs = object.blackoutMs ?? 0;
     message.mode = object.mode ?? undefined;
+    message.asleep = object.asleep ?? undefined;
     return message;
   },
 };

@@ -1089,7 +1089,7 @@ export interface MigrationStarted {
   stopped?:
     | boolean
     | undefined;
-  /** The container sleeps, and moves asleep. */
+  /** The move is refused if the container has woken. Without this, a container that sleeps still moves asleep. */
   asleep?: boolean | undefined;
 }
 

@@ -198,6 +198,8 @@ export interface SleepOrder {
    * must not wake yet. This ends when the log knows that it sleeps here.
    */
   held: boolean;
+  /** The woken container is compared with digests from before its sleep, as in a verified move. */
+  verify: boolean;
 }
 
 export interface SleepReport {
@@ -218,6 +220,11 @@ export interface SleepReport {
   /** The cause of the last wake, and the time from that cause until the container ran. */
   wokenBy: WakeCause;
   wakeMs: number;
+  /**
+   * A running container with sleep_after_seconds has been idle since this time, by the host's wall clock. It is given
+   * after ten seconds, so that reports seldom change. The leader may put it to sleep early, to make room.
+   */
+  idleSinceMs?: number | undefined;
 }
 
 /** The log keeps this about the requests for a container. */
@@ -237,11 +244,11 @@ export interface SleepSecretSet {
   secret: Buffer;
 }
 
-/** for_container_id: the container sleeps to make room for that one, which wants to wake. */
+/** makes_room: the container is idle, and others on its host need its room. */
 export interface SleepRequested {
   containerId: string;
   wake: boolean;
-  forContainerId?: string | undefined;
+  makesRoom?: boolean | undefined;
 }
 
 /** ---- API ---- */
@@ -510,7 +517,14 @@ export const SleepRequest: MessageFns<SleepRequest> = {
 };
 
 function createBaseSleepOrder(): SleepOrder {
-  return { key: Buffer.alloc(0), request: undefined, reservedMemoryBytes: 0, reservedCpuMillis: 0, held: false };
+  return {
+    key: Buffer.alloc(0),
+    request: undefined,
+    reservedMemoryBytes: 0,
+    reservedCpuMillis: 0,
+    held: false,
+    verify: false,
+  };
 }
 
 export const SleepOrder: MessageFns<SleepOrder> = {
@@ -529,6 +543,9 @@ export const SleepOrder: MessageFns<SleepOrder> = {
     }
     if (message.held !== false) {
       writer.uint32(40).bool(message.held);
+    }
+    if (message.verify !== false) {
+      writer.uint32(48).bool(message.verify);
     }
     return writer;
   },
@@ -586,6 +603,14 @@ export const SleepOrder: MessageFns<SleepOrder> = {
             message.held = reader.bool();
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.verify = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -613,6 +638,7 @@ export const SleepOrder: MessageFns<SleepOrder> = {
         ? globalThis.Number(object.reserved_cpu_millis)
         : 0,
       held: isSet(object.held) ? globalThis.Boolean(object.held) : false,
+      verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
     };
   },
 
@@ -633,6 +659,9 @@ export const SleepOrder: MessageFns<SleepOrder> = {
     if (message.held !== false) {
       obj.held = message.held;
     }
+    if (message.verify !== false) {
+      obj.verify = message.verify;
+    }
     return obj;
   },
 
@@ -648,12 +677,20 @@ export const SleepOrder: MessageFns<SleepOrder> = {
     message.reservedMemoryBytes = object.reservedMemoryBytes ?? 0;
     message.reservedCpuMillis = object.reservedCpuMillis ?? 0;
     message.held = object.held ?? false;
+    message.verify = object.verify ?? false;
     return message;
   },
 };
 
 function createBaseSleepReport(): SleepReport {
-  return { asleep: undefined, answeredGeneration: 0, failure: "", wokenBy: WakeCause.UNSPECIFIED, wakeMs: 0 };
+  return {
+    asleep: undefined,
+    answeredGeneration: 0,
+    failure: "",
+    wokenBy: WakeCause.UNSPECIFIED,
+    wakeMs: 0,
+    idleSinceMs: undefined,
+  };
 }
 
 export const SleepReport: MessageFns<SleepReport> = {
@@ -672,6 +709,9 @@ export const SleepReport: MessageFns<SleepReport> = {
     }
     if (message.wakeMs !== 0) {
       writer.uint32(41).double(message.wakeMs);
+    }
+    if (message.idleSinceMs !== undefined) {
+      writer.uint32(48).int64(message.idleSinceMs);
     }
     return writer;
   },
@@ -729,6 +769,14 @@ export const SleepReport: MessageFns<SleepReport> = {
             message.wakeMs = reader.double();
             continue;
           }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.idleSinceMs = longToNumber(reader.int64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -760,6 +808,11 @@ export const SleepReport: MessageFns<SleepReport> = {
         : isSet(object.wake_ms)
         ? globalThis.Number(object.wake_ms)
         : 0,
+      idleSinceMs: isSet(object.idleSinceMs)
+        ? globalThis.Number(object.idleSinceMs)
+        : isSet(object.idle_since_ms)
+        ? globalThis.Number(object.idle_since_ms)
+        : undefined,
     };
   },
 
@@ -780,6 +833,9 @@ export const SleepReport: MessageFns<SleepReport> = {
     if (message.wakeMs !== 0) {
       obj.wakeMs = floatToJson(message.wakeMs);
     }
+    if (message.idleSinceMs !== undefined) {
+      obj.idleSinceMs = Math.round(message.idleSinceMs);
+    }
     return obj;
   },
 
@@ -795,6 +851,7 @@ export const SleepReport: MessageFns<SleepReport> = {
     message.failure = object.failure ?? "";
     message.wokenBy = object.wokenBy ?? WakeCause.UNSPECIFIED;
     message.wakeMs = object.wakeMs ?? 0;
+    message.idleSinceMs = object.idleSinceMs ?? undefined;
     return message;
   },
 };
@@ -954,7 +1011,7 @@ export const SleepSecretSet: MessageFns<SleepSecretSet> = {
 };
 
 function createBaseSleepRequested(): SleepRequested {
-  return { containerId: "", wake: false, forContainerId: undefined };
+  return { containerId: "", wake: false, makesRoom: undefined };
 }
 
 export const SleepRequested: MessageFns<SleepRequested> = {
@@ -965,8 +1022,8 @@ export const SleepRequested: MessageFns<SleepRequested> = {
     if (message.wake !== false) {
       writer.uint32(16).bool(message.wake);
     }
-    if (message.forContainerId !== undefined) {
-      writer.uint32(26).string(message.forContainerId);
+    if (message.makesRoom !== undefined) {
+      writer.uint32(24).bool(message.makesRoom);
     }
     return writer;
   },
@@ -1001,11 +1058,11 @@ export const SleepRequested: MessageFns<SleepRequested> = {
             continue;
           }
           case 3: {
-            if (tag !== 26) {
+            if (tag !== 24) {
               break;
             }
 
-            message.forContainerId = reader.string();
+            message.makesRoom = reader.bool();
             continue;
           }
         }
@@ -1028,10 +1085,10 @@ export const SleepRequested: MessageFns<SleepRequested> = {
         ? globalThis.String(object.container_id)
         : "",
       wake: isSet(object.wake) ? globalThis.Boolean(object.wake) : false,
-      forContainerId: isSet(object.forContainerId)
-        ? globalThis.String(object.forContainerId)
-        : isSet(object.for_container_id)
-        ? globalThis.String(object.for_container_id)
+      makesRoom: isSet(object.makesRoom)
+        ? globalThis.Boolean(object.makesRoom)
+        : isSet(object.makes_room)
+        ? globalThis.Boolean(object.makes_room)
         : undefined,
     };
   },
@@ -1044,8 +1101,8 @@ export const SleepRequested: MessageFns<SleepRequested> = {
     if (message.wake !== false) {
       obj.wake = message.wake;
     }
-    if (message.forContainerId !== undefined) {
-      obj.forContainerId = message.forContainerId;
+    if (message.makesRoom !== undefined) {
+      obj.makesRoom = message.makesRoom;
     }
     return obj;
   },
@@ -1057,7 +1114,7 @@ export const SleepRequested: MessageFns<SleepRequested> = {
     const message = createBaseSleepRequested();
     message.containerId = object.containerId ?? "";
     message.wake = object.wake ?? false;
-    message.forContainerId = object.forContainerId ?? undefined;
+    message.makesRoom = object.makesRoom ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,27 @@
+/** Random commands of sleep, for property tests. */
+
+import * as fc from "fast-check";
+import { AllocationObserved, AllocationState } from "../../proto/gen/godwit/v1/log.ts";
+import { command } from "../plan/command.ts";
+import { idOf } from "./drive.ts";
+
+const containerId = fc.integer({ min: 1, max: 7 }).map(idOf);
+
+/** Its sleepers keep their room. A wake may overcommit a node, and the properties say that nothing else does. */
+export const sleepCommands = fc.oneof(
+  fc.constantFrom(32, 3).map((bytes) => command("sleepSecretSet", { secret: Buffer.alloc(bytes, 1) })),
+  fc.record({ containerId, wake: fc.boolean() }).map((request) => command("sleepRequested", request)),
+  {
+    weight: 3,
+    arbitrary: fc.tuple(containerId, fc.nat(2)).map(([id, answeredGeneration]) =>
+      command(
+        "allocationObserved",
+        AllocationObserved.create({
+          containerId: id,
+          state: AllocationState.ASLEEP,
+          sleep: { answeredGeneration, asleep: { diskBytes: 9, lacks: "memory" } },
+        }),
+      ),
+    ),
+  },
+);
