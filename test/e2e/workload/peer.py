@@ -52,6 +52,20 @@ def keep(key, *words):
     return who(kept[key])
 
 
+def probe(key):
+    """Sends a keepalive probe each second, and gives the connection up if three in a row get no answer."""
+    kept[key].setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    for option, value in (socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, 3):
+        kept[key].setsockopt(socket.IPPROTO_TCP, option, value)
+    return "done"
+
+
+def probes():
+    """Counts the keepalive probes that this network namespace has sent."""
+    with open("/proc/net/netstat") as lines:
+        return dict(zip(next(lines).split(), next(lines).split()))["TCPKeepAlive"]
+
+
 def push():
     """Speaks first on all connections that have asked who this is."""
     for client in list(clients):
@@ -117,6 +131,8 @@ COMMANDS = {
     "keep": keep,
     "read": lambda key: kept[key].recv(999).decode().strip(),
     "close": lambda key: kept.pop(key).close() or "done",
+    "probe": probe,
+    "probes": probes,
     "push": push,
     "shout": shout,
     "heard": lambda: " ".join(sorted(heard)),
