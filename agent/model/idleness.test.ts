@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
 
-import { afterFailure, afterLook, hasOthersTraffic, type Idleness, idleFrom, isDueToSleep } from "./idleness.ts";
+import {
+  afterFailure,
+  afterLook,
+  hasOthersTraffic,
+  type Idleness,
+  idleFrom,
+  isDueToSleep,
+} from "./idleness.ts";
 import { tcpFrame } from "./testing/tcp-frame.ts";
 
 const AFTER_MS = 600_000;
@@ -8,7 +15,11 @@ const AFTER_MS = 600_000;
 /** Looks once a second, and returns the second in which the container is due to sleep; undefined if not in two hours. */
 function dueAt(cpuMsAt: (second: number) => number, usedAt = -1, from = idleFrom(0)): number | undefined {
   for (let second = 1, idleness = from; second <= 7_200; second += 1) {
-    idleness = afterLook(idleness, { nowMs: second * 1_000, cpuMs: cpuMsAt(second), wasUsed: second === usedAt });
+    idleness = afterLook(idleness, {
+      nowMs: second * 1_000,
+      cpuMs: cpuMsAt(second),
+      wasUsed: second === usedAt,
+    });
     if (isDueToSleep(idleness, AFTER_MS)) return second;
   }
   return undefined;
@@ -32,7 +43,9 @@ test("any use begins the wait again", () => {
 test("failures double the pause from a minute to an hour, and it is never shorter than the usual wait", () => {
   const after = (failures: number): Idleness =>
     Array.from({ length: failures }).reduce<Idleness>((before) => afterFailure(before, 0), idleFrom(0));
-  expect([1, 2, 3, 7, 2_000].map((failures) => after(failures).notBeforeMs / 60_000)).toEqual([1, 2, 4, 60, 60]);
+  expect([1, 2, 3, 7, 2_000].map((failures) => after(failures).notBeforeMs / 60_000)).toEqual([
+    1, 2, 4, 60, 60,
+  ]);
   expect([1, 5].map((failures) => dueAt(() => 0, -1, after(failures)))).toEqual([600, 960]);
 });
 

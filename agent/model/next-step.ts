@@ -9,7 +9,7 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { type ContainerRecord, lacksMemory, mayResumeAlone } from "./record.ts";
 import { isAmended } from "./amendment.ts";
 import { isRestarted, leftDelayMs } from "./restart-policy.ts";
-import { type SleeperObservation, sleeperStep, type SleepStep } from "./sleep-step.ts";
+import { leavingSleeperStep, type SleeperObservation, sleeperStep, type SleepStep } from "./sleep-step.ts";
 
 /** The next step for a container. Each step can be repeated after a crash at any point of it. */
 export type Step =
@@ -105,13 +105,18 @@ export function nextStep(desired: DesiredAllocation | undefined, observed: Obser
 }
 
 function sourceStep(desired: DesiredAllocation, observed: Observation, migrationId: string): Step {
-  const status = observed.record?.status;
+  const { nowMs, record, sleeper } = observed;
+  const status = record?.status;
   // The target owns the container but has not yet reported that it runs, so the copy here stays as it is.
   if (desired.migration?.switched === true) return NONE;
   // A stopped container stays as it is, so only this agent's memory says that it has been sent.
   if (desired.migration?.stoppedWith !== undefined) {
     const isOver = observed.failedMigrations.has(migrationId) || observed.sentMigration === migrationId;
     return desired.migration.copy && !isOver ? { kind: "copy", migrationId } : NONE;
+  }
+  if (record !== undefined && status?.kind === "asleep" && sleeper !== undefined) {
+    const hasFailed = observed.failedMigrations.has(migrationId);
+    return leavingSleeperStep(desired, record, status, sleeper, { hasFailed, nowMs }) ?? NONE;
   }
   if (status?.kind === "frozen") {
     // The container was frozen for an earlier migration, which is over.
@@ -157,6 +162,7 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
         checkpointStep(desired, observed)
       );
     case "restoring":
+      if (status.sleep !== undefined) return { kind: "settle-asleep" };
       if (
         desired.migration?.switched === true &&
         migrationId === status.migrationId &&
@@ -235,6 +241,12 @@ export function isLeftAlone(desired: DesiredAllocation | undefined, observed: Ob
   const running = { ...record, status: { kind: "running", init, startedAtMs } } as const;
   return nextStep(desired, { ...observed, record: running }).kind === "none";
 }
+
+/** Whether the orders only want the container to keep running on this host, and it has all its memory. */
+export const isToStay = (
+  desired: DesiredAllocation | undefined,
+  record: ContainerRecord | undefined,
+): boolean => allowsErrand(desired, record) && record?.status.kind !== "stopped";
 
 /**
  * Whether an errand may begin or continue. It gives way to moves, stops and removals. Starts, checkpoints and

@@ -136,6 +136,8 @@ export type RecordStatus =
       readonly description?: string;
       /** Where the rest of the memory is, in a post-copy migration. Set from "received" on. */
       readonly following?: FollowingMemory;
+      /** The container has come asleep, with this saved state. Set at "received". */
+      readonly sleep?: Sleep;
       /** Why the restore was given up. */
       readonly failure?: string;
     };

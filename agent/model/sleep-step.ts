@@ -14,12 +14,16 @@ export type SleepStep =
   | { readonly kind: "listen" }
   /** Do the part of a wake that takes long and costs no memory. Only when nothing else is to be done. */
   | { readonly kind: "prepare-wake" }
-  | { readonly kind: "wake" };
+  | { readonly kind: "wake" }
+  /** Target of a sleeper, after the switch: record that it sleeps here. */
+  | { readonly kind: "settle-asleep" };
 
 /** The agent knows this about a sleeper besides its record. */
 export interface SleeperObservation {
   /** A packet, a request, an exec or a boot wants the container awake. */
   readonly isCalled: boolean;
+  /** The caller has waited for this long; 0 if there is none. */
+  readonly calledForMs: number;
   readonly isListening: boolean;
   /** This is asked only when the container should wake, because the answer depends on all others of the host. */
   readonly hasRoom: () => boolean;
@@ -49,6 +53,33 @@ export function sleeperStep(
   if (shouldWake && (againAtMs ?? nowMs) <= nowMs) return { kind: "wake" };
   if (!isListening) return { kind: "listen" };
   return shouldWake ? { kind: "wait", untilMs: againAtMs ?? nowMs } : undefined;
+}
+
+/** Most moves of sleepers end within this time. A caller waits no longer, because a live move would not hold it up. */
+const MOVE_PATIENCE_MS = 2_000;
+
+/**
+ * Decides for a sleeper whose move has not been switched. If it should wake and has room, that ends the move after a
+ * short while. Otherwise it wakes on its target.
+ *
+ * @param hasFailed whether the move has failed here, which the leader may not have heard yet
+ */
+export function leavingSleeperStep(
+  desired: DesiredAllocation,
+  record: ContainerRecord,
+  status: AsleepStatus,
+  sleeper: SleeperObservation,
+  { hasFailed, nowMs }: { readonly hasFailed: boolean; readonly nowMs: number },
+): ReturnType<typeof sleeperStep> | { readonly kind: "copy"; readonly migrationId: string } {
+  const { asleep = false, copy = false, id: migrationId = "" } = desired.migration ?? {};
+  // The target may have everything, so only the log decides. A stop waits for the log to end the move, too.
+  if ((!mayResumeAlone(status) && status.migrationId === migrationId) || isToStop(desired, record))
+    return undefined;
+  const isCalled = sleeper.isCalled && (hasFailed || !asleep || sleeper.calledForMs >= MOVE_PATIENCE_MS);
+  const step = sleeperStep(desired, record, status, { ...sleeper, isCalled }, nowMs);
+  if (step?.kind === "listen" || step?.kind === "wake") return step;
+  // A move that was ordered for the running container fails in this step.
+  return copy && !hasFailed ? { kind: "copy", migrationId } : step;
 }
 
 const isToStop = (desired: DesiredAllocation, record: ContainerRecord): boolean =>

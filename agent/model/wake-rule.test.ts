@@ -7,7 +7,14 @@ import { connectionKey, type SleepingConnection, type Verdict, verdictOn } from 
 
 const [FIN, SYN, RST, ACK] = [0x01, 0x02, 0x04, 0x10];
 const MAC = "02:57:0a:50:00:01";
-const QUIET = { peer: "0a500001", peerPort: 40_000, port: 80, nextSequence: 1_000, window: 502, isSending: false };
+const QUIET = {
+  peer: "0a500001",
+  peerPort: 40_000,
+  port: 80,
+  nextSequence: 1_000,
+  window: 502,
+  isSending: false,
+};
 
 const judge = (frame: Buffer, connection: SleepingConnection = QUIET): Verdict =>
   verdictOn(frame, (key) => (key === connectionKey(connection) ? connection : undefined));

@@ -117,13 +117,25 @@ longTest(
       cluster.must("run", "--node", "n1", "--init", ...idle, ...flags, name, "python", "--", ...command);
     await Promise.all([
       run("by-port", ["--health-tcp", "7000"]),
-      run("by-command", ["--health-cmd", `python3 -S -c "import socket; socket.create_connection(('client', 7000))"`]),
-      run("busy", ["--health-tcp", "7000"], [...PEER.slice(0, 3), `import os; os.fork() or os.execvp("sh", ["sh", "-c", "while :; do :; done"])\n${PEER[3]}`]),
+      run("by-command", [
+        "--health-cmd",
+        `python3 -S -c "import socket; socket.create_connection(('client', 7000))"`,
+      ]),
+      run(
+        "busy",
+        ["--health-tcp", "7000"],
+        [
+          ...PEER.slice(0, 3),
+          `import os; os.fork() or os.execvp("sh", ["sh", "-c", "while :; do :; done"])\n${PEER[3]}`,
+        ],
+      ),
       run("asked", ["--health-tcp", "7000"]),
     ]);
     await until("a connection", async () => (await client.open("idle", "by-port")).startsWith("by-port"));
     await client.ask("probe idle");
-    await until("asked to listen", async () => (await client.open("asking", "asked", 7000, "udp")).startsWith("asked"));
+    await until("asked to listen", async () =>
+      (await client.open("asking", "asked", 7000, "udp")).startsWith("asked"),
+    );
     await cluster.must("wake", "asked");
     await Promise.all([untilIs("by-port", "asleep"), untilIs("by-command", "asleep")]);
     await untilProbed(client);

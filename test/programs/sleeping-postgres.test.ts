@@ -27,17 +27,32 @@ test("an idle connection to a sleeping PostgreSQL gets its answer after the host
     ...["--health-cmd", "pg_isready", "--health-interval", "2s", "--health-start-period", "2m"],
     ...["--stop-signal", "SIGINT", "db", "postgres", "--", "sh", "-c", POSTGRES],
   );
-  await cluster.must("run", "--node", "n2", "--restart", "never", "client", "postgres", "--", "sh", "-c", CLIENT);
+  await cluster.must(
+    "run",
+    "--node",
+    "n2",
+    "--restart",
+    "never",
+    "client",
+    "postgres",
+    "--",
+    "sh",
+    "-c",
+    CLIENT,
+  );
   const { id } = await cluster.container("db");
 
   /** Returns the line that the statements print, which must begin with the word. */
   async function ask(word: string, sql: string): Promise<string> {
-    await until("the client's pipe", () => cluster.sh("client", `test -p /tmp/sql && echo "${sql}" > /tmp/sql`).then(() => true));
+    await until("the client's pipe", () =>
+      cluster.sh("client", `test -p /tmp/sql && echo "${sql}" > /tmp/sql`).then(() => true),
+    );
     return await until(`the answer "${word}"`, async () =>
       (await logOf(cluster, "client")).split("\n").find((line) => line.startsWith(word)),
     );
   }
-  const untilAsleep = () => until("db to sleep", async () => (await cluster.container("db")).state === "asleep");
+  const untilAsleep = () =>
+    until("db to sleep", async () => (await cluster.container("db")).state === "asleep");
   const untilProbed = async (): Promise<void> => {
     const probes = async (): Promise<number> => Number(await cluster.sh("client", PROBES));
     const before = await probes();
@@ -55,15 +70,21 @@ test("an idle connection to a sleeping PostgreSQL gets its answer after the host
   await untilProbed();
 
   await cluster.must("node", "drain", "n1");
-  expect(await cluster.json<MoveRow[]>("migrations")).toMatchObject([{ state: "finished", from: "n1", to: "n2" }]);
+  expect(await cluster.json<MoveRow[]>("migrations")).toMatchObject([
+    { state: "finished", from: "n1", to: "n2" },
+  ]);
   await until("n1 to have nothing of it", () => !cluster.isKnownOn("n1", id));
   await untilProbed();
-  expect(await cluster.info("db")).toMatchObject({ state: "asleep", node: "n2", sleep: { asleep: { sinceMs } } });
+  expect(await cluster.info("db")).toMatchObject({
+    state: "asleep",
+    node: "n2",
+    sleep: { asleep: { sinceMs } },
+  });
   expect(cluster.runningOn(id)).toEqual([]);
 
-  expect(await ask("after", "commit; checkpoint; select 'after', pg_backend_pid(), sum(n) from numbers;")).toBe(
-    `${before.replace("before", "after")}|50005003`,
-  );
+  expect(
+    await ask("after", "commit; checkpoint; select 'after', pg_backend_pid(), sum(n) from numbers;"),
+  ).toBe(`${before.replace("before", "after")}|50005003`);
   expect(await cluster.container("db")).toMatchObject({ node: "n2", restarts: 0 });
   const log = await logOf(cluster, "db");
   expect(log).toContain("ready to accept connections");

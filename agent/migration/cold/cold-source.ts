@@ -1,4 +1,4 @@
-/** The source's part of a cold move, in which the container is stopped and started again on the target. */
+/** The source's part of a cold move, in which the container is stopped and started again on the target, or sleeps. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
@@ -14,6 +14,8 @@ import { messageForPeer } from "../../stream/peer-message.ts";
 import { findWriters } from "../../runtime/layer/writers.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { TreeCopy } from "../files/tree-copy.ts";
+import { syncRecord } from "../../runtime/container/record-store.ts";
+import { announceSleep, handOverPackets, sendSleepFiles } from "./moving-sleep.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 
 const TELL_EVERY_MS = 1_000;
@@ -23,20 +25,24 @@ const TELL_EVERY_MS = 1_000;
  * signal and grace period, and sends what has changed. When it returns, the target has everything, and
  * nothing of the container runs here until the log says which host has it. When it throws, the record says
  * whether this host may start the container again by itself. The record of a container that was stopped already
- * does not change.
+ * does not change. A sleeper stays asleep, and its saved memory goes along.
  */
 export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promise<void> {
   const { host, runtime, record, order, progress, signal } = inputs;
   const running = record.status.kind === "running" ? record.status : undefined;
-  if (running === undefined && order.stoppedWith === undefined)
+  const sleep = order.asleep === true && record.status.kind === "asleep" ? record.status.sleep : undefined;
+  if (order.asleep === true && sleep === undefined)
+    throw new GodwitError("cancelled", "the container has woken");
+  if (running === undefined && sleep === undefined && order.stoppedWith === undefined)
     throw new GodwitError("refused", `the container is ${record.status.kind}, not running`);
   const halted = (sent: "no" | "maybe" | "yes"): void => {
+    if (sleep !== undefined) inputs.setStatus({ kind: "asleep", sleep, migrationId: order.id, sent });
     if (running === undefined) return;
     const { init, startedAtMs } = running;
     inputs.setStatus({ kind: "halted", init, startedAtMs, migrationId: order.id, sent });
   };
   // A container that could never be started may have no writable layer.
-  if (running === undefined) await runtime.prepareLayer(record, signal);
+  if (order.stoppedWith !== undefined) await runtime.prepareLayer(record, signal);
   progress.enter(MigrationPhase.COPYING);
   await using undo = new AsyncDisposableStack();
   const sender = undo.use(
@@ -61,9 +67,11 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     };
     // The leader calls a move off that shows no progress, and a large volume takes long.
     undo.use(setInterval(tell, TELL_EVERY_MS));
+    if (sleep !== undefined) await announceSleep(writer, sleep);
     await volumes.sendAll();
     layerBytes = await files.sendAll(await findWriters(runtime.cgroup.processes()), signal);
     const { endOffset: logSent } = await sendLog(writer, runtime.paths.log, 0);
+    if (sleep !== undefined) await sendSleepFiles(writer, runtime.paths.sleep, signal);
     await volumes.meet("copied");
     await volumes.catchUp();
     await sender.drain();
@@ -99,6 +107,14 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
       logOffset: log.endOffset,
       frozenAtMs: Date.now(),
     });
+    if (sleep !== undefined) {
+      signal.throwIfAborted();
+      // Unlike a frozen container, a sleeper survives a power cut. It must not wake here afterwards either.
+      halted("maybe");
+      await syncRecord(host.config, runtime.id);
+      sender.hurry();
+      await handOverPackets(inputs, writer, sender);
+    }
     await finishStream(writer, sender, description, {
       signal,
       sent: halted,

@@ -1,4 +1,4 @@
-/** The target's part of a cold move, in which the container is stopped and started again on the target. */
+/** The target's part of a cold move, in which the container is stopped and started again on the target, or sleeps. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
@@ -15,12 +15,15 @@ import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
+import { syncRecord } from "../../runtime/container/record-store.ts";
+import { holdAtTunnel } from "../../runtime/network/plug.ts";
+import { IncomingSleep } from "./moving-sleep.ts";
 import type { TargetInputs } from "../target/target.ts";
 
 /**
  * Fetches the OCI image, receives files and log, and prepares the start up to the first instruction, which
  * waits for the switch. From then on this is a start like any other, and is repeated after a crash. A
- * container that was stopped already is not started, and undefined is returned after the switch.
+ * container that was stopped already, or sleeps, is not started, and undefined is returned after the switch.
  */
 export async function receiveStopped(
   inputs: TargetInputs,
@@ -35,6 +38,9 @@ export async function receiveStopped(
     using _telling = tellOfImages(progress, host.images);
     await host.images.ensure(record.image, signal);
   }
+  using unswitched = new DisposableStack();
+  const hold = order.asleep === true ? unswitched.use(holdAtTunnel(record)) : undefined;
+  const sleeper = hold && new IncomingSleep(inputs, hold);
   using volumes = await receiveVolumes({ host, record, order }, signal);
   await using receiver = await openReceiver({
     streams: host.streams,
@@ -43,16 +49,21 @@ export async function receiveStopped(
     idleTimeoutMs: STREAM_IDLE_MS,
   });
   progress.enter(MigrationPhase.READY);
-  await takeInFiles({ ...inputs, volumes }, readRecords(receiver.chunks()), signal, () =>
+  await takeInFiles({ ...inputs, volumes, sleeper }, readRecords(receiver.chunks()), signal, () =>
     progress.enter(MigrationPhase.RECEIVING),
   );
   await volumes.complete();
   volumes[Symbol.dispose]();
   const receivedAt = performance.now();
-  inputs.setStatus({ kind: "restoring", migrationId, stage: "received" });
-  if (order.stoppedWith !== undefined) {
+  const sleep = await sleeper?.complete();
+  inputs.setStatus({ kind: "restoring", migrationId, stage: "received", ...(sleep && { sleep }) });
+  // The saved memory is of no use without the record, and the source deletes both after the switch.
+  if (sleep !== undefined) await syncRecord(host.config, runtime.id);
+  if (order.stoppedWith !== undefined || sleep !== undefined) {
     progress.enter(MigrationPhase.RESTORED);
     await inputs.switched();
+    runtime.sleeper.inherit(hold);
+    unswitched.move();
     return undefined;
   }
   const init = await runtime.create(record, signal);
@@ -72,8 +83,12 @@ async function takeInFiles(
   {
     record,
     runtime,
+    sleeper,
     volumes,
-  }: Pick<TargetInputs, "record" | "runtime"> & { readonly volumes: VolumeReceiver },
+  }: Pick<TargetInputs, "record" | "runtime"> & {
+    readonly volumes: VolumeReceiver;
+    readonly sleeper: IncomingSleep | undefined;
+  },
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   onFirst: () => void,
@@ -88,6 +103,7 @@ async function takeInFiles(
       if (next.done === true) break;
       if (first) onFirst();
       const { header, body } = next.value;
+      if (await sleeper?.take(next.value, iterator)) continue;
       if (header.kind === RecordKind.VOLUME_SNAPSHOT || header.kind === RecordKind.VOLUME_ROUND) {
         await volumes.take(next.value, iterator);
         continue;

@@ -196,6 +196,8 @@ export async function receiveStream(
         case RecordKind.HELD_PAGES:
         case RecordKind.MISSING_PAGES:
         case RecordKind.AWAITED_PAGES:
+        case RecordKind.SLEEP:
+        case RecordKind.SLEEP_FILE:
         case RecordKind.UNSPECIFIED:
           throw new GodwitError("corrupt", `unexpected record (kind ${header.kind})`);
       }

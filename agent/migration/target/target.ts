@@ -23,6 +23,7 @@ import type { ContainerRecord, FollowingMemory, InitProcess, RecordStatus } from
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { releaseClosings } from "../../runtime/network/closings.ts";
 import { resetCutOff } from "../../runtime/network/cut-off.ts";
+import { holdAtTunnel } from "../../runtime/network/plug.ts";
 import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords } from "../../stream/records.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
@@ -82,7 +83,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using preparation = tellOfImages(progress, host.images);
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
-  using hold = (await runtime.plug(record)).openHold(record.address);
+  using hold = holdAtTunnel(record);
   using volumes = await receiveVolumes({ host, record, order }, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
@@ -159,6 +160,19 @@ export function segmentsOf(
   });
 }
 
+/** Throws if this host's CRIU, CPU or kernel cannot take the dump. */
+export function refuseForeignDump(host: MigrationHost, description: CheckpointDescription): void {
+  if (!canRestore(host.criuVersion, description.criuVersion)) {
+    throw new GodwitError(
+      "refused",
+      `the dump was made by CRIU ${description.criuVersion}, and this host has CRIU ${host.criuVersion}, which cannot restore it: upgrade this host`,
+    );
+  }
+  const difference = platformDifference(description.platform, host.platform);
+  if (difference !== undefined)
+    throw new GodwitError("refused", `unlike the host that made the dump, this one ${difference}`);
+}
+
 /** Restores a dump that was just received, in a place that was prepared for it. */
 export async function restoreReceived(
   inputs: TargetInputs,
@@ -183,15 +197,7 @@ export async function restoreReceived(
     { migration: migrationId, memoryBytes, ownMemoryBytes, lazy },
     "received the complete dump",
   );
-  if (!canRestore(host.criuVersion, description.criuVersion)) {
-    throw new GodwitError(
-      "refused",
-      `the dump was made by CRIU ${description.criuVersion}, and this host has CRIU ${host.criuVersion}, which cannot restore it: upgrade this host`,
-    );
-  }
-  const difference = platformDifference(description.platform, host.platform);
-  if (difference !== undefined)
-    throw new GodwitError("refused", `unlike the host that made the dump, this one ${difference}`);
+  refuseForeignDump(host, description);
   const encoded = Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64");
   inputs.setStatus({
     kind: "restoring",

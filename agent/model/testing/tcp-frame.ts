@@ -1,7 +1,13 @@
 /** Makes frames for tests. */
 
 /** Returns a frame from 10.80.0.1:40000 to 10.80.0.9:80, or its reply. The checksums are missing. */
-export function tcpFrame({ dataBytes = 0, flags = 0x10, fromPort = 40_000, isReply = false, sequence = 0 }): Buffer {
+export function tcpFrame({
+  dataBytes = 0,
+  flags = 0x10,
+  fromPort = 40_000,
+  isReply = false,
+  sequence = 0,
+}): Buffer {
   const frame = Buffer.alloc(54 + dataBytes);
   frame.set([0x08, 0, 0x45], 12);
   frame.writeUInt16BE(40 + dataBytes, 16);

@@ -72,7 +72,7 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     log: `${dir}/log`,
     outputNames: `${dir}/output-pipes.json`,
     bootId: `${dir}/boot-id`,
-    sleeperConnections: `${dir}/sleeper-connections.json`,
+    sleeperConnections: `${data}/sleep/connections.json`,
     data,
     sleep: `${data}/sleep`,
     get upper() {

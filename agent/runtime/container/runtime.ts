@@ -1,7 +1,7 @@
 /** Starts, stops and removes the containers of this host, and prepares what a restored one needs. */
 
 import { closeSync, existsSync } from "node:fs";
-import { mkdir, rm, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -317,7 +317,6 @@ export class ContainerRuntime {
   /** Deletes the saved memory of a sleeper. A power cut afterwards does not bring it back. */
   async dropSleep(): Promise<void> {
     if (!this.hasSleepFiles) return;
-    await rm(this.paths.sleeperConnections, { force: true });
     await unmountAndRemove(this.paths.sleep);
     await syncFolder(this.paths.data);
   }

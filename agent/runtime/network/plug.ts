@@ -26,6 +26,14 @@ interface Plugged {
   readonly addresses?: Addresses | undefined;
 }
 
+/** Opens a hold for packets to a container that is on its way to this host. */
+export const holdAtTunnel = ({
+  address,
+  addresses,
+  mac,
+}: Plugged & { readonly address: string }): PacketHold =>
+  PacketHold.open({ tunnelIndex: interfaceIndexOf(TUNNEL), address, mac, links: addresses?.links ?? [] });
+
 /**
  * One container's connection to the container network. Everything that takes time is done when the plug is
  * opened, because a migration plugs and unplugs during the blackout.
@@ -106,17 +114,6 @@ export class NetworkPlug implements Disposable {
   announce(): void {
     // When the address is set again to the same value, the kernel sends a gratuitous ARP (arp_notify).
     for (const { index, mac } of this.#links) this.#inside.setLink(index, { address: mac });
-  }
-
-  /** Opens a hold for packets to a container that is on its way to this host. */
-  openHold(address: string): PacketHold {
-    const { addresses, mac } = this.#plugged;
-    return PacketHold.open({
-      tunnelIndex: interfaceIndexOf(TUNNEL),
-      address,
-      mac,
-      links: addresses?.links ?? [],
-    });
   }
 
   /**

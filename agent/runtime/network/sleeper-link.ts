@@ -94,10 +94,11 @@ export class SleeperLink implements Hold {
   }
 
   get isListening(): boolean {
-    return this.#socket !== undefined && this.#isPluggedIn;
+    return this.#socket !== undefined && this.isPluggedIn;
   }
 
-  get #isPluggedIn(): boolean {
+  /** Whether the sleeper's namespace is on the network, which it stays while the agent restarts. */
+  get isPluggedIn(): boolean {
     return groupOf(this.#attachment.hostInterface) === LinkGroup.asleep;
   }
 
@@ -122,7 +123,7 @@ export class SleeperLink implements Hold {
     this.#onCall = onCall;
     if (this.isListening) return;
     this.stopListening();
-    if (!this.#isPluggedIn) await this.#makeNamespace(record, attach);
+    if (!this.isPluggedIn) await this.#makeNamespace(record, attach);
     using plug = NetworkPlug.open(this.#attachment, record);
     const socket = (this.#socket = withinNetwork(this.#attachment.namespacePath, () =>
       PacketSocket.open(interfaceIndexOf("eth0"), HELD_BYTES),

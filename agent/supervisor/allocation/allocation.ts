@@ -25,6 +25,7 @@ import {
   belongsHere,
   isKilled,
   isLeftAlone,
+  isToStay,
   nextStep,
   type Observation,
   restartInMs,
@@ -48,8 +49,9 @@ import { MigrationAccount } from "./migration-account.ts";
 import { observe, usageOf } from "./observe.ts";
 import { Rehearsing } from "./rehearsing.ts";
 import { CurrentStep } from "./current-step.ts";
+import { IdleWatch } from "./idle-watch.ts";
 import { Sleeping } from "./sleeping.ts";
-import type { SleepCause, WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
+import { SleepCause, type WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
 
 /** Delay before a failed step is retried; the cause may be temporary. */
 const RETRY_MS = 1_000;
@@ -72,6 +74,7 @@ export class Allocation {
   readonly #rehearsing: Rehearsing;
   readonly #errands: Errands;
   readonly #sleeping: Sleeping;
+  readonly #idle: IdleWatch;
   readonly #briefFreeze: BriefFreeze;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
@@ -99,7 +102,11 @@ export class Allocation {
       this.#health.follow();
       listeners.changed();
     });
-    this.#health = new HealthMonitor(this.#container, () => this.#wakeUp());
+    this.#idle = new IdleWatch(this.#container, {
+      isToStay: () => !this.#closed && isToStay(this.#desired, this.record),
+      sleep: () => this.sleep(SleepCause.IDLE),
+    });
+    this.#health = new HealthMonitor(this.#container, this.#idle, () => this.#wakeUp());
     this.#kills = new KillWatch(id);
     this.#lifecycle = new Lifecycle(this.#container, this.#kills);
     this.#arrival = new IncomingMigration(this.#container);
@@ -183,6 +190,7 @@ export class Allocation {
   /** Checks whether the container is still alive. Cheap; called regularly. */
   check(): void {
     this.#container.catchUp();
+    this.#idle.look();
     const { record, status } = this.#container;
     if (record !== undefined && "init" in record.status) this.runtime.storage.probe(record.spec);
     const isNeeded =
@@ -198,6 +206,7 @@ export class Allocation {
 
   /** Resolves when the container runs; at once unless it is asleep or falling asleep. Rejects if it never will here. */
   wake(cause: WakeCause): Promise<void> {
+    this.#idle.noteUse();
     return this.#sleeping.askToWake(cause);
   }
 
@@ -320,6 +329,7 @@ export class Allocation {
     this.#wakeUp();
     await Promise.all([this.#arrival.close(), this.#departure.endService(), this.#health.close()]);
     await this.#loop;
+    this.#idle[Symbol.dispose]();
     // The last step may have left a sleeper listening.
     this.#sleeping.close();
   }
@@ -329,6 +339,9 @@ export class Allocation {
     // A sleeper that waits for its turn to be prepared gives that up for any other step.
     if (this.#currentStep.step.kind === "prepare-wake" && this.#nextStep().kind !== "prepare-wake")
       this.#currentStep.abort(new GodwitError("cancelled", "the container is needed"));
+    // A sleeper's move gives way if somebody has waited too long for the container.
+    if (this.#currentStep.step.kind === "copy" && this.isDormant && this.#nextStep().kind === "wake")
+      this.#currentStep.abort(new GodwitError("cancelled", "the container is needed, and wakes where it is"));
     // A rehearsal gives way to any other order.
     if (this.#currentStep.step.kind === "rehearse" && !isLeftAlone(this.#desired, this.#observed()))
       this.#currentStep.abort(new GodwitError("cancelled", "other orders for the container have arrived"));
@@ -401,6 +414,7 @@ export class Allocation {
     if (this.#container.host.fence.isClosed) return { kind: "none" };
     if (!this.#ordered) {
       const status = this.#container.record?.status;
+      if (this.#sleeping.isLeftListening) return { kind: "listen" };
       return status?.kind === "frozen" && mayResumeAlone(status) ? { kind: "thaw" } : { kind: "none" };
     }
     const step = nextStep(this.#desired, this.#observed());
@@ -466,6 +480,9 @@ export class Allocation {
         return await this.#sleeping.fallAsleep(this.#wanted(), this.#currentStep.signal, async () => {
           if (!this.#container.host.fence.isClosed) await this.#thaw();
         });
+      case "settle-asleep":
+        this.#sleeping.sleeper.settle();
+        return this.#account.startedAfterSwitch(this.#desired);
       case "listen":
         return await this.#sleeping.sleeper.listen();
       case "prepare-wake":

@@ -13,6 +13,7 @@ import {
   type HealthTally,
 } from "../../model/health.ts";
 import type { InitProcess } from "../../model/record.ts";
+import type { IdleWatch } from "./idle-watch.ts";
 import { bounded, probeHttp, probeTcp, type Finding } from "./health-probe.ts";
 
 /**
@@ -25,6 +26,7 @@ const PUT_OFF_MS = 1_000;
 export class HealthMonitor {
   readonly #container: RecordedContainer;
   readonly #changed: () => void;
+  readonly #idle: Pick<IdleWatch, "without">;
   readonly #closing = new AbortController();
   /** The init process of the container that is being checked; `end` stops the checks. */
   #watched: { readonly init: InitProcess; readonly end: AbortController } | undefined;
@@ -32,7 +34,8 @@ export class HealthMonitor {
   #output = "";
 
   /** @param changed called when the container's health has changed */
-  constructor(container: RecordedContainer, changed: () => void) {
+  constructor(container: RecordedContainer, idle: Pick<IdleWatch, "without">, changed: () => void) {
+    this.#idle = idle;
     this.#container = container;
     this.#changed = changed;
   }
@@ -89,7 +92,7 @@ export class HealthMonitor {
     while (!signal.aborted) {
       const ranMs = (): number => Date.now() - startedAtMs;
       await delay(nextCheckInMs(tally, ranMs(), options, isFirst), undefined, { signal, ref: false });
-      const finding = await this.#look(check, init, options.timeoutMs, signal);
+      const finding = await this.#idle.without(() => this.#look(check, init, options.timeoutMs, signal));
       signal.throwIfAborted();
       if (finding === undefined) {
         await delay(PUT_OFF_MS, undefined, { signal, ref: false });

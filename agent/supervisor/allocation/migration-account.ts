@@ -57,7 +57,8 @@ export class MigrationAccount {
     // Two cases are not reported as failed here. A frozen container that has sent nothing is thawed first. If
     // it has sent everything, the target reports how the move goes on.
     const mayLackItsEnd = status.kind === "frozen" && status.sent === "maybe" && !order.switched;
-    const isHalted = status.kind === "halted" && status.sent !== "yes" && !order.switched;
+    const hasNoProcesses = status.kind === "halted" || (status.kind === "asleep" && order.copy);
+    const isHalted = hasNoProcesses && status.sent !== "yes" && !order.switched;
     const isSending = status.kind === "running" || order.stoppedWith !== undefined;
     const isCutOff = (isSending && order.copy) || mayLackItsEnd || isHalted;
     if (desired?.role === Role.SOURCE && isCutOff)
@@ -88,13 +89,17 @@ export class MigrationAccount {
   }
 
   /**
-   * Reports that the container runs after a cold move. It is started like any other container if it could not
+   * Reports that the container runs, or sleeps, after a cold move. It is started like any other container if it could not
    * be started at the switch itself.
    */
   startedAfterSwitch(desired: DesiredAllocation | undefined): void {
     const order = desired?.migration;
-    const runs = this.#container.status?.kind === "running";
-    if (order?.switched === true && this.#progress?.id === order.id && runs)
+    const kind = this.#container.status?.kind;
+    if (
+      order?.switched === true &&
+      this.#progress?.id === order.id &&
+      (kind === "running" || kind === "asleep")
+    )
       this.#progress.enter(MigrationPhase.RUNNING);
   }
 }

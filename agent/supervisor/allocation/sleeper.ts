@@ -97,6 +97,13 @@ export class Sleeper {
     }
   }
 
+  /** Records that a sleeper whose files have all come from its source belongs to this host. */
+  settle(): void {
+    const { status } = this.#container;
+    if (status?.kind === "restoring" && status.sleep !== undefined)
+      this.#container.setStatus({ kind: "asleep", sleep: status.sleep, sent: "no" });
+  }
+
   async listen(): Promise<void> {
     const { runtime, status } = this.#container;
     if (status?.kind !== "asleep") return;

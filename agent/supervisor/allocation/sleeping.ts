@@ -3,7 +3,7 @@
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { SleepCause, type SleepReport, WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { sleepOf } from "../../model/record.ts";
+import { mayResumeAlone, sleepOf } from "../../model/record.ts";
 import { maySleepNow, type SleeperObservation, whyNoSleep } from "../../model/sleep-step.ts";
 import { memoryLackedFor } from "../../sleep/wake.ts";
 import type { RecordedContainer } from "./container.ts";
@@ -139,7 +139,17 @@ export class Sleeping {
   /** Whether a sleeper may have a step to take although nothing has told the allocation so. Cheap. */
   get isRestless(): boolean {
     if (this.#container.status?.kind !== "asleep" || this.#isSaved) return false;
-    return this.#lacks !== "" || !this.sleeper.isListening;
+    return this.#toWake !== undefined || this.#lacks !== "" || !this.sleeper.isListening;
+  }
+
+  /**
+   * Whether an earlier agent has left the sleeper on the network. This one then answers keepalive probes and holds
+   * packets even before it has orders.
+   */
+  get isLeftListening(): boolean {
+    const { runtime, status } = this.#container;
+    if (status?.kind !== "asleep" || !mayResumeAlone(status)) return false;
+    return runtime.sleeper.isPluggedIn && !this.sleeper.isListening;
   }
 
   /** Whether the container sleeps, and takes none of the host's room. */
@@ -157,6 +167,7 @@ export class Sleeping {
     if (this.#toWake === undefined) this.#lacks = "";
     return {
       isCalled: this.#toWake !== undefined,
+      calledForMs: this.#toWake === undefined ? 0 : performance.now() - this.#toWake.atMs,
       isListening: this.#isSaved || this.sleeper.isListening,
       againAtMs: this.sleeper.againAtMs,
       hasRoom: () => (this.#lacks = this.#around.lackToWake() ?? memoryLackedFor(sleep) ?? "") === "",

@@ -126,6 +126,10 @@ export const RecordKind = {
   SEGMENT: "RECORD_KIND_SEGMENT",
   /** SEGMENT_PAGES - Runs of pages and holes of that segment, each like the body of a PAGES record. They replace what it has there. */
   SEGMENT_PAGES: "RECORD_KIND_SEGMENT_PAGES",
+  /** SLEEP - The first record in the move of a sleeper: its Sleep (agent/model/record.ts) as JSON. */
+  SLEEP: "RECORD_KIND_SLEEP",
+  /** SLEEP_FILE - A part of one file of a sleeper's saved memory; an empty one ends the file. `name` is its plain name. */
+  SLEEP_FILE: "RECORD_KIND_SLEEP_FILE",
 } as const;
 
 export type RecordKind = typeof RecordKind[keyof typeof RecordKind];
@@ -150,6 +154,8 @@ export namespace RecordKind {
   export type DIGESTS = typeof RecordKind.DIGESTS;
   export type SEGMENT = typeof RecordKind.SEGMENT;
   export type SEGMENT_PAGES = typeof RecordKind.SEGMENT_PAGES;
+  export type SLEEP = typeof RecordKind.SLEEP;
+  export type SLEEP_FILE = typeof RecordKind.SLEEP_FILE;
 }
 
 export function recordKindFromJSON(object: any): RecordKind {
@@ -211,6 +217,12 @@ export function recordKindFromJSON(object: any): RecordKind {
     case 482:
     case "RECORD_KIND_SEGMENT_PAGES":
       return RecordKind.SEGMENT_PAGES;
+    case 2600:
+    case "RECORD_KIND_SLEEP":
+      return RecordKind.SLEEP;
+    case 2601:
+    case "RECORD_KIND_SLEEP_FILE":
+      return RecordKind.SLEEP_FILE;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -256,6 +268,10 @@ export function recordKindToJSON(object: RecordKind): string {
       return "RECORD_KIND_SEGMENT";
     case RecordKind.SEGMENT_PAGES:
       return "RECORD_KIND_SEGMENT_PAGES";
+    case RecordKind.SLEEP:
+      return "RECORD_KIND_SLEEP";
+    case RecordKind.SLEEP_FILE:
+      return "RECORD_KIND_SLEEP_FILE";
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }
@@ -301,6 +317,10 @@ export function recordKindToNumber(object: RecordKind): number {
       return 481;
     case RecordKind.SEGMENT_PAGES:
       return 482;
+    case RecordKind.SLEEP:
+      return 2600;
+    case RecordKind.SLEEP_FILE:
+      return 2601;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum RecordKind");
   }

@@ -1,0 +1,130 @@
+/** Puts a container to sleep when it has been idle for as long as its spec says. */
+
+import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import {
+  afterFailure,
+  afterLook,
+  hasOthersTraffic,
+  type Idleness,
+  idleFrom,
+  isDueToSleep,
+} from "../../model/idleness.ts";
+import type { ContainerRecord } from "../../model/record.ts";
+import type { TrafficWatch } from "../../runtime/network/traffic-watch.ts";
+import type { RecordedContainer } from "./container.ts";
+
+interface IdleSurroundings {
+  /** Whether the orders only want the container to run on this host. */
+  readonly isToStay: () => boolean;
+  /** Rejects with the reason why the container still runs. */
+  readonly sleep: () => Promise<void>;
+}
+
+/** This lasts as long as the container's processes do. */
+interface Watch {
+  readonly initPid: number;
+  readonly traffic: TrafficWatch;
+  idleness: Idleness;
+  cpuUsec: number;
+  wasUsed: boolean;
+}
+
+export class IdleWatch implements Disposable {
+  readonly #container: RecordedContainer;
+  readonly #around: IdleSurroundings;
+  #watch: Watch | undefined;
+  #isChecking = false;
+  #isAsking = false;
+
+  constructor(container: RecordedContainer, around: IdleSurroundings) {
+    this.#container = container;
+    this.#around = around;
+  }
+
+  /** Call this when somebody uses the container in a way that a look could miss, such as a short command. */
+  noteUse(): void {
+    if (this.#watch !== undefined) this.#watch.wasUsed = true;
+  }
+
+  /** Call this every second. It costs nothing for a container that never sleeps by itself. */
+  look(): void {
+    try {
+      if (!this.#isChecking) this.#look();
+    } catch (error) {
+      this[Symbol.dispose]();
+      this.#container.logger.warn({ err: error }, "could not find out whether the container is idle");
+    }
+  }
+
+  #look(): void {
+    const { host, id, record, runtime } = this.#container;
+    const afterMs = (record?.spec.sleepAfterSeconds ?? 0) * 1_000;
+    const status = record?.status;
+    // A checkpoint or a rehearsal freezes the container for a moment, and is no use of it.
+    if (record === undefined || afterMs === 0 || (status?.kind !== "running" && status?.kind !== "frozen"))
+      return this[Symbol.dispose]();
+    const [nowMs, cpuUsec] = [performance.now(), runtime.cgroup.cpuUsageUsec()];
+    if (this.#watch?.initPid !== status.init.pid) this[Symbol.dispose]();
+    const watch = (this.#watch ??= {
+      ...{ initPid: status.init.pid, traffic: runtime.watchTraffic(record) },
+      ...{ idleness: idleFrom(nowMs), cpuUsec, wasUsed: false },
+    });
+    const hadTraffic = watch.traffic.take().length > 0;
+    watch.idleness = afterLook(watch.idleness, {
+      nowMs,
+      cpuMs: (cpuUsec - watch.cpuUsec) / 1_000,
+      wasUsed: hadTraffic || watch.wasUsed || host.exec().isBusy(id) || !this.#maySleep(record),
+    });
+    [watch.cpuUsec, watch.wasUsed] = [cpuUsec, false];
+    if (!this.#isAsking && isDueToSleep(watch.idleness, afterMs)) void this.#ask(watch);
+  }
+
+  /** A container must become healthy first, or a rolling update would wait for it for ever. */
+  #maySleep({ health, paused, spec }: ContainerRecord): boolean {
+    const isWell = spec.health === undefined || health === HealthState.HEALTHY;
+    return isWell && paused !== true && !this.#container.host.fence.isClosed && this.#around.isToStay();
+  }
+
+  async #ask(watch: Watch): Promise<void> {
+    this.#isAsking = true;
+    try {
+      await this.#around.sleep();
+    } catch (error) {
+      const { code, message } = GodwitError.from(error);
+      const { logger, record } = this.#container;
+      watch.wasUsed = true;
+      // It is no failure if the container turns out to be needed.
+      if (code === "cancelled" || this.#watch !== watch || record === undefined || !this.#maySleep(record))
+        return;
+      const nowMs = performance.now();
+      watch.idleness = afterFailure(watch.idleness, nowMs);
+      const pauseMs = Math.round(watch.idleness.notBeforeMs - nowMs);
+      logger.warn({ why: message, pauseMs }, "the idle container cannot sleep; trying again later");
+      this.#container.noteSleep({ failure: message });
+    } finally {
+      this.#isAsking = false;
+    }
+  }
+
+  /** Runs a health check, whose CPU time and packets do not count. */
+  async without<T>(check: () => Promise<T>): Promise<T> {
+    this.look();
+    this.#isChecking = true;
+    try {
+      return await check();
+    } finally {
+      this.#isChecking = false;
+      const watch = this.#watch;
+      if (watch !== undefined) {
+        watch.cpuUsec = this.#container.runtime.cgroup.cpuUsageUsec();
+        if (hasOthersTraffic(watch.traffic.take())) watch.wasUsed = true;
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#watch?.traffic[Symbol.dispose]();
+    this.#watch = undefined;
+  }
+}
