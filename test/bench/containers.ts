@@ -6,7 +6,6 @@
  */
 
 import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
 import Table from "cli-table3";
@@ -17,10 +16,10 @@ import { BenchAddress } from "./bench-address.ts";
 import { BenchHost, type HostAnswer } from "./bench-host.ts";
 import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
 import { median } from "./statistics.ts";
+import { usedMebibytes } from "./memory-use.ts";
 
 const PYTHON_IMAGE = `${PREFIX}/images/python.tar`;
 const WORK = ["python3", "-c", readFileSync(`${import.meta.dirname}/overhead.py`, "utf8")];
-const SETTLE_MS = 5_000;
 
 const { values } = parseArgs({
   options: {
@@ -60,15 +59,6 @@ async function firstOutputMs(engine: Engine): Promise<number> {
   );
   await engine.remove("first");
   return Date.parse(line.split(" ", 1)[0] ?? "") - begunMs;
-}
-
-/** Counts what processes and the kernel hold for themselves on the whole machine, without caches. */
-async function usedMebibytes(): Promise<number> {
-  await delay(SETTLE_MS);
-  const kinds = /^(?:AnonPages|Shmem|SUnreclaim|KernelStack|PageTables|Percpu): +(\d+)/gm;
-  return readFileSync("/proc/meminfo", "utf8")
-    .matchAll(kinds)
-    .reduce((sum, [, size]) => sum + Number(size) / 1024, 0);
 }
 
 async function measureIdle(engine: Engine): Promise<void> {

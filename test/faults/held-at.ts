@@ -7,7 +7,7 @@ import type { Laboratory } from "./laboratory.ts";
 import type { When } from "./points.ts";
 
 export interface Outcome {
-  readonly outcome: "moved" | "stayed" | "ended";
+  readonly outcome: "moved" | "stayed" | "woke" | "ended";
   readonly words: string;
 }
 

@@ -106,7 +106,7 @@ type FrozenSent = Extract<RecordStatus, { kind: "frozen" }>["sent"];
 type HaltedSent = Extract<RecordStatus, { kind: "halted" }>["sent"];
 type RestoringStage = Extract<RecordStatus, { kind: "restoring" }>["stage"];
 
-/** Undefined means that no move has this status. */
+/** Undefined means that no move has this status. sleep-rows.ts has the points of "asleep" and "waking". */
 export const STATUSES: Record<
   Exclude<RecordStatus["kind"], "asleep" | "frozen" | "halted" | "restoring" | "waking">,
   string | undefined

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { POINTS } from "./points.ts";
 import { POINT_FAULTS, pointName, rowName, ROWS, WHOLE_MOVE_FAULTS } from "./rows.ts";
 import type { RowResult } from "./run-row.ts";
+import { SLEEP_ROWS } from "./sleep-rows.ts";
 
 const file = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const RESULTS = process.env["GODWIT_FAULT_RESULTS"] ?? file("results.json");
@@ -38,7 +39,7 @@ export function writeResults(fresh: readonly RowResult[]): void {
   replace(README, `${before}${BEGIN}\n\n${tables(ordered)}\n${END}${after}`);
 }
 
-const CELLS = { moved: "moved", stayed: "stayed", ended: "ended", wrong: "**wrong**" } as const;
+const CELLS = { moved: "moved", stayed: "stayed", woke: "woke", ended: "ended", wrong: "**wrong**" } as const;
 
 function tables(results: Results): string {
   const heads = ["point", "", ...POINT_FAULTS];
@@ -57,17 +58,20 @@ function tables(results: Results): string {
         lines.push(`| ${point.side}: ${pointName(point)} | ${when} | ${cells.join(" | ")} |`);
     }
   }
-  lines.push("", "| during the whole move | outcome | in its words |", "| --- | --- | --- |");
-  for (const fault of WHOLE_MOVE_FAULTS) {
-    const result = results[fault];
-    const words = (result?.words ?? "").replaceAll("|", "\\|").slice(0, 160);
-    lines.push(`| ${fault} | ${result === undefined ? "·" : CELLS[result.outcome]} | ${words} |`);
+  const lists = { "during the whole move": WHOLE_MOVE_FAULTS, "sleep and wake": SLEEP_ROWS.map(rowName) };
+  for (const [head, names] of Object.entries(lists)) {
+    lines.push("", `| ${head} | outcome | in its words |`, "| --- | --- | --- |");
+    for (const name of names) {
+      const result = results[name];
+      const words = (result?.words ?? "").replaceAll("|", "\\|").slice(0, 160);
+      lines.push(`| ${name} | ${result === undefined ? "·" : CELLS[result.outcome]} | ${words} |`);
+    }
   }
   const ran = Object.values(results);
   const count = (outcome: string): number => ran.filter((result) => result.outcome === outcome).length;
   lines.push(
     "",
-    `${ran.length} of ${ROWS.length} rows were run: ${count("moved")} moved, ${count("stayed")} stayed, ${count("ended")} ended with a record of why, ${count("wrong")} wrong.`,
+    `${ran.length} of ${ROWS.length} rows were run: ${count("moved")} moved, ${count("stayed")} stayed, ${count("woke")} woke, ${count("ended")} ended with a record of why, ${count("wrong")} wrong.`,
   );
   return `${lines.join("\n")}\n`;
 }

@@ -2,6 +2,7 @@
 
 import { type Point, POINTS, type When } from "./points.ts";
 import { DAMAGES } from "./stream-damage.ts";
+import { SLEEP_ROWS, type SleepRow, sleepRowName } from "./sleep-rows.ts";
 
 /** Each fault is caused while the process on the point's side is stopped there. */
 export const POINT_FAULTS = [
@@ -65,6 +66,7 @@ export const WHOLE_MOVE_FAULTS = [
 export type WholeMoveFault = (typeof WHOLE_MOVE_FAULTS)[number];
 
 export type Row =
+  | SleepRow
   | { readonly kind: "point"; readonly point: Point; readonly when: When; readonly fault: PointFault }
   | { readonly kind: "move"; readonly fault: WholeMoveFault };
 
@@ -110,10 +112,15 @@ export const ROWS: readonly Row[] = [
     ),
   ),
   ...WHOLE_MOVE_FAULTS.map((fault): Row => ({ kind: "move", fault })),
+  ...SLEEP_ROWS,
 ];
 
-export const rowName = (row: Row): string =>
-  row.kind === "move" ? row.fault : `${row.point.side}, ${row.when} ${pointName(row.point)}: ${row.fault}`;
+export function rowName(row: Row): string {
+  if (row.kind === "sleep") return sleepRowName(row);
+  return row.kind === "move"
+    ? row.fault
+    : `${row.point.side}, ${row.when} ${pointName(row.point)}: ${row.fault}`;
+}
 
 /** Returns a unique name, because a post-copy also passes through points of other moves. */
 export const pointName = ({ name, postcopy }: Point): string =>

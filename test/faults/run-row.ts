@@ -15,11 +15,12 @@ import { killAgentAfter } from "./shared-memory.ts";
 import { orderSpoil, spoilRestore } from "./spoil.ts";
 import { type Row, rowName } from "./rows.ts";
 import { moveUnder } from "./whole-moves.ts";
+import { sleepUnder } from "./sleep-faults.ts";
 
 export interface RowResult {
   readonly row: string;
   /** How the move ended and where the container is, or that something was wrong. */
-  readonly outcome: "moved" | "stayed" | "wrong" | "ended";
+  readonly outcome: Outcome["outcome"] | "wrong";
   /** Why a move was aborted, or what was wrong. */
   readonly words: string;
   readonly tookMs: number;
@@ -31,7 +32,10 @@ export async function runRow(laboratory: Laboratory, row: Row): Promise<RowResul
   let result: Pick<RowResult, "outcome" | "words"> | undefined;
   for (let attempt = 1; result === undefined; attempt += 1) {
     try {
-      result = row.kind === "move" ? await moveUnder(laboratory, row.fault) : await faultAt(laboratory, row);
+      if (row.kind === "sleep") result = await sleepUnder(laboratory, row);
+      else
+        result =
+          row.kind === "move" ? await moveUnder(laboratory, row.fault) : await faultAt(laboratory, row);
     } catch (error) {
       if (error instanceof EarlyEnd && attempt < ATTEMPTS) continue;
       result = { outcome: "wrong", words: wordsOf(error) };

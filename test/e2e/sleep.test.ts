@@ -1,0 +1,146 @@
+/** Tests what a container keeps when it sleeps on its host, and what commands do with a sleeper. */
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+
+import { longTest } from "../ci/test-if.ts";
+import { leftovers } from "../faults/host-view.ts";
+import { TestCluster, until } from "./cluster.ts";
+import { loggedOf, QuietRedis, reboot, sleepFolderOf } from "./sleepers.ts";
+import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start(2);
+});
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+
+async function redis(name: string, ...flags: string[]): Promise<QuietRedis> {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", name])));
+  return await QuietRedis.run(cluster, name, ...flags);
+}
+
+const becomes = (name: string, state: string): Promise<unknown> =>
+  until(`${name} to be ${state}`, async () => (await cluster.container(name)).state === state);
+
+test("a redis sleeps without processes, and a request on its open connection wakes it", async () => {
+  await using client = await redis("cache", "--no-verify-moves");
+  const { container } = client;
+  // With this much, the pager reads the memory from the sealed file.
+  await client.fill(56);
+  await client.say("set secret only-in-its-memory");
+  const digest = await client.say("debug digest");
+
+  await cluster.must("sleep", "cache");
+  expect(await cluster.container("cache")).toMatchObject({ state: "asleep", address: container.address });
+  await until("no process to be left", () => cluster.processesOn("n1", container.id).length === 0);
+  const folder = sleepFolderOf(cluster, container);
+  expect(readdirSync(folder).toSorted()).toEqual(["index", "pages", "stream"]);
+  expect(readFileSync(`${folder}/pages`).includes("only-in-its-memory")).toBe(false);
+
+  expect(await client.say("get secret")).toBe("only-in-its-memory");
+  expect(await client.say("debug digest")).toBe(digest);
+  await becomes("cache", "running");
+  expect(await cluster.container("cache")).toMatchObject({ restarts: 0 });
+  await until("nothing of the sleep to be left", () => {
+    expect(leftovers(cluster, "n1", container.id, true)).toEqual([]);
+    return true;
+  });
+});
+
+for (const [kind, flags] of Object.entries({
+  "a container with a quota and a volume": ["--disk", "300m", "--volume", "kept:/kept:size=300m"],
+  "a system container": ["--system", "--stop-grace", "1s"],
+}))
+  longTest(`${kind} wakes after a reboot with its files, tmpfs and log, verified`, async () => {
+    await using client = await redis("whole", ...flags);
+    await client.fill(56);
+    const files = "/in-layer /dev/shm/in-memory /kept/file";
+    await cluster.sh("whole", `mkdir -p /kept; echo kept | tee ${files} /proc/1/fd/1`);
+    for (const round of [1, 2]) {
+      await cluster.must("sleep", "whole");
+      expect(await cluster.must("logs", "whole")).toContain("kept\n");
+      if (round === 2) await reboot(cluster, client.container);
+      expect(await client.say("incr wakes")).toBe(String(round));
+      expect(await cluster.sh("whole", `cat ${files}; echo round-${round} >/proc/1/fd/1`)).toBe(
+        "kept\n".repeat(3),
+      );
+      await until("its new output", async () =>
+        (await cluster.must("logs", "whole")).includes(`round-${round}`),
+      );
+    }
+    const wakes = loggedOf<{ steps: { name: string }[] }>(cluster, client.container, "woke");
+    expect(wakes.map(({ steps }) => steps.some(({ name }) => name === "verify the memory"))).toEqual([
+      true,
+      true,
+    ]);
+  });
+
+longTest("commands do what users expect with a sleeper", async () => {
+  await using client = await redis("asked", "--health-tcp", "6379", "--memory", "64m");
+  const sleep = (): Promise<string> => cluster.must("sleep", "asked");
+  await client.say("set kept 1");
+  await cluster.sh("asked", "echo kept >/file");
+
+  await sleep();
+  await cluster.must("commit", "asked", "of-sleeper");
+  await cluster.must("update", "asked", "--memory", "96m");
+  expect((await cluster.cli(["checkpoint", "create", "asked"])).stderr).toMatch(/sleep/);
+  expect(await cluster.container("asked")).toMatchObject({ state: "asleep" });
+  const limit = "cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null; true";
+  await until("the new limit", async () => (await cluster.sh("asked", limit)) === `${96 * 2 ** 20}\n`);
+
+  await sleep();
+  await cluster.must("pause", "asked");
+  await becomes("asked", "paused");
+  expect((await cluster.cli(["sleep", "asked"])).stderr).toMatch(/paused/);
+  await cluster.must("unpause", "asked");
+  expect(await client.say("get kept")).toBe("1");
+
+  await sleep();
+  await cluster.must("restart", "asked");
+  expect(await cluster.must("logs", "asked")).toContain("Received SIGTERM");
+  expect(await cluster.sh("asked", "cat /file")).toBe("kept\n");
+
+  await sleep();
+  await cluster.must("kill", "asked");
+  await becomes("asked", "stopped");
+  expect(existsSync(sleepFolderOf(cluster, client.container))).toBe(false);
+
+  await cluster.must("start", "asked");
+  await sleep();
+  await cluster.must("rm", "-f", "asked");
+  await until(
+    "nothing of it to be left",
+    () => leftovers(cluster, "n1", client.container.id, false).length === 0,
+  );
+});
+
+/** These kinds need a client outside, whose packets would keep the container awake. */
+const AWAKE = new Set(["tcp_outside", "short_connections", "udp_outside"]);
+
+for (const group of ["processes", "settings", "memory", "channels", "files", "network", "sockets", "crowds"])
+  longTest(`a container keeps in its sleep what it keeps in a move: ${group}`, async () => {
+    const kinds = kindsOf(group).filter((kind) => !AWAKE.has(kind));
+    await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
+    onTestFinished(async () => void (await cluster.cli(["rm", "-f", group])));
+    await cluster.must(
+      ...["run", "--node", "n1", "--memory", "1g", ...(group === "sockets" ? ["--cap-add", "NET_RAW"] : [])],
+      ...[group, "python", "--", ...workloadCommand(group, kinds)],
+    );
+    const home = await cluster.container(group);
+    const all = (folder: "ready" | "result"): Promise<Record<string, string>> =>
+      until(`${group} to write to ${folder}`, () => {
+        const found = writtenBy(cluster, home, folder);
+        return Object.keys(found).length === kinds.length && found;
+      });
+    await all("ready");
+    await cluster.must("sleep", group);
+    await cluster.must("wake", group);
+    await cluster.sh(group, "touch /finish");
+    expect(await cluster.container(group)).toMatchObject({ restarts: 0 });
+    expect(Object.entries(await all("result")).filter(([, result]) => result.trim() !== "ok")).toEqual([]);
+  });
