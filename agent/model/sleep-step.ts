@@ -119,10 +119,11 @@ export const maySleepNow = (
   !lacksMemory(status) &&
   (desired.migration === undefined || cause === SleepCause.SHUTDOWN);
 
-/** A wake is given up after this many failures that have no known cause, such as those of CRIU. */
+/** A wake is given up after this many refusals or failures of CRIU. */
 const WAKE_TRIES = 5;
 const FIRST_DELAY_MS = 250;
 const LONGEST_DELAY_MS = 10_000;
+const OF_HOST: readonly ErrorCode[] = ["cancelled", "deadline", "exhausted", "unavailable"];
 
 export interface WakeFailures {
   readonly all: number;
@@ -135,8 +136,8 @@ export function afterFailedWake(
   { all, counted }: WakeFailures,
   code: ErrorCode,
 ): (WakeFailures & { readonly delayMs: number }) | undefined {
-  if (code === "corrupt" || code === "not-found" || code === "refused") return undefined;
-  const now = counted + Number(code === "internal" || code === "invalid");
+  if (code === "corrupt") return undefined;
+  const now = counted + Number(!OF_HOST.includes(code));
   if (now >= WAKE_TRIES) return undefined;
   return { all: all + 1, counted: now, delayMs: Math.min(FIRST_DELAY_MS * 4 ** all, LONGEST_DELAY_MS) };
 }

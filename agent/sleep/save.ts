@@ -18,7 +18,6 @@ import { untilAborted } from "../migration/until-aborted.ts";
 import type { ContainerRecord, RecordStatus, Sleep } from "../model/record.ts";
 import { roomIn } from "../native/disk-room.ts";
 import { syncFileSystemAt } from "../native/files.ts";
-import { unmountAndRemove } from "../native/remove-tree.ts";
 import { filled } from "../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
 import { diskError } from "../runtime/layer/apply.ts";
@@ -45,8 +44,8 @@ export interface SaveInputs {
   readonly setStatus: (status: RecordStatus) => void;
 }
 
-/** Disposing removes the files again, unless `keep` was called. */
-export interface Saved extends AsyncDisposable {
+/** Unless `keep` is called, disposing takes back what the dump has added to the container's own files. */
+export interface Saved extends Disposable {
   readonly sleep: Sleep;
   readonly figures: { readonly tookMs: number; readonly frozenMs: number };
   keep(): void;
@@ -55,6 +54,7 @@ export interface Saved extends AsyncDisposable {
 /**
  * Copies as a move does, but the writable layer, the volumes and the log stay where they are. When this resolves, they
  * and the copy are on the disk, and the container is frozen. If this throws, the record says whether it is frozen.
+ * The caller thaws it first, and then removes the dump's folder and the sealed files, which takes a while.
  */
 export async function saveContainer(inputs: SaveInputs): Promise<Saved> {
   try {
@@ -84,13 +84,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
     volumes: record.spec.volumes,
   });
 
-  await using undo = new AsyncDisposableStack();
-  let isKept = false;
-  undo.defer(async () => {
-    if (isKept) return;
-    await unmountAndRemove(images);
-    await runtime.dropSleep();
-  });
+  using undo = new DisposableStack();
   await runtime.dropSleep();
   await mkdir(folder, { mode: 0o700 });
   await makeDumpFolder(images);
@@ -146,11 +140,8 @@ async function save(inputs: SaveInputs): Promise<Saved> {
       description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
     },
     figures: { tookMs: performance.now() - beganAt, frozenMs: performance.now() - frozenAt },
-    keep: () => {
-      isKept = true;
-      links.keep();
-    },
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    keep: () => links.keep(),
+    [Symbol.dispose]: () => kept.dispose(),
   };
 }
 

@@ -115,7 +115,7 @@ export async function restoreSleeper(inputs: WakeInputs): Promise<Woken> {
   } catch (error) {
     const { code = "", message, path = "" } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" && path.startsWith(`${inputs.runtime.paths.sleep}/`))
-      throw new GodwitError("not-found", `its file ${path} is missing`, { cause: error });
+      throw new GodwitError("corrupt", `its file ${path} is missing`, { cause: error });
     if (["EAGAIN", "EDQUOT", "EMFILE", "ENFILE", "ENOMEM", "ENOSPC"].includes(code))
       throw new GodwitError("exhausted", message, { cause: error });
     throw error;

@@ -17,7 +17,11 @@ const ANSWER_MS = 2_000;
 /** An answer that nobody has fetched is kept this long. */
 const KEPT_MS = 60_000;
 
-export function serveVolumes({ config, connection, logger, volumes }: VolumeHost): Disposable {
+/** @param hasSleeper tells whether a sleeping container has the volume of this name, which is not mounted meanwhile */
+export function serveVolumes(
+  { config, connection, logger, volumes }: VolumeHost,
+  hasSleeper = (_name: string): boolean => false,
+): Disposable {
   const stop = new AbortController();
   const imports = new WeakMap<LocalVolume, TarImport>();
   const answers = new Map<string, Promise<Partial<VolumeAnswer>>>();
@@ -33,6 +37,11 @@ export function serveVolumes({ config, connection, logger, volumes }: VolumeHost
       throw new GodwitError(
         "refused",
         `the volume ${volume.order.name} is being moved: try again after the move`,
+      );
+    if ((action?.$case === "restore" || action?.$case === "convert") && hasSleeper(volume.order.name))
+      throw new GodwitError(
+        "refused",
+        `the volume ${volume.order.name} is in use by a sleeping container; stop that first`,
       );
     switch (action?.$case) {
       case "unpack": {

@@ -63,6 +63,11 @@ for (const [kind, flags] of Object.entries({
     for (const round of [1, 2]) {
       await cluster.must("sleep", "whole");
       expect(await cluster.must("logs", "whole")).toContain("kept\n");
+      if (round === 1 && flags.includes("--volume")) {
+        await cluster.must("volume", "snapshot", "create", "kept", "asleep");
+        const { stderr } = await cluster.cli(["volume", "snapshot", "restore", "kept", "asleep"]);
+        expect(stderr).toMatch(/stop .*first/);
+      }
       if (round === 2) await reboot(cluster, client.container);
       expect(await client.say("incr wakes")).toBe(String(round));
       expect(await cluster.sh("whole", `cat ${files}; echo round-${round} >/proc/1/fd/1`)).toBe(
@@ -93,9 +98,7 @@ longTest("commands do what users expect with a sleeper", async () => {
   const limit = "cat /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null; true";
   await until("the new limit", async () => (await cluster.sh("asked", limit)) === `${96 * 2 ** 20}\n`);
 
-  await sleep();
   await cluster.must("pause", "asked");
-  await becomes("asked", "paused");
   expect((await cluster.cli(["sleep", "asked"])).stderr).toMatch(/paused/);
   await cluster.must("unpause", "asked");
   expect(await client.say("get kept")).toBe("1");

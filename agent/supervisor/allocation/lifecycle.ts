@@ -41,6 +41,7 @@ export class Lifecycle {
     this.#kills.note(runtime.cgroup.outOfMemoryKills());
     const message = this.#whyEnded(exitCode);
     await runtime.tearDown();
+    if (runtime.hasSleepFiles) await runtime.dropSleep();
     // The container's next cgroup counts OOM kills from 0 again.
     this.#kills.note(0);
     this.#noticeRecovery(status.startedAtMs);

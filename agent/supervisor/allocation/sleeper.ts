@@ -50,16 +50,12 @@ export class Sleeper {
   }
 
   /** If this throws, the container runs, or its record says that it is frozen. */
-  async fallAsleep(
-    { key, verify = false }: SleepOrder & { verify?: boolean },
-    cause: () => SleepCause,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async fallAsleep({ key, verify }: SleepOrder, cause: () => SleepCause, signal: AbortSignal): Promise<void> {
     const container = this.#container;
     const { host, logger, runtime } = container;
     await this.#arrival.settled;
     const record = this.#record;
-    await using saved = await saveContainer({
+    using saved = await saveContainer({
       ...{ host, runtime, record, key, verify, signal, cause: cause() },
       setStatus: (status) => container.setStatus(status),
     });
@@ -70,7 +66,11 @@ export class Sleeper {
     try {
       await syncRecord(host.config, container.id);
     } catch (error) {
-      if (this.#takesBack(frozen)) throw error;
+      if (this.#takesBack(frozen)) {
+        // The record on the disk may still say "asleep", so these files must be gone before the container runs.
+        await runtime.dropSleep();
+        throw error;
+      }
     }
     saved.keep();
     // The orders pause it again after the wake.

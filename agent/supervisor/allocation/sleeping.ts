@@ -193,6 +193,8 @@ export class Sleeping {
       // It is no fault if an idle container turns out to be needed.
       if (!signal.aborted && failure.code !== "cancelled")
         this.#container.noteSleep({ failure: failure.message });
+      // A thaw removes the files that were begun.
+      if (this.#container.status?.kind === "running") this.#around.arrival.dropImage();
       await thaw().finally(() => this.#endSleep(failure));
     }
   }

@@ -19,6 +19,7 @@ import { type RehearsableContainer, Rehearser } from "../../migration/rehearsal/
 import { GodwitError } from "../../../shared/error.ts";
 import { lackToWake } from "../../../proto/contract/sleep.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
+import { sleepOf } from "../../model/record.ts";
 
 /** Interval for checking that the containers that should run still do, in addition to the shim's reports. */
 const CHECK_MS = 1_000;
@@ -254,6 +255,16 @@ export class Node implements AsyncDisposable {
     );
     this.#logger.info("the lease is renewed: this host's containers run again");
     await this.#host.network.reopen();
+  }
+
+  hasSleeperWith(volume: string): boolean {
+    return this.#allocations
+      .values()
+      .some(
+        ({ record }) =>
+          sleepOf(record?.status) !== undefined &&
+          record?.spec.volumes.some((mount) => isVolume(mount) && mount.name === volume),
+      );
   }
 
   container(id: string): Allocation | undefined {

@@ -91,7 +91,7 @@ export async function serveQuestions(
     }),
   );
   stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
-  stack.use(serveVolumes(host));
+  stack.use(serveVolumes(host, (name) => node.hasSleeperWith(name)));
   const statusOf = (id: string) => node.container(id)?.record?.status;
   const wake = (id: string): void => void node.container(id)?.wake(WakeCause.EXEC);
   stack.use(serveSignals({ connection, node: config.node, logger, statusOf, wake }));
