@@ -11,6 +11,7 @@ import { VolumeStore } from "../../agent/volumes/volume-store.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
+import { SleepCause } from "../../proto/gen/godwit/v1/sleep.ts";
 import { CheckedNode } from "./checked-node.ts";
 import { SimCheckpoints } from "./checkpoints.ts";
 import { context } from "./context.ts";
@@ -70,7 +71,7 @@ export const infoOf = (machine: Machine): NodeInfo =>
     kernel: "6.1.0",
     criuVersion: "4.2",
     keepsCopies: true,
-    features: [Feature.stoppedMoves],
+    features: [Feature.stoppedMoves, ...(machine.canSleep ? [Feature.sleep] : [])],
     streamKey: keyOf(machine),
     ...(context().data === undefined
       ? {}
@@ -196,6 +197,8 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     node.start();
     reporter.start(node);
     void askForErrands(node);
+    machine.saveAll = () =>
+      Promise.allSettled([...node.containers].map((one) => one.sleep(SleepCause.SHUTDOWN)));
   };
   if (machine.isOld) {
     world.after(0, owner, () => begin(undefined));

@@ -13,7 +13,7 @@ import { mild } from "./outage.ts";
 import { LogServer } from "./log-server.ts";
 import { PageSessions } from "./page-sessions.ts";
 import type { Random } from "./random.ts";
-import { drawKind, FIRST_STORAGE_SEED, kindDraws, type SeedKind } from "./seed-kind.ts";
+import { drawKind, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindDraws, type SeedKind } from "./seed-kind.ts";
 import { Referee } from "./referee.ts";
 import { SimScheduler } from "./scheduler-process.ts";
 import { Storage } from "./storage/storage.ts";
@@ -46,6 +46,8 @@ export class SimCluster {
   readonly storage: Storage | undefined;
   /** True if nothing breaks. Only some seeds with volumes are so. */
   readonly isCalm: boolean;
+  /** True if containers sleep in this seed. */
+  readonly hasSleep: boolean;
   readonly leaseMs: number;
   readonly #leaderLeaseMs: number;
   readonly #confirmBy: "read" | "append";
@@ -68,7 +70,8 @@ export class SimCluster {
           ? withLateOrders(troubles)
           : troubles,
     );
-    const hasStorage = world.seed >= FIRST_STORAGE_SEED;
+    this.hasSleep = world.seed >= FIRST_SLEEP_SEED;
+    const hasStorage = world.seed >= FIRST_STORAGE_SEED && !this.hasSleep;
     // With volumes, an outage of the control plane alone shows less than a time without any fault.
     this.isCalm = hasStorage && this.kind === "outage";
     if (this.isCalm) this.conditions.calm();
@@ -111,6 +114,7 @@ export class SimCluster {
         cpuMillis: random.pick([1_000, 2_000, 4_000]),
       });
       machine.isOld = this.kind !== "outage" && versions.chance(olds);
+      machine.canSleep = this.hasSleep && !machine.isOld;
       this.machines.push(machine);
       this.kernel.machines.set(machine.name, machine);
     }

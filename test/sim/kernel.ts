@@ -4,7 +4,7 @@
  */
 
 import { CpuNeeds } from "./cpu-needs.ts";
-import type { Copy, Machine, ReceivedImage } from "./machine.ts";
+import type { Copy, Machine, ReceivedImage, SleepFiles } from "./machine.ts";
 import type { World } from "./world.ts";
 
 /** The log's view of the containers at this moment. */
@@ -45,6 +45,8 @@ export class Kernel {
   readonly #lives = new Map<string, number>();
   /** The host on which each life ran last. */
   readonly #ranOn = new Map<number, Machine>();
+  /** Counts how often each container has begun or continued to run; see SleepFiles. */
+  readonly #moments = new Map<string, number>();
   /** Containers whose present life may end, because its end is known or was requested, with the reason. */
   readonly #excused = new Map<string, string>();
   /** The newest set of files of each container. */
@@ -59,6 +61,8 @@ export class Kernel {
   onStandstill: (machine: Machine) => void = () => undefined;
   /** Called when a container begins or continues to run. */
   onRun: (machine: Machine, containerId: string) => void = () => undefined;
+  /** Called when a container begins to run from its sealed memory. */
+  onWake: (machine: Machine) => void = () => undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -95,8 +99,30 @@ export class Kernel {
     const isWhole = (one: { readonly life: number; readonly lacking: number }): boolean =>
       one.life === life && one.lacking === 0;
     for (const machine of this.machines.values())
-      if (machine.copies.values().some(isWhole) || machine.images.values().some(isWhole)) return true;
+      if (
+        machine.copies.values().some(isWhole) ||
+        machine.images.values().some(isWhole) ||
+        machine.sleeps.keys().some((id) => this.sleepOn(machine, id)?.life === life)
+      )
+        return true;
     return false;
+  }
+
+  /** Returns the host's sealed memory of the container, unless that is outdated. */
+  sleepOn(machine: Machine, containerId: string): SleepFiles | undefined {
+    const files = machine.sleeps.get(containerId);
+    return files?.moment === this.#moments.get(containerId) ? files : undefined;
+  }
+  /** Writes the memory of a frozen container to its host's disk. */
+  save(machine: Machine, { containerId, life }: Copy): void {
+    machine.sleeps.set(containerId, { life, moment: this.#moments.get(containerId) ?? 0, failures: 0 });
+    this.#world.trace(`${machine.name} saves ${containerId}`);
+  }
+  dropSleep(machine: Machine, containerId: string): void {
+    const files = this.sleepOn(machine, containerId);
+    if (machine.sleeps.delete(containerId))
+      this.#world.trace(`${machine.name} drops the sleep of ${containerId}`);
+    if (files !== undefined) this.#gone(machine, containerId, files.life, false);
   }
 
   /** Returns the newest of the container's lives that has run. Each start begins a new life. */
@@ -195,7 +221,9 @@ export class Kernel {
     const before = this.#lives.get(containerId);
     const others = [...this.machines.values()].filter(
       (other) =>
-        other.copies.get(containerId)?.life === before || other.images.get(containerId)?.life === before,
+        other.copies.get(containerId)?.life === before ||
+        other.images.get(containerId)?.life === before ||
+        this.sleepOn(other, containerId)?.life === before,
     );
     if (before !== undefined && others.length > 0 && !this.#isOver(containerId, machine))
       this.#world.violated(
@@ -216,7 +244,7 @@ export class Kernel {
   }
 
   /** Builds a container from a dump, and holds it before it runs. */
-  restore(machine: Machine, containerId: string, { lacking, life }: ReceivedImage): Copy {
+  restore(machine: Machine, containerId: string, { lacking, life, moment }: ReceivedImage): Copy {
     const copy: Copy = {
       containerId,
       init: machine.newInit(),
@@ -227,6 +255,7 @@ export class Kernel {
       usedUsec: 0,
       usedUntilMs: 0,
       lacking,
+      moment,
     };
     machine.copies.set(containerId, copy);
     return copy;
@@ -292,6 +321,12 @@ export class Kernel {
     const newest = this.#lives.get(containerId);
     if (newest !== undefined && newest !== copy.life)
       this.#world.violated(`${containerId} runs on ${machine.name} as it was before life ${newest} began`);
+    const moment = this.#moments.get(containerId) ?? 0;
+    if (copy.moment !== undefined && copy.moment !== moment)
+      this.#world.violated(`${containerId} wakes on ${machine.name}, and has run since it was saved`);
+    if (copy.moment !== undefined) this.onWake(machine);
+    copy.moment = undefined;
+    this.#moments.set(containerId, moment + 1);
     this.onRun(machine, containerId);
   }
 
@@ -338,7 +373,7 @@ export class Kernel {
       );
     // A dump on another host is not enough: the container may never run there, and no host can be sure that
     // it will.
-    else if (hasRun && this.#ranOn.get(life) === machine)
+    else if (hasRun && this.#ranOn.get(life) === machine && this.sleepOn(machine, containerId) === undefined)
       this.#world.violated(`${containerId} was removed from ${machine.name}, and runs nowhere else yet`);
   }
   #isOver(containerId: string, machine: Machine): boolean {
@@ -352,6 +387,7 @@ export class Kernel {
 
   /** Removes the container's writable layer and its record. */
   removeFiles(machine: Machine, containerId: string): void {
+    this.dropSleep(machine, containerId);
     machine.records.delete(containerId);
     const files = machine.files.get(containerId);
     machine.files.delete(containerId);
@@ -390,10 +426,15 @@ export class Kernel {
    */
   #isLatestGone(containerId: string, machine: Machine): boolean {
     const life = this.#lives.get(containerId);
+    // Nobody can tell afterwards whether a container that was being woken has run.
+    const kind = machine.record(containerId)?.status.kind;
+    if (kind === "asleep" || kind === "waking") return kind === "waking";
     return life === undefined || this.#ranOn.get(life) === machine || !this.#hasLife(life);
   }
   /** Replaces the host's disk with an empty one. */
   loseDisk(machine: Machine, incarnation: string): void {
+    for (const id of machine.sleeps.keys()) if (this.sleepOn(machine, id) !== undefined) this.forgive(id);
+    machine.sleeps.clear();
     machine.records.clear();
     machine.leaseFile = undefined;
     machine.peers = new Set();
@@ -435,6 +476,8 @@ export class Kernel {
     for (const [id, copy] of machine.copies)
       if (copy.byCriu && copy.state === "held" && machine.images.get(id)?.resumes !== true)
         machine.copies.delete(id);
+    machine.links.clear();
+    machine.saveAll = undefined;
     machine.onExit = undefined;
     machine.onFenced = undefined;
   }

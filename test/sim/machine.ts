@@ -2,6 +2,7 @@
 
 import type { ContainerRecord, InitProcess } from "../../agent/model/record.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
+import type { SimSleeperLink } from "./sleep/link.ts";
 import { VolumeDisk } from "./storage/disks.ts";
 import type { Process } from "./world.ts";
 
@@ -34,6 +35,8 @@ export interface Copy {
   onOpen?: (() => void) | undefined;
   /** Called when the CRIU of this copy is killed, and the copy with it. */
   onCriuDeath?: () => void;
+  /** A copy that was restored from a sleep has this until it runs; see SleepFiles. */
+  moment?: number | undefined;
 }
 
 /** A dump that this host received from a source. */
@@ -46,6 +49,17 @@ export interface ReceivedImage {
   resumes: boolean;
   /** True if this host can never restore the dump. Undefined means that it has not been tried. */
   isSpoilt?: boolean;
+  /** The dump of a wake has this; see SleepFiles. */
+  readonly moment?: number;
+}
+
+/** The sealed memory of a sleeping container. */
+export interface SleepFiles {
+  readonly life: number;
+  /** The container had begun or continued to run this often when it was saved. Any later run outdates the files. */
+  readonly moment: number;
+  /** Counts the failed wakes that the agent may blame on the files. */
+  failures: number;
 }
 
 /**
@@ -75,6 +89,9 @@ export class Machine {
   readonly standstills = new Map<string, Standstill>();
   /** True if the agent has an old version that does not know voters. */
   isOld = false;
+  canSleep = false;
+  /** The agent saves all containers for a shutdown. Undefined while none runs. */
+  saveAll: (() => Promise<unknown>) | undefined;
   /** Called when the fence has closed, while an agent listens. */
   onFenced: (() => void) | undefined;
   boots = 1;
@@ -87,6 +104,9 @@ export class Machine {
   readonly volumes = new VolumeDisk();
   readonly copies = new Map<string, Copy>();
   readonly images = new Map<string, ReceivedImage>();
+  readonly sleeps = new Map<string, SleepFiles>();
+  /** The agent holds the packets of these sleepers. */
+  readonly links = new Map<string, SimSleeperLink>();
   /** Ids of kept checkpoints of other hosts' containers. */
   readonly kept = new Set<string>();
   /** Ids of checkpoints that were begun here and are still ordered. */

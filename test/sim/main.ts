@@ -1,12 +1,12 @@
 /**
- * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage]`: runs many seeds, or those of one
+ * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep]`: runs many seeds, or those of one
  * kind among them, and prints the first violation of each.
  * `npm run sim -- --seed S [--trace]`: runs one seed twice, and prints its trace.
  */
 
 import { parseArgs } from "node:util";
 import { runSeeds } from "./pool.ts";
-import { FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import { FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SHOWN_LINES = 60;
@@ -17,6 +17,7 @@ const { values } = parseArgs({
     seeds: { type: "string", default: "1000" },
     from: { type: "string" },
     storage: { type: "boolean", default: false },
+    sleep: { type: "boolean", default: false },
     threads: { type: "string", default: "2" },
     seed: { type: "string" },
     trace: { type: "boolean", default: false },
@@ -91,8 +92,9 @@ const manySeeds = async (from: number, count: number): Promise<boolean> => {
   return failed.length === 0;
 };
 
+const firstSeed = values.sleep ? FIRST_SLEEP_SEED : values.storage ? FIRST_STORAGE_SEED : 1;
 const isFine =
   values.seed === undefined
-    ? await manySeeds(Number(values.from ?? (values.storage ? FIRST_STORAGE_SEED : 1)), Number(values.seeds))
+    ? await manySeeds(Number(values.from ?? firstSeed), Number(values.seeds))
     : await oneSeed(Number(values.seed));
 process.exitCode = isFine ? 0 : 1;

@@ -10,6 +10,7 @@ import type { SimCluster } from "./cluster.ts";
 import type { Random } from "./random.ts";
 import { DRAWS, image, silent, type Call, type Draw, type Promised } from "./requests.ts";
 import { MISSED_TOO_MUCH, type SimScheduler } from "./scheduler-process.ts";
+import { SLEEP_DRAWS } from "./sleep/events.ts";
 import { storageDrawsOf } from "./storage/requests.ts";
 
 /** How often a request without an answer is repeated with the same id. */
@@ -39,10 +40,14 @@ export class Operator {
     this.cluster = cluster;
     this.random = cluster.world.random.fork("operator");
     this.#weights = Object.entries(
-      cluster.storage === undefined ? DRAWS : storageDrawsOf(cluster.world.seed),
+      cluster.storage === undefined
+        ? { ...DRAWS, ...(cluster.hasSleep && SLEEP_DRAWS) }
+        : storageDrawsOf(cluster.world.seed),
     ).map(([name, [weight, draw]]) => [
       name,
-      name === "run" ? weight : weight * (this.random.chance(0.25) ? 0 : this.random.between(0.2, 2)),
+      name === "run" || name === "sleep"
+        ? weight
+        : weight * (this.random.chance(0.25) ? 0 : this.random.between(0.2, 2)),
       draw,
     ]);
     this.#everyMs = this.random.pick(cluster.storage === undefined ? [200, 600, 2_000] : [600, 2_000]);

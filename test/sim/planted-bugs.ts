@@ -4,6 +4,7 @@
  */
 
 import type { Planted } from "./plant.ts";
+import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 
 export const PLANTED: readonly Planted[] = [
@@ -100,8 +101,8 @@ export const PLANTED: readonly Planted[] = [
     rewrites: [
       {
         file: "scheduler/plan/migrations.ts",
-        line: "return lost(cluster, migration.from) ?? lost(cluster, migration.to);",
-        instead: "return lost(cluster, migration.from);",
+        line: "lost(cluster, migration.from) ?? lost(cluster, migration.to) ??",
+        instead: "lost(cluster, migration.from) ??",
       },
     ],
   },
@@ -552,4 +553,5 @@ export const PLANTED: readonly Planted[] = [
     ],
   },
   ...PLANTED_IN_STORAGE,
+  ...PLANTED_IN_SLEEP,
 ];

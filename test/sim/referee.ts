@@ -22,6 +22,7 @@ import type { StoredEntry } from "../../scheduler/log/log-store.ts";
 import { movesWith } from "../../scheduler/state/sharing.ts";
 import type { Kernel, Ruling } from "./kernel.ts";
 import { Refusals } from "./refusals.ts";
+import { sleepBreach } from "./sleep/rules.ts";
 import { isClosed, neighbourFault, stateFault } from "./state-rules.ts";
 import type { World } from "./world.ts";
 import { ZoneRule } from "./zone-rule.ts";
@@ -130,7 +131,9 @@ export class Referee implements Ruling {
       // A node may be lost, fenced and back within one entry.
       if (command.command?.$case === "nodeFenced")
         for (const [id, how] of this.#explain()) if (!explained.has(id)) explained.set(id, how);
-      breaches.push(this.#breach(command) ?? this.#zones.breach(this.state, command));
+      breaches.push(
+        this.#breach(command) ?? this.#zones.breach(this.state, command) ?? sleepBreach(this.state, command),
+      );
       if (this.#requests.has(command.requestId ?? "")) this.#repeated = this.#contentHash();
     });
     this.#endRepeated(stored.sequence);

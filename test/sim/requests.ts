@@ -128,6 +128,7 @@ const spec = (name: string, { random, cluster }: Drawing): ContainerSpec =>
     ]),
     node: random.chance(0.1) ? random.pick(cluster.machines).name : "",
     checkpointEverySeconds: random.chance(0.2) ? random.pick([5, 10, 30]) : 0,
+    sleepAfterSeconds: cluster.hasSleep && random.chance(0.3) ? random.pick([2, 5, 60]) : undefined,
   });
 
 const service = (from: Drawing): ServiceSpec => {
@@ -153,6 +154,12 @@ const service = (from: Drawing): ServiceSpec => {
     disruption: { limit: { $case: "maxUnavailable", value: random.pick([0, 1, 2]) } },
   });
 };
+
+const MOVABLE: ReadonlySet<AllocationState | undefined> = new Set([
+  AllocationState.RUNNING,
+  AllocationState.ASLEEP,
+  AllocationState.EXITED,
+]);
 
 const containers = (scheduler: Scheduler): Container[] =>
   Object.values(scheduler.state().containers) as Container[];
@@ -197,9 +204,7 @@ export const DRAWS: Readonly<Record<string, readonly [weight: number, draw: Draw
       const all = containers(asked);
       const movable = all.filter(
         ({ allocation, migrationId, spec }) =>
-          (allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.EXITED) &&
-          migrationId === "" &&
-          spec?.migration !== MigrationPolicy.NEVER,
+          MOVABLE.has(allocation?.state) && migrationId === "" && spec?.migration !== MigrationPolicy.NEVER,
       );
       const isReasonable = random.chance(0.9);
       const container = random.maybe(isReasonable ? movable : all);

@@ -23,3 +23,6 @@ export const kindOf = (seed: number): SeedKind => drawKind(kindDraws(new Random(
 
 /** Seeds from this one on have volumes. Their kinds are drawn like those of the others. */
 export const FIRST_STORAGE_SEED = 1_000_001;
+
+/** From this one on, containers sleep instead, and have no volumes. */
+export const FIRST_SLEEP_SEED = 2_000_001;

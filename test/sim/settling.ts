@@ -9,6 +9,7 @@ import { isRestarted } from "../../agent/model/restart-policy.ts";
 import { isResting } from "../../scheduler/state/failover.ts";
 import { obstaclesToResume } from "../../scheduler/state/resting.ts";
 import type { SimCluster } from "./cluster.ts";
+import { sleeperFault } from "./sleep/rules.ts";
 
 const containerFault = (cluster: SimCluster, container: Container): string | undefined => {
   const { id, allocation, desired, migrationId, placementFailure, removing, spec } = container;
@@ -38,6 +39,8 @@ const containerFault = (cluster: SimCluster, container: Container): string | und
     !isRestarted(spec, allocation.exitCode)
   )
     return running.length > 0 ? `${id} has ended and runs on ${where}` : undefined;
+  if (allocation.state === AllocationState.ASLEEP) return sleeperFault(cluster, container);
+  if (container.sleepRequests?.open === true) return `nobody answers the request for ${id} to sleep or wake`;
   if (running.length !== 1 || running[0]?.name !== allocation.node)
     return `${id} is to run on ${allocation.node} and runs ${where} (${allocation.state}, ${JSON.stringify(record?.status)})`;
   if (record?.epoch !== allocation.epoch)
@@ -49,7 +52,7 @@ const containerFault = (cluster: SimCluster, container: Container): string | und
 const leftoverFault = (cluster: SimCluster): string | undefined => {
   const { containers } = cluster.referee.state;
   for (const machine of cluster.machines)
-    for (const id of new Set([...machine.records.keys(), ...machine.copies.keys()]))
+    for (const id of new Set([...machine.records.keys(), ...machine.copies.keys(), ...machine.sleeps.keys()]))
       if (containers[id]?.allocation?.node !== machine.name)
         return `${machine.name} still has something of ${id}`;
   return undefined;

@@ -7,6 +7,7 @@ import { Operator } from "./operator.ts";
 import { scheduleOutage } from "./outage.ts";
 import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
+import { scheduleSleep } from "./sleep/events.ts";
 import { scheduleSplits } from "./splits.ts";
 import { scheduleDeafLeaders } from "./deaf-leaders.ts";
 import { unsettled } from "./settling.ts";
@@ -60,6 +61,7 @@ export const simulate = async (
     scheduleInterruptions(cluster, operator, troubledMs);
     scheduleTheft(cluster, operator, troubledMs);
   }
+  if (cluster.hasSleep) scheduleSleep(cluster, troubledMs);
   await world.runUntil(troubledMs);
   cluster.heal();
   let open: string | undefined = "it has not begun";

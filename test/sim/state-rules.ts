@@ -32,6 +32,8 @@ const holders = ({ migrations }: State, container: Container): string[] => {
 };
 
 const capacityFault = (state: State): string | undefined => {
+  // A wake may overcommit a node, so sleep/rules.ts checks each placement instead.
+  if (state.sleepSecret !== undefined) return undefined;
   const sums = new Map<string, Sum>();
   for (const container of Object.values(state.containers))
     for (const node of holders(state, container)) {

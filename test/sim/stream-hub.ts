@@ -1,7 +1,9 @@
 /** The migration streams between hosts. Their data arrives complete and in order, or not at all. */
 
+import type { Sleep } from "../../agent/model/record.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { Conditions } from "./conditions.ts";
+import type { SleepFiles } from "./machine.ts";
 import type { Random } from "./random.ts";
 import { sleep } from "./replaced/timers.ts";
 import type { Process, World } from "./world.ts";
@@ -29,6 +31,8 @@ export class StreamHub {
   readonly #conditions: Conditions;
   readonly #random: Random;
   readonly #receivers = new Map<string, ReceivingEnd>();
+  /** The stream of a sleeper's move carries this, by the move's id. */
+  readonly sleeps = new Map<string, { readonly sleep: Sleep; readonly files: SleepFiles }>();
 
   constructor(world: World, conditions: Conditions) {
     this.#world = world;

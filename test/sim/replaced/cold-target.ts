@@ -14,7 +14,7 @@ export async function receiveStopped(
   order: MigrationOrder,
 ): Promise<InitProcess | undefined> {
   const { host, runtime, record, migrationId, signal, progress } = inputs;
-  const { hub, conditions, kernel, random } = context();
+  const { hub, conditions, count, kernel, random } = context();
   const machine = machineOf(host);
   progress.enter(MigrationPhase.PREPARING);
   inputs.setStatus({ kind: "restoring", migrationId, stage: "receiving" });
@@ -29,9 +29,15 @@ export async function receiveStopped(
   await volumes?.complete();
   await within(receiver.whole.promise, signal);
   machine.files.set(runtime.id, kernel.filesOf(runtime.id));
+  const sent = hub.sleeps.get(order.id);
+  if (sent !== undefined) {
+    machine.writes();
+    machine.sleeps.set(runtime.id, { ...sent.files, failures: 0 });
+    count("sleeper received");
+  }
   await sleep(random.between(0, 5), signal);
-  inputs.setStatus({ kind: "restoring", migrationId, stage: "received" });
-  if (order.stoppedWith !== undefined) {
+  inputs.setStatus({ kind: "restoring", migrationId, stage: "received", ...(sent && { sleep: sent.sleep }) });
+  if (order.stoppedWith !== undefined || sent !== undefined) {
     progress.enter(MigrationPhase.RESTORED);
     await within(inputs.switched(), signal);
     return undefined;

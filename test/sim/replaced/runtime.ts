@@ -5,6 +5,7 @@ import type { AgentContext } from "../../../agent/supervisor/agent-context.ts";
 import type { ContainerRecord, InitProcess } from "../../../agent/model/record.ts";
 import { context, machineOf } from "../context.ts";
 import type { Copy, Machine } from "../machine.ts";
+import { SimSleeperLink } from "../sleep/link.ts";
 import { mountVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";
 
@@ -76,6 +77,7 @@ class SimCgroup {
 export class ContainerRuntime {
   readonly id: string;
   readonly cgroup: SimCgroup;
+  readonly sleeper: SimSleeperLink;
   readonly watchedPaths = {};
   readonly attachment = {};
   readonly disk = { exists: false, usedBytes: (): undefined => undefined };
@@ -89,6 +91,7 @@ export class ContainerRuntime {
     this.#host = host;
     this.#machine = machineOf(host);
     this.cgroup = new SimCgroup(this.#machine, id);
+    this.sleeper = new SimSleeperLink(this.#machine, id);
     // The simulated agent only uses the path of the images folder, from which it learns the host and the
     // container.
     this.paths = { images: `${this.#machine.name}/${id}`, rootfs: "", log: "", bundle: "", lazyPages: "" };
@@ -114,6 +117,8 @@ export class ContainerRuntime {
     if (random.chance(conditions.troubles.startFailure))
       throw new GodwitError("unavailable", "it could not be started");
     await this.tearDown();
+    this.sleeper.forget();
+    kernel.dropSleep(this.#machine, this.id);
     if (record.spec.volumes.length > 0) await mountVolumes(this.#host, record);
     await this.#untilOpen(signal);
     signal.throwIfAborted();
@@ -157,8 +162,31 @@ export class ContainerRuntime {
     const { kernel, random } = context();
     kernel.kill(this.#machine, this.id);
     kernel.dropImage(this.#machine, this.id);
+    this.sleeper.stopListening();
     this.#machine.volumes.mounts.delete(this.id);
     await sleep(random.between(0, 10));
+  }
+
+  fallAsleep(): void {}
+
+  /** Only sleepers get packets here. */
+  watchTraffic(): Disposable & { take(): never[] } {
+    return { take: () => [], [Symbol.dispose]: () => undefined };
+  }
+
+  async listenAsleep(_record: ContainerRecord, onCall: () => void): Promise<void> {
+    if (!this.sleeper.isListening) await sleep(context().random.between(1, 40));
+    this.sleeper.listen(onCall);
+  }
+
+  get hasSleepFiles(): boolean {
+    return this.#machine.sleeps.has(this.id);
+  }
+
+  async dropSleep(): Promise<void> {
+    if (!this.hasSleepFiles) return;
+    await sleep(context().random.between(0, 10));
+    context().kernel.dropSleep(this.#machine, this.id);
   }
 
   async remove(): Promise<void> {

@@ -1,3 +1,65 @@
-/** Replaces agent/sleep/save.ts. No simulated host announces that its containers can sleep. */
+/** Replaces agent/sleep/save.ts: the same steps and records, without CRIU and data. */
 
-export const saveContainer = (): Promise<never> => Promise.reject(new Error("sleep is not simulated"));
+import type { Saved, SaveInputs } from "../../../agent/sleep/save.ts";
+import { SleepCause } from "../../../proto/gen/godwit/v1/sleep.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { context, machineOf } from "../context.ts";
+import { isFilled } from "./target.ts";
+import { sleep } from "./timers.ts";
+
+export async function saveContainer({
+  cause,
+  host,
+  record,
+  runtime,
+  setStatus,
+  signal,
+}: SaveInputs): Promise<Saved> {
+  const { conditions, count, kernel, random } = context();
+  const machine = machineOf(host);
+  if (record.status.kind !== "running") throw new GodwitError("refused", "it does not run");
+  const { init, startedAtMs } = record.status;
+  await isFilled(runtime, signal);
+  machine.writes();
+  await using undo = new AsyncDisposableStack();
+  let isKept = false;
+  undo.defer(async () => {
+    if (isKept) return;
+    kernel.dropImage(machine, runtime.id);
+    await runtime.dropSleep();
+  });
+  await runtime.dropSleep();
+  // This stands for the folder of the dump, from which no container could be restored.
+  machine.images.set(runtime.id, { migrationId: "sleep", life: 0, lacking: 0, resumes: false });
+  await sleep(random.between(1, 300), signal);
+  setStatus({ kind: "frozen", init, startedAtMs, migrationId: "sleep", sent: "no" });
+  await sleep(random.between(0, 5), signal);
+  const copy = machine.copies.get(runtime.id);
+  if (copy === undefined || !runtime.isRunning(init))
+    throw new GodwitError("refused", "the container ended before it was frozen");
+  kernel.freeze(machine, copy);
+  await sleep(random.between(5, 80), signal);
+  if (random.chance(conditions.troubles.streamFailure)) throw new GodwitError("internal", "the dump failed");
+  machine.writes();
+  kernel.save(machine, copy);
+  await sleep(random.between(1, 50), signal);
+  const id = random.bytes(8).toString("hex");
+  const kept = undo.move();
+  return {
+    sleep: {
+      id,
+      cause,
+      sinceMs: Date.now(),
+      memoryBytes: 4_096,
+      diskBytes: 4_096,
+      needs: [],
+      description: "whole",
+    },
+    figures: { tookMs: 0, frozenMs: 0 },
+    keep: () => {
+      isKept = true;
+      count(cause === SleepCause.SHUTDOWN ? "saved for a shutdown" : "fell asleep");
+    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+}
