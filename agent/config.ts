@@ -36,6 +36,8 @@ export interface AgentConfig {
   readonly cpuMillis?: number;
   /** Memory that the node offers. Default: what the host has. */
   readonly memoryBytes?: number;
+  /** Whether cgroups hold all containers together to `cpuMillis` and `memoryBytes`, and only their load is reported. Default: false. */
+  readonly enforceCapacity?: boolean;
   /** Disk space that the node offers. Default: what the host has. */
   readonly diskBytes?: number;
   /** Labels that `run --constraint` can ask for. Those set by `godwit node label` are added and take precedence. */
@@ -180,6 +182,7 @@ export function parseAgentConfig(
     leasePort: optionalPort("leasePort"),
     cpuMillis: optionalCount("cpuMillis"),
     memoryBytes: optionalCount("memoryBytes"),
+    enforceCapacity: optionalSwitch("enforceCapacity"),
     diskBytes: optionalCount("diskBytes"),
     labels: labels("labels"),
     storage,

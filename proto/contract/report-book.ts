@@ -26,6 +26,7 @@ const USES = {
   healthOutput: "",
   memoryKills: undefined,
   diskUsedBytes: undefined,
+  residentBytes: undefined,
 } as const;
 
 /** A container's resource use and the output of its last health check, which change without any event. */

@@ -64,6 +64,7 @@ const COUNTS = [
   "receivedBytes",
   "sentBytes",
   "diskUsedBytes",
+  "residentBytes",
 ] as const;
 
 function boundAllocation(observed: ObservedAllocation): void {
@@ -117,6 +118,7 @@ function boundLoad(load: Load): void {
   load.memoryBytesUsed = amount(load.memoryBytesUsed);
   load.load1 = amount(load.load1);
   load.diskBytesFree = amount(load.diskBytesFree);
+  if (amount(load.memoryRoomBytes ?? 1) === 0) load.memoryRoomBytes = undefined;
   if (load.pressure !== undefined) boundPressure(load.pressure);
 }
 

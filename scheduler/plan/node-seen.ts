@@ -190,4 +190,5 @@ const apply = (observed: ObservedAllocation, usage: Usage): void => {
   observed.healthOutput = usage.healthOutput;
   observed.memoryKills = usage.memoryKills;
   observed.diskUsedBytes = usage.diskUsedBytes;
+  observed.residentBytes = usage.residentBytes;
 };

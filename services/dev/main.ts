@@ -1,6 +1,7 @@
 /**
  * The command `godwit dev`:
  *   up [--nodes N] [--schedulers N] [--data DIR] [--lease-ms N] [--snapshot-every N] [--log-level L] [--no-announce]
+ *      [--cpus N] [--memory SIZE] [--disk-rate RATE]
  *   start [--data DIR]: starts again what has died
  *   down [--data DIR]
  *   exec [--data DIR] NODE -- CMD…
@@ -14,6 +15,7 @@ import { parseArgs } from "node:util";
 import { type ErrorCode, GodwitError } from "../../shared/error.ts";
 import { chosenContext } from "../client/contexts.ts";
 import { announced, createUiToken, listNodes } from "./api.ts";
+import { parseCapacity } from "./capacity.ts";
 import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
@@ -27,6 +29,8 @@ const HELP = `Runs a whole cluster on this machine. Each host has its own networ
 
   godwit dev up [--nodes N] [--data DIR]       start hosts n1 to nN (default 3) and wait until they are ready
       --schedulers 1|3|5                       number of schedulers, each with its own nats-server (default 1)
+      --cpus N  --memory SIZE                  give each host a capacity of its own, such as 0.5 and 1g
+      --disk-rate RATE                         let each host read and write this much a second, such as 20m
       --uplink, --no-uplink                    whether containers reach what this machine reaches, and published
                                                ports answer on its localhost (default: unless --no-announce)
       --lease-ms N  --snapshot-every N  --log-level LEVEL  --no-announce
@@ -76,6 +80,9 @@ async function up(args: string[]): Promise<void> {
     ...newData,
     nodes: { type: "string" },
     schedulers: { type: "string" },
+    cpus: { type: "string" },
+    memory: { type: "string" },
+    "disk-rate": { type: "string" },
     "lease-ms": { type: "string" },
     "snapshot-every": { type: "string" },
     "log-level": { type: "string" },
@@ -98,6 +105,7 @@ async function up(args: string[]): Promise<void> {
     dataDir: values.data,
     announce: !values["no-announce"],
     ...(values.uplink || values["no-uplink"] ? { uplink: !values["no-uplink"] } : {}),
+    ...parseCapacity(values),
     signal: stop.signal,
     onProgress: (step) => process.stderr.write(`godwit dev: ${step}\n`),
     ...(nodes === undefined ? {} : { nodes }),

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 
+import { hierarchiesOfHosts } from "./capacity.ts";
 import { daemonEnvironment, lastWords, launch, type Launched, type LaunchOrder } from "./launch.ts";
 import { SCHEDULER_USER } from "../../deploy/nats/rights.ts";
 import { GodwitError } from "../../shared/error.ts";
@@ -150,7 +151,7 @@ export function launchHost(plan: ClusterPlan, record: DevRecord, node: NodePlan)
       kind: "host",
       netnsPath: `/run/netns/${node.netns}`,
       name: node.name,
-      hierarchies: record.hierarchies,
+      hierarchies: hierarchiesOfHosts(record),
       lxcfs: record.lxcfs === true,
     },
   });

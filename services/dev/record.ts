@@ -48,6 +48,8 @@ export interface DevRecord {
   readonly agentMain?: string;
   /** Whether each host runs lxcfs. */
   readonly lxcfs?: boolean;
+  /** Rate of each host's disk, for reading and for writing. Undefined means no limit. */
+  readonly diskBytesPerSecond?: number;
 }
 
 /**

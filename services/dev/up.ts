@@ -10,6 +10,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { announce, answers, createEntry, hasLease, listNodes } from "./api.ts";
 import { clusterGroup, createGroup, isPureV2, readHierarchies } from "./cgroups.ts";
 import { DevCluster } from "./cluster.ts";
+import { limitDisks } from "./capacity.ts";
 import { devDown } from "./down.ts";
 import { createNetwork, listNetns } from "./ip.ts";
 import { lastWords, type Launched } from "./launch.ts";
@@ -54,6 +55,8 @@ export interface DevUpOptions extends StartSettings {
   readonly agentMain?: string;
   /** Runs lxcfs on each host. Default: only in a cluster that is announced. */
   readonly lxcfs?: boolean;
+  /** Rate at which each host can read, and at which it can write. Default: no limit. */
+  readonly diskBytesPerSecond?: number;
   readonly signal?: AbortSignal;
   /** Called with each step, described for people. */
   readonly onProgress?: (step: string) => void;
@@ -84,6 +87,7 @@ export async function devUp(options: DevUpOptions = {}): Promise<DevCluster> {
     hierarchies,
     processes: {},
     lxcfs: options.lxcfs ?? options.announce !== false,
+    ...(options.diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond: options.diskBytesPerSecond }),
     ...(options.apiMain === undefined ? {} : { apiMain: options.apiMain }),
     ...(options.agentMain === undefined ? {} : { agentMain: options.agentMain }),
   });
@@ -195,6 +199,7 @@ async function start(
       createGroup(hierarchy, join(clusterGroup(hierarchy, plan.key), name), pureV2);
     }
   }
+  await limitDisks(plan, record);
 
   const several = plan.servers.length > 1;
   onProgress(several ? `starting ${plan.servers.length} nats-servers` : "starting nats-server");

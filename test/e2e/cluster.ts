@@ -44,6 +44,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       | "agentSettings"
       | "cpuMillis"
       | "memoryBytes"
+      | "diskBytesPerSecond"
       | "rehearsals"
       | "schedulers"
       | "uplink"

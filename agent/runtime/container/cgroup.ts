@@ -328,13 +328,26 @@ export class ContainerCgroup {
    * Undefined means not known.
    */
   ownMemoryBytes(): number | undefined {
-    const folder = this.#folders.get(this.#v2 ? "" : "memory");
     const stat = this.#memoryStat();
-    if (folder === undefined || stat === undefined) return undefined;
-    const anonymous = stat.get(this.#v2 ? "anon" : "rss");
-    if (anonymous === undefined) return undefined;
-    const swapped = this.#v2 ? Number(read(`${folder}/memory.swap.current`)) || 0 : (stat.get("swap") ?? 0);
-    return anonymous + (stat.get("shmem") ?? 0) + swapped;
+    const resident = this.#residentBytes(stat);
+    if (resident === undefined) return undefined;
+    const swapped = this.#v2
+      ? Number(read(`${this.freezerPath}/memory.swap.current`))
+      : stat?.get("total_swap");
+    return resident + (swapped || 0);
+  }
+
+  /** Like `ownMemoryBytes`, but without swap. */
+  residentBytes(): number | undefined {
+    return this.#residentBytes(this.#memoryStat());
+  }
+
+  /** On v1, only the totals include the cgroups below this one. */
+  #residentBytes(stat: ReadonlyMap<string, number> | undefined): number | undefined {
+    const anonymous = stat?.get(this.#v2 ? "anon" : "total_rss");
+    return anonymous === undefined
+      ? undefined
+      : anonymous + (stat?.get(this.#v2 ? "shmem" : "total_shmem") ?? 0);
   }
 
   cpuUsageUsec(): number {
@@ -369,12 +382,15 @@ export class ContainerCgroup {
    */
   blockIoBytes(): { readonly read: number; readonly written: number } | undefined {
     const folder = this.#folders.get(this.#v2 ? "" : "blkio");
-    if (folder === undefined) return undefined;
     const file = `${folder}/${this.#v2 ? "io.stat" : "blkio.throttle.io_service_bytes"}`;
-    if (!exists(file)) return undefined;
-    const text = read(file);
+    if (folder !== undefined && !exists(file)) return undefined;
+    // Without the controller, the processes' own counters serve. They include those of children that have ended.
+    const files = folder === undefined ? this.processes().map((pid) => `/proc/${pid}/io`) : [file];
+    const text = files.map(read).join("");
     const sum = (pattern: RegExp): number =>
       [...text.matchAll(pattern)].reduce((total, match) => total + Number(match[1]), 0);
+    if (folder === undefined)
+      return { read: sum(/^read_bytes: (\d+)$/gm), written: sum(/^write_bytes: (\d+)$/gm) };
     return this.#v2
       ? { read: sum(/\brbytes=(\d+)/g), written: sum(/\bwbytes=(\d+)/g) }
       : { read: sum(/^\d+:\d+ Read (\d+)$/gm), written: sum(/^\d+:\d+ Write (\d+)$/gm) };

@@ -1,12 +1,13 @@
-/** Reserves some of the host's memory and pids, so that containers cannot use them up. */
+/** Limits all containers of a host together, so that they cannot use up its memory and pids. */
 
 import { readFileSync } from "node:fs";
-import { totalmem } from "node:os";
+import { freemem, totalmem } from "node:os";
 
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { AgentConfig } from "../../config.ts";
 import type { CgroupTree } from "./cgroup.ts";
 import { CONTAINERS_CGROUP } from "./paths.ts";
 
@@ -36,19 +37,34 @@ export function roomForContainers({ memoryBytes, pids }: Room): Room {
   };
 }
 
+type Capacity = Pick<AgentConfig, "cpuMillis" | "enforceCapacity" | "memoryBytes">;
+
+const memoryOf = ({ enforceCapacity, memoryBytes = Infinity }: Capacity): number =>
+  Math.min(totalmem(), enforceCapacity === true ? memoryBytes : Infinity);
+
+/**
+ * Returns how much resident memory all containers together can have before the kernel kills one of their processes:
+ * their combined limit, or less if other programs have taken more than their reserve.
+ */
+export function memoryRoomBytes(capacity: Capacity, residentBytes: number): number {
+  const limit = roomForContainers({ memoryBytes: memoryOf(capacity), pids: 0 }).memoryBytes;
+  return Math.min(limit, residentBytes + freemem());
+}
+
 /**
  * Sets a combined limit for all containers. Otherwise a single one without limits could take the host's last pid or
- * page of memory.
+ * page of memory. The agent is outside of that cgroup, so an enforced capacity does not slow it down.
  */
-export function reserveForHost(cgroups: CgroupTree, logger: Logger): void {
-  const room = roomForContainers({ memoryBytes: totalmem(), pids: mostPids() });
+export function reserveForHost(cgroups: CgroupTree, capacity: Capacity, logger: Logger): void {
+  const room = roomForContainers({ memoryBytes: memoryOf(capacity), pids: mostPids() });
+  const cpuMillis = capacity.enforceCapacity === true ? (capacity.cpuMillis ?? 0) : 0;
   const all = cgroups.container(CONTAINERS_CGROUP);
   try {
     all.create();
     // The memory of running containers, apart from caches, cannot be taken away from them. If they already
     // use more than the limit, no memory limit is set.
     const fits = (all.ownMemoryBytes() ?? all.memoryBytes()) < room.memoryBytes;
-    all.applyLimits(Resources.fromPartial({ ...room, memoryBytes: fits ? room.memoryBytes : 0 }));
+    all.applyLimits(Resources.fromPartial({ ...room, cpuMillis, memoryBytes: fits ? room.memoryBytes : 0 }));
   } catch (error) {
     logger.warn(
       { err: GodwitError.from(error) },

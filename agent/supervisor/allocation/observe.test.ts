@@ -11,13 +11,21 @@ test("a kernel counter that fell below 0 is reported as 0, and does not break th
   const below = Number(2n ** 64n - 4_096n);
   const cgroup = {
     memoryBytes: () => below,
+    residentBytes: () => below,
     cpuUsageUsec: () => Number.NaN,
     pidsCount: () => 3,
     blockIoBytes: () => ({ read: below, written: 7 }),
     pressureFolder: undefined,
   } as unknown as ContainerCgroup;
   const used = usageOf({ kind: "starting" }, cgroup);
-  expect(used).toEqual({ memoryBytes: 0, cpuUsageUsec: 0, pids: 3, readBytes: 0, writtenBytes: 7 });
+  expect(used).toEqual({
+    memoryBytes: 0,
+    residentBytes: 0,
+    cpuUsageUsec: 0,
+    pids: 3,
+    readBytes: 0,
+    writtenBytes: 7,
+  });
   expect(() => Usage.encode(Usage.fromPartial(used)).finish()).not.toThrow();
   expect(() => ObservedAllocation.encode(ObservedAllocation.fromPartial(used)).finish()).not.toThrow();
 });

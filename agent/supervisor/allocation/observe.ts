@@ -42,10 +42,12 @@ export function usageOf(
   cgroup: ContainerCgroup,
 ): Omit<Used, "healthOutput" | "memoryKills"> {
   const io = cgroup.blockIoBytes();
+  const resident = cgroup.residentBytes();
   const network = status.kind === "running" ? networkBytes(status.init.pid) : undefined;
   const pressure = cgroup.pressureFolder === undefined ? undefined : groupPressure(cgroup.pressureFolder);
   return {
     memoryBytes: status.kind === "asleep" ? 0 : counted(cgroup.memoryBytes()),
+    ...(resident === undefined ? {} : { residentBytes: counted(resident) }),
     cpuUsageUsec: counted(cgroup.cpuUsageUsec()),
     pids: cgroup.pidsCount(),
     ...(io === undefined ? {} : { readBytes: counted(io.read), writtenBytes: counted(io.written) }),

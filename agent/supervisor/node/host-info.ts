@@ -15,7 +15,9 @@ import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findOwnProgram } from "../../config.ts";
 import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../agent-context.ts";
+import { memoryRoomBytes } from "../../runtime/container/host-reserve.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
+import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
 import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
@@ -116,10 +118,15 @@ function cpuFlags(): string[] {
 }
 
 export function measureLoad(host: AgentContext, cpuMillisUsed: number, pressure: Pressure | undefined): Load {
+  const residentBytes = host.cgroups.container(CONTAINERS_CGROUP).residentBytes();
+  // A node with an enforced capacity is only a part of its machine, whose figures say nothing about it.
+  const isPart = host.config.enforceCapacity === true;
+  const waitingTasks = (pressure?.cpuSome?.avg60 ?? 0) / 100;
   return {
     cpuMillisUsed,
-    memoryBytesUsed: totalmem() - freemem(),
-    load1: loadavg()[0] ?? 0,
+    memoryBytesUsed: isPart ? (residentBytes ?? 0) : totalmem() - freemem(),
+    ...(residentBytes === undefined ? {} : { memoryRoomBytes: memoryRoomBytes(host.config, residentBytes) }),
+    load1: isPart ? cpuMillisUsed / 1_000 + waitingTasks : (loadavg()[0] ?? 0),
     // Unlike performance.now(), this clock is not reset when the agent restarts.
     measuredAtMs: Number(process.hrtime.bigint() / 1_000n) / 1_000,
     diskBytesFree: freeDisk(host.config.dataDir),

@@ -78,7 +78,7 @@ export async function openHost(
   const criuPath = config.criuPath ?? findProgram("criu");
   const runc = new Runc(config.runcPath ?? findProgram("runc"), `${config.stateDir}/runc`);
   const cgroups = CgroupTree.detect();
-  reserveForHost(cgroups, logger);
+  reserveForHost(cgroups, config, logger);
   const blackouts = new Blackouts();
   return {
     config,

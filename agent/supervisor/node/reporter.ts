@@ -17,6 +17,7 @@ import {
 import { bootTimeNs } from "../../native/boot-clock.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
+import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { measureLoad } from "./host-info.ts";
 import { NatsRights } from "../../nats/rights.ts";
@@ -229,7 +230,10 @@ export class Reporter implements AsyncDisposable {
   }
 
   #pressure(node: Node): Pressure | undefined {
-    const pressure = hostPressure(this.#host.cgroups.v2Root);
+    const { cgroups, config } = this.#host;
+    const own =
+      config.enforceCapacity === true ? cgroups.container(CONTAINERS_CGROUP).pressureFolder : undefined;
+    const pressure = own === undefined ? hostPressure(cgroups.v2Root) : groupPressure(own);
     if (pressure === undefined) return undefined;
     const containers = Array.from(node.containers, ({ id, runtime: { cgroup } }) => ({
       id,

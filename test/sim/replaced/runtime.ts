@@ -59,6 +59,9 @@ class SimCgroup {
   ownMemoryBytes(): number {
     return 4_096;
   }
+  residentBytes(): number {
+    return 4_096;
+  }
   cpuUsageUsec(): number {
     const copy = this.#copy;
     return copy === undefined ? 0 : context().kernel.cpuUsedUsec(copy);

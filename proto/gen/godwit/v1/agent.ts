@@ -485,6 +485,7 @@ export interface Usage {
   healthOutput: string;
   memoryKills?: MemoryKills | undefined;
   diskUsedBytes?: number | undefined;
+  residentBytes?: number | undefined;
 }
 
 export interface Load {
@@ -504,6 +505,8 @@ export interface Load {
   keptBytes: number;
   /** The oldest kept files are removed when less than this is free on the disk. */
   keptUntilFreeBytes: number;
+  /** How much resident memory all containers together can have before the kernel kills a process. Absent: not known. */
+  memoryRoomBytes?: number | undefined;
 }
 
 export interface ObservedAllocation {
@@ -552,6 +555,10 @@ export interface ObservedAllocation {
     | undefined;
   /** Absent: it has no disk quota. */
   diskUsedBytes?:
+    | number
+    | undefined;
+  /** The part of memory_bytes that the kernel cannot drop as it drops cached files. Absent: not known. */
+  residentBytes?:
     | number
     | undefined;
   /** Absent: it has never slept here, nor been asked to. While it sleeps, `needs` and `most_cpus` stay as they were. */
@@ -2209,6 +2216,7 @@ function createBaseUsage(): Usage {
     healthOutput: "",
     memoryKills: undefined,
     diskUsedBytes: undefined,
+    residentBytes: undefined,
   };
 }
 
@@ -2249,6 +2257,9 @@ export const Usage: MessageFns<Usage> = {
     }
     if (message.diskUsedBytes !== undefined) {
       writer.uint32(97).double(message.diskUsedBytes);
+    }
+    if (message.residentBytes !== undefined) {
+      writer.uint32(105).double(message.residentBytes);
     }
     return writer;
   },
@@ -2362,6 +2373,14 @@ export const Usage: MessageFns<Usage> = {
             message.diskUsedBytes = reader.double();
             continue;
           }
+          case 13: {
+            if (tag !== 105) {
+              break;
+            }
+
+            message.residentBytes = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2424,6 +2443,11 @@ export const Usage: MessageFns<Usage> = {
         : isSet(object.disk_used_bytes)
         ? globalThis.Number(object.disk_used_bytes)
         : undefined,
+      residentBytes: isSet(object.residentBytes)
+        ? globalThis.Number(object.residentBytes)
+        : isSet(object.resident_bytes)
+        ? globalThis.Number(object.resident_bytes)
+        : undefined,
     };
   },
 
@@ -2465,6 +2489,9 @@ export const Usage: MessageFns<Usage> = {
     if (message.diskUsedBytes !== undefined) {
       obj.diskUsedBytes = floatToJson(message.diskUsedBytes);
     }
+    if (message.residentBytes !== undefined) {
+      obj.residentBytes = floatToJson(message.residentBytes);
+    }
     return obj;
   },
 
@@ -2489,6 +2516,7 @@ export const Usage: MessageFns<Usage> = {
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
     message.diskUsedBytes = object.diskUsedBytes ?? undefined;
+    message.residentBytes = object.residentBytes ?? undefined;
     return message;
   },
 };
@@ -2504,6 +2532,7 @@ function createBaseLoad(): Load {
     keptCopies: 0,
     keptBytes: 0,
     keptUntilFreeBytes: 0,
+    memoryRoomBytes: undefined,
   };
 }
 
@@ -2535,6 +2564,9 @@ export const Load: MessageFns<Load> = {
     }
     if (message.keptUntilFreeBytes !== 0) {
       writer.uint32(1856).uint64(message.keptUntilFreeBytes);
+    }
+    if (message.memoryRoomBytes !== undefined) {
+      writer.uint32(24001).double(message.memoryRoomBytes);
     }
     return writer;
   },
@@ -2624,6 +2656,14 @@ export const Load: MessageFns<Load> = {
             message.keptUntilFreeBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 3000: {
+            if (tag !== 24001) {
+              break;
+            }
+
+            message.memoryRoomBytes = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2675,6 +2715,11 @@ export const Load: MessageFns<Load> = {
         : isSet(object.kept_until_free_bytes)
         ? globalThis.Number(object.kept_until_free_bytes)
         : 0,
+      memoryRoomBytes: isSet(object.memoryRoomBytes)
+        ? globalThis.Number(object.memoryRoomBytes)
+        : isSet(object.memory_room_bytes)
+        ? globalThis.Number(object.memory_room_bytes)
+        : undefined,
     };
   },
 
@@ -2707,6 +2752,9 @@ export const Load: MessageFns<Load> = {
     if (message.keptUntilFreeBytes !== 0) {
       obj.keptUntilFreeBytes = Math.round(message.keptUntilFreeBytes);
     }
+    if (message.memoryRoomBytes !== undefined) {
+      obj.memoryRoomBytes = floatToJson(message.memoryRoomBytes);
+    }
     return obj;
   },
 
@@ -2726,6 +2774,7 @@ export const Load: MessageFns<Load> = {
     message.keptCopies = object.keptCopies ?? 0;
     message.keptBytes = object.keptBytes ?? 0;
     message.keptUntilFreeBytes = object.keptUntilFreeBytes ?? 0;
+    message.memoryRoomBytes = object.memoryRoomBytes ?? undefined;
     return message;
   },
 };
@@ -2756,6 +2805,7 @@ function createBaseObservedAllocation(): ObservedAllocation {
     slot: 0,
     memoryKills: undefined,
     diskUsedBytes: undefined,
+    residentBytes: undefined,
     sleep: undefined,
   };
 }
@@ -2833,6 +2883,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     }
     if (message.diskUsedBytes !== undefined) {
       writer.uint32(2720).uint64(message.diskUsedBytes);
+    }
+    if (message.residentBytes !== undefined) {
+      writer.uint32(24000).uint64(message.residentBytes);
     }
     if (message.sleep !== undefined) {
       SleepReport.encode(message.sleep, writer.uint32(21602).fork()).join();
@@ -3045,6 +3098,14 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
             message.diskUsedBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 3000: {
+            if (tag !== 24000) {
+              break;
+            }
+
+            message.residentBytes = longToNumber(reader.uint64());
+            continue;
+          }
           case 2700: {
             if (tag !== 21602) {
               break;
@@ -3151,6 +3212,11 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
         : isSet(object.disk_used_bytes)
         ? globalThis.Number(object.disk_used_bytes)
         : undefined,
+      residentBytes: isSet(object.residentBytes)
+        ? globalThis.Number(object.residentBytes)
+        : isSet(object.resident_bytes)
+        ? globalThis.Number(object.resident_bytes)
+        : undefined,
       sleep: isSet(object.sleep) ? SleepReport.fromJSON(object.sleep) : undefined,
     };
   },
@@ -3229,6 +3295,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     if (message.diskUsedBytes !== undefined) {
       obj.diskUsedBytes = Math.round(message.diskUsedBytes);
     }
+    if (message.residentBytes !== undefined) {
+      obj.residentBytes = Math.round(message.residentBytes);
+    }
     if (message.sleep !== undefined) {
       obj.sleep = SleepReport.toJSON(message.sleep);
     }
@@ -3268,6 +3337,7 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
       ? MemoryKills.fromPartial(object.memoryKills)
       : undefined;
     message.diskUsedBytes = object.diskUsedBytes ?? undefined;
+    message.residentBytes = object.residentBytes ?? undefined;
     message.sleep = (object.sleep !== undefined && object.sleep !== null)
       ? SleepReport.fromPartial(object.sleep)
       : undefined;

@@ -1092,9 +1092,9 @@ export interface BalanceReport {
 
 export interface BalanceNode {
   node: string;
-  /** The larger of `cpu` and `memory`. */
+  /** The largest of `cpu` and `memory`, each raised by its pressure, and `disk_waiting`. */
   load: number;
-  /** Smoothed use by the node's containers, as shares of the node. */
+  /** Smoothed use by the node's containers, as shares of the node. Cached files count only while memory is short. */
   cpu: number;
   memory: number;
   /** Share of time in which processes wait for the resource (PSI). Absent: not reported. */
@@ -1103,6 +1103,8 @@ export interface BalanceNode {
   hotRounds: number;
   /** Why the balancer ignores this node or moves nothing to it now. Empty: it is considered. */
   remark: string;
+  /** Shares of time in which the node's containers wait for a disk, added up. Absent: not reported. */
+  diskWaiting?: number | undefined;
 }
 
 export interface SetBalanceRequest {
@@ -12821,6 +12823,7 @@ function createBaseBalanceNode(): BalanceNode {
     memoryPressure: undefined,
     hotRounds: 0,
     remark: "",
+    diskWaiting: undefined,
   };
 }
 
@@ -12849,6 +12852,9 @@ export const BalanceNode: MessageFns<BalanceNode> = {
     }
     if (message.remark !== "") {
       writer.uint32(66).string(message.remark);
+    }
+    if (message.diskWaiting !== undefined) {
+      writer.uint32(24001).double(message.diskWaiting);
     }
     return writer;
   },
@@ -12930,6 +12936,14 @@ export const BalanceNode: MessageFns<BalanceNode> = {
             message.remark = reader.string();
             continue;
           }
+          case 3000: {
+            if (tag !== 24001) {
+              break;
+            }
+
+            message.diskWaiting = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12964,6 +12978,11 @@ export const BalanceNode: MessageFns<BalanceNode> = {
         ? globalThis.Number(object.hot_rounds)
         : 0,
       remark: isSet(object.remark) ? globalThis.String(object.remark) : "",
+      diskWaiting: isSet(object.diskWaiting)
+        ? globalThis.Number(object.diskWaiting)
+        : isSet(object.disk_waiting)
+        ? globalThis.Number(object.disk_waiting)
+        : undefined,
     };
   },
 
@@ -12993,6 +13012,9 @@ export const BalanceNode: MessageFns<BalanceNode> = {
     if (message.remark !== "") {
       obj.remark = message.remark;
     }
+    if (message.diskWaiting !== undefined) {
+      obj.diskWaiting = floatToJson(message.diskWaiting);
+    }
     return obj;
   },
 
@@ -13009,6 +13031,7 @@ export const BalanceNode: MessageFns<BalanceNode> = {
     message.memoryPressure = object.memoryPressure ?? undefined;
     message.hotRounds = object.hotRounds ?? 0;
     message.remark = object.remark ?? "";
+    message.diskWaiting = object.diskWaiting ?? undefined;
     return message;
   },
 };

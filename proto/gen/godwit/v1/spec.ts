@@ -1163,6 +1163,11 @@ export interface BalanceForecast {
   /** Waiting time saved over the expected stay, and time that the move costs, both in seconds of one core. */
   benefitCoreSeconds: number;
   costCoreSeconds: number;
+  /**
+   * What the source is short of: cpu, memory, disk, or out-of-memory if it would soon kill a process. The loads and the
+   * gain are those of that resource. Absent: they are those of CPU or memory, whichever is used more.
+   */
+  cause?: string | undefined;
 }
 
 /** Comparison of the prediction with the result. */
@@ -7325,6 +7330,7 @@ function createBaseBalanceForecast(): BalanceForecast {
     sentBytes: 0,
     benefitCoreSeconds: 0,
     costCoreSeconds: 0,
+    cause: undefined,
   };
 }
 
@@ -7359,6 +7365,9 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
     }
     if (message.costCoreSeconds !== 0) {
       writer.uint32(81).double(message.costCoreSeconds);
+    }
+    if (message.cause !== undefined) {
+      writer.uint32(90).string(message.cause);
     }
     return writer;
   },
@@ -7456,6 +7465,14 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
             message.costCoreSeconds = reader.double();
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.cause = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7520,6 +7537,7 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
         : isSet(object.cost_core_seconds)
         ? globalThis.Number(object.cost_core_seconds)
         : 0,
+      cause: isSet(object.cause) ? globalThis.String(object.cause) : undefined,
     };
   },
 
@@ -7555,6 +7573,9 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
     if (message.costCoreSeconds !== 0) {
       obj.costCoreSeconds = floatToJson(message.costCoreSeconds);
     }
+    if (message.cause !== undefined) {
+      obj.cause = message.cause;
+    }
     return obj;
   },
 
@@ -7573,6 +7594,7 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
     message.sentBytes = object.sentBytes ?? 0;
     message.benefitCoreSeconds = object.benefitCoreSeconds ?? 0;
     message.costCoreSeconds = object.costCoreSeconds ?? 0;
+    message.cause = object.cause ?? undefined;
     return message;
   },
 };
