@@ -4,20 +4,22 @@ import { BalancePolicy, BalanceSettings } from "../../proto/gen/godwit/v1/spec.t
 import { quoted } from "./invalid.ts";
 import { parseWindow } from "./maintenance-window.ts";
 
+/** The state machine reads `parallel` and `parallelPerNode`, so other defaults for them would change what old logs mean. */
 export const DEFAULT_BALANCE: BalanceSettings = {
   policy: BalancePolicy.RECOMMEND,
   threshold: 0.15,
-  roundMs: 10_000,
-  holdRounds: 3,
-  smoothingMs: 20_000,
-  settleMs: 40_000,
+  roundMs: 5_000,
+  holdRounds: 5,
+  smoothingMs: 10_000,
+  settleMs: 10_000,
   coolDownMs: 600_000,
   parallel: 4,
   parallelPerNode: 1,
   blackoutBudgetMs: 1_000,
   expectedStayMs: 600_000,
   gainOverCost: 2,
-  misses: 3,
+  // A burst may end right after a move, so some predictions miss by chance, and in a large cluster soon three in a row.
+  misses: 10,
   windows: [],
   freezeUntilMs: 0,
 };

@@ -9,7 +9,13 @@ import { RATES } from "../../proto/contract/rates.ts";
 import { Feature, hasRelay } from "../../proto/contract/sandbox.ts";
 import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
-import { type ContainerSpec, type Image, Networking, Platform } from "../../proto/gen/godwit/v1/spec.ts";
+import {
+  type BalanceForecast,
+  type ContainerSpec,
+  type Image,
+  Networking,
+  Platform,
+} from "../../proto/gen/godwit/v1/spec.ts";
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import { needsBoundFiles } from "../model/secret-check.ts";
 import type { Cluster } from "./cluster.ts";
@@ -164,11 +170,22 @@ const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["va
   keptCopyRestored: ["checksRoom", SINCE.v0_2],
 };
 
+/** Leaves out the causes of the balancer's moves, which schedulers before 0.3 would drop. */
+const withoutCauses = (command: Case): Case => {
+  const without = (forecast: BalanceForecast | undefined) => forecast && { ...forecast, cause: undefined };
+  if (command.$case === "migrationStarted" && command.value.balance !== undefined)
+    return { ...command, value: { ...command.value, balance: without(command.value.balance) } };
+  if (command.$case !== "balanceAdvised") return command;
+  const moves = command.value.moves.map((move) => ({ ...move, forecast: without(move.forecast) }));
+  return { ...command, value: { moves } };
+};
+
 /** Leaves out the field of a command that some scheduler would drop, which would give it another state. */
 export const commandForAll = (given: Command, logVersion: number): Command => {
-  const { command } = given;
-  if (command === undefined) return given;
+  if (given.command === undefined) return given;
+  const command = logVersion < SINCE.v0_3 ? withoutCauses(given.command) : given.command;
   const [field, since = 0] = NEWER_FIELDS[command.$case] ?? [];
-  if (field === undefined || logVersion >= since) return given;
+  if (field === undefined || logVersion >= since)
+    return command === given.command ? given : { ...given, command };
   return { ...given, command: { ...command, value: { ...command.value, [field]: undefined } } as Case };
 };

@@ -12,14 +12,14 @@ import {
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { DEFAULT_BALANCE } from "../model/balance-settings.ts";
 import { Balancer } from "../plan/balance/balancer.ts";
-import { LoadBook, loadOf, nodeLoadOf } from "../plan/balance/load.ts";
+import { LoadBook } from "../plan/balance/load.ts";
 import { command } from "../plan/command.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { Drive, idOf } from "./drive.ts";
 import { FakeObservedCluster } from "./fake-observed-cluster.ts";
 import { MIB, sampleNode } from "./sample.ts";
 
-const STEP_MS = 1_000;
+export const STEP_MS = 1_000;
 
 interface Guest {
   readonly id: string;
@@ -116,23 +116,19 @@ export class BalanceWorld {
     return millis / sampleNode(node).cpuMillis;
   }
 
-  smoothed(node: string): number {
-    const usage = this.book.node(node);
-    return usage === undefined ? 0 : loadOf(nodeLoadOf(sampleNode(node), usage));
-  }
-
   go(seconds: number): void {
     for (let step = 0; step < seconds; step += 1) this.step();
   }
 
   step(): void {
     this.drive.atMs += STEP_MS;
-    this.#report();
+    this.report();
     this.#finishMoves();
     this.#round();
   }
 
-  #report(): void {
+  /** Reports as agents do whose kernel measures no pressure. */
+  protected report(): void {
     for (const node of Object.keys(this.cluster.state.nodes)) {
       const here = [...this.guests.values()].filter(
         ({ id }) => this.cluster.state.containers[id]?.allocation?.node === node,

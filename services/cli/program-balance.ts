@@ -98,7 +98,7 @@ export function addBalanceVerbs(program: Command): void {
       "a node is overloaded when its load is this far above the mean, such as 15%",
       parsePoints,
     )
-    .option("--round <duration>", "how often loads are compared, such as 10s", parseDurationMs)
+    .option("--round <duration>", "how often loads are compared, such as 5s", parseDurationMs)
     .option(
       "--hold <rounds>",
       "act only when a node was overloaded for this many rounds in a row",
@@ -106,7 +106,7 @@ export function addBalanceVerbs(program: Command): void {
     )
     .option(
       "--smoothing <duration>",
-      "half-life of the moving average of loads, such as 30s",
+      "half-life of the moving average of loads, such as 10s",
       parseDurationMs,
     )
     .option("--settle <duration>", "wait this long after a move before measuring its gain", parseDurationMs)

@@ -507,8 +507,8 @@ export const PLANTED: readonly Planted[] = [
       },
       {
         file: "scheduler/plan/balance/choose.ts",
-        line: "if (left.has(to.node)) continue;",
-        instead: "",
+        line: "const allowed = targets.filter((to) => !left.has(to.node));",
+        instead: "const allowed = targets;",
       },
     ],
   },

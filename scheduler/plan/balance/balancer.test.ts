@@ -11,6 +11,7 @@ const QUICK: Partial<BalanceSettings> = {
   smoothingMs: 4_000,
   settleMs: 8_000,
   coolDownMs: 120_000,
+  misses: 3,
 };
 
 /** Three nodes with four containers each, which each use 5% of their node. */

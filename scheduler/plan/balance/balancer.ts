@@ -17,21 +17,22 @@ import { nameOf, type Cluster } from "../../state/cluster.ts";
 import { command } from "../command.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { ApartPlanner } from "./apart.ts";
-import { budgetOf, chooseMoves, type BalanceMove, type Choice } from "./choose.ts";
+import { budgetOf, chooseMoves, type BalanceMove, type Choice, type Source } from "./choose.ts";
 import { HostForecasts } from "./forecasts.ts";
-import { strainOf, type LoadBook } from "./load.ts";
+import { Heat, type HotNode } from "./heat.ts";
+import type { LoadBook } from "./load.ts";
 import { measureMoves, missesInARow, settlingNodes } from "./measure.ts";
+import { memoryLastsMs, OUT_OF_MEMORY } from "./rescue.ts";
 import { Simulation } from "./simulate.ts";
+import { OUTLOOK_MS } from "./smooth.ts";
+import { MIN_WAITING, waitingOf } from "./waiting.ts";
 
-/** A hot node stays hot until its excess over the mean load is less than this part of the threshold. */
-const COOL_PART = 0.5;
+/** A node for which no move was found has its full urgency again after this many rounds. */
+const REST_ROUNDS = 12;
+/** Forecasts are fetched for this many moves of a hot node, so that the later ones need not wait for theirs. */
+const MOVES_AHEAD = 4;
 /** Advice that is older than this is replaced if it has changed. */
 const ADVICE_MS = 600_000;
-
-export interface HotNode {
-  readonly rounds: number;
-  readonly sinceMs: number;
-}
 
 export interface RoundOptions {
   readonly cluster: Cluster;
@@ -81,8 +82,9 @@ export class Balancer {
   readonly forecasts = new HostForecasts();
   /** Moves that wait for a forecast. While it is undefined, nobody fetches forecasts, and no move waits. */
   #questions: readonly BalanceMove[] | undefined;
-  readonly #hot = new Map<string, HotNode>();
-  readonly #cold = new Map<string, HotNode>();
+  readonly #heat = new Heat();
+  /** When no move was found for a node, during the last REST_ROUNDS. */
+  readonly #stuckAtMs = new Map<string, number>();
   #nextRoundMs: number;
   #remarks: readonly string[] = ["no balancing round has run yet"];
   readonly #apart = new ApartPlanner();
@@ -93,7 +95,7 @@ export class Balancer {
   }
 
   get hot(): ReadonlyMap<string, HotNode> {
-    return this.#hot;
+    return this.#heat.hot;
   }
   /** Why the last round did not move more. */
   get remarks(): readonly string[] {
@@ -121,8 +123,7 @@ export class Balancer {
     const outcomes = measureMoves(cluster, this.book, settings, nowMs);
     const measured = outcomes.map((one) => command("balanceMeasured", one));
     if (settings.policy === BalancePolicy.OFF) {
-      this.#hot.clear();
-      this.#cold.clear();
+      this.#heat.clear();
       this.#remarks = ["the policy is off"];
       return measured;
     }
@@ -132,8 +133,12 @@ export class Balancer {
     // Which nodes are hot is decided in the next round, when these moves are taken into account.
     if (apart.length > 0) return [...measured, ...apart];
     const simulation = this.#simulate(options);
-    this.#judge(simulation, settings, nowMs);
-    const choice = this.#forecastOnly(options, this.#choose(options, simulation, settings, false));
+    this.#heat.judge(simulation, this.book, settings, nowMs);
+    const wanted = this.#choose(options, simulation, settings, false);
+    for (const [node, atMs] of this.#stuckAtMs)
+      if (nowMs - atMs >= REST_ROUNDS * settings.roundMs) this.#stuckAtMs.delete(node);
+    for (const node of wanted.stuck ?? []) this.#stuckAtMs.set(node, nowMs);
+    const choice = this.#forecastOnly(options, settings, wanted);
     if (settings.policy === BalancePolicy.RECOMMEND) {
       this.#remarks = ["the policy is recommend", ...choice.remarks];
       return [...measured, ...this.#advise(cluster, choice, nowMs)];
@@ -166,11 +171,20 @@ export class Balancer {
   }
 
   /** Puts off the moves that have no forecast yet. Hosts are asked as soon as they are hot, so that few have to wait. */
-  #forecastOnly(options: RoundOptions, choice: Choice): Choice {
+  #forecastOnly(options: RoundOptions, settings: Readonly<BalanceSettings>, choice: Choice): Choice {
     if (this.#questions === undefined) return choice;
-    const lacks = (move: BalanceMove): boolean => this.lacksForecast(move, options.nowMs);
-    const { moves } = choice.moves.length === 0 && this.#hot.size > 0 ? this.plan(options) : choice;
-    this.#questions = moves.filter(lacks);
+    // A rescue has no time for a forecast. Its source still checks the budget before the freeze.
+    const lacks = (move: BalanceMove): boolean =>
+      move.forecast.cause !== OUT_OF_MEMORY && this.lacksForecast(move, options.nowMs);
+    const unhurried = {
+      ...settings,
+      parallelPerNode: Math.max(MOVES_AHEAD, settings.parallelPerNode),
+      settleMs: 0,
+    };
+    const ahead =
+      this.hot.size > 0 ? this.#choose(options, this.#simulate(options), unhurried, true).moves : [];
+    const lacking = [...ahead, ...choice.moves].filter(lacks);
+    this.#questions = [...new Map(lacking.map((move) => [move.container.id, move])).values()];
     // Each move of a choice counts on those before it.
     const first = choice.moves.findIndex(lacks);
     const waiting = choice.moves[first];
@@ -187,53 +201,36 @@ export class Balancer {
     return new Simulation(cluster, this.book, nowMs);
   }
 
-  /** Counts for how many rounds each node's load has been far above or far below the mean. */
-  #judge(simulation: Simulation, settings: Readonly<BalanceSettings>, nowMs: number): void {
-    const mean = simulation.meanStrain();
-    const { holdRounds, threshold } = settings;
-    for (const name of new Set([...this.#hot.keys(), ...this.#cold.keys()]))
-      if (simulation.of(name) === undefined)
-        for (const counts of [this.#hot, this.#cold]) counts.delete(name);
-    for (const load of simulation.loads) {
-      const excess = strainOf(load) - mean;
-      for (const [counts, value] of [
-        [this.#hot, excess],
-        [this.#cold, -excess],
-      ] as const) {
-        const before = counts.get(load.node);
-        if (value > threshold)
-          counts.set(load.node, { rounds: (before?.rounds ?? 0) + 1, sinceMs: before?.sinceMs ?? nowMs });
-        else if (before !== undefined && (before.rounds < holdRounds || value < threshold * COOL_PART))
-          counts.delete(load.node);
-      }
-    }
-  }
-
+  /** Lists the nodes that containers should leave: first those that run out of memory, then those above the mean. */
   #sources(
     simulation: Simulation,
     settings: Readonly<BalanceSettings>,
     nowMs: number,
     isAtOnce: boolean,
-  ): { node: string; hotMs: number }[] {
-    const mean = simulation.meanStrain();
-    const holds = (one: HotNode | undefined): boolean =>
-      one !== undefined && one.rounds >= settings.holdRounds;
-    const isCold = [...this.#cold.values()].some(holds);
-    const excesses = [...simulation.loads].map((load) => ({
-      node: load.node,
-      excess: strainOf(load) - mean,
-    }));
-    const isUneven = isAtOnce && excesses.some(({ excess }) => -excess > settings.threshold);
-    return excesses
-      .filter(
-        ({ node, excess }) =>
-          holds(this.#hot.get(node)) ||
-          (isAtOnce && excess > settings.threshold) ||
-          // Nodes that have much less load than all others take containers from those that have most.
-          ((isCold || isUneven) && excess > 0),
-      )
-      .sort((a, b) => b.excess - a.excess || (a.node < b.node ? -1 : 1))
-      .map(({ node }) => ({ node, hotMs: nowMs - (this.#hot.get(node)?.sinceMs ?? nowMs) }));
+  ): Source[] {
+    const { holdRounds, roundMs, threshold } = settings;
+    const holds = (one: HotNode | undefined): boolean => one !== undefined && one.rounds >= holdRounds;
+    const loads = [...simulation.loads];
+    // Nodes that have much less load than all others take containers from those that have most.
+    const hasColdNode =
+      this.#heat.cold.values().some(holds) ||
+      (isAtOnce && loads.some((load) => simulation.slackOf(load) > threshold));
+    const sources: (Source & { readonly urgency: number })[] = [];
+    for (const load of loads) {
+      const { node } = load;
+      const [excess, lastsMs, hot] = [simulation.excessOf(load), memoryLastsMs(load), this.hot.get(node)];
+      const isEndangered = lastsMs < OUTLOOK_MS;
+      const isHot = holds(hot) || (isAtOnce && excess > threshold);
+      if (!isEndangered && !isHot && !(hasColdNode && excess > 0 && waitingOf(load) >= MIN_WAITING)) continue;
+      // A round looks at only a few nodes, so those where nothing could be done lately give way to the others.
+      const rested = Math.min(
+        1,
+        (nowMs - (this.#stuckAtMs.get(node) ?? -Infinity)) / (REST_ROUNDS * roundMs),
+      );
+      const urgency = rested * (Math.max(0, excess) + OUTLOOK_MS / Math.max(1_000, lastsMs) - 1);
+      sources.push({ node, hotMs: nowMs - (hot?.sinceMs ?? nowMs), isEndangered, urgency });
+    }
+    return sources.sort((a, b) => b.urgency - a.urgency || (a.node < b.node ? -1 : 1));
   }
 
   #choose(
@@ -264,6 +261,7 @@ export class Balancer {
       settings,
       nowMs,
       sources,
+      heat: isAtOnce ? undefined : this.#heat,
       closed: (node) => (settling.has(node) ? "settles after a move" : undefined),
       underWay,
       slots: Math.max(0, settings.parallel - own),
@@ -271,12 +269,11 @@ export class Balancer {
   }
 
   #evenness(simulation: Simulation, { holdRounds, threshold }: Readonly<BalanceSettings>): string {
-    const waiting = [...this.#hot].find(([, { rounds }]) => rounds < holdRounds);
+    const waiting = [...this.hot].find(([, { rounds }]) => rounds < holdRounds);
     if (waiting !== undefined)
       return `${waiting[0]} has been hot for ${waiting[1].rounds} of ${holdRounds} rounds`;
-    const mean = simulation.meanStrain();
-    const most = Math.max(0, ...[...simulation.loads].map((load) => strainOf(load) - mean));
-    return `balanced: no node is ${formatPoints(threshold)} from the mean (the hottest is ${formatPoints(most)} above it)`;
+    const most = Math.max(0, ...[...simulation.loads].map((load) => simulation.excessOf(load)));
+    return `balanced: no node is ${formatPoints(threshold)} above the mean (the hottest is ${formatPoints(most)} above it)`;
   }
 
   #pause(cluster: Cluster, { misses }: Readonly<BalanceSettings>): Command[] {

@@ -1,4 +1,4 @@
-/** Chooses which containers to move off hot nodes, and where to. Pure functions. */
+/** Chooses which containers to move off nodes that are hot or run out of memory, and where to. Pure functions. */
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import {
@@ -12,10 +12,15 @@ import { hasRoom } from "../../state/capacity.ts";
 import { stayCheck, targetRefusals } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { PlannedUse } from "../placement/choose-node.ts";
-import { coreSecondsOf, MoveHistory, type MoveCost } from "./cost.ts";
+import { MoveHistory } from "./cost.ts";
 import type { HostForecasts } from "./forecasts.ts";
-import { loadOf, strainOf, type ContainerLoad, type LoadBook, type NodeLoad } from "./load.ts";
-import type { Effect, Simulation } from "./simulate.ts";
+import type { Heat } from "./heat.ts";
+import type { LoadBook } from "./load.ts";
+import { strainOf, type NodeLoad } from "./node-load.ts";
+import { forecastOf, optionsOf, type Candidate, type Option } from "./option.ts";
+import { leadMsOf, memoryLastsMs, OUT_OF_MEMORY, rankRescues } from "./rescue.ts";
+import type { Simulation } from "./simulate.ts";
+import { MIN_WAITING, waitingOf } from "./waiting.ts";
 import { movesAsGroup } from "../../state/group-move.ts";
 import { isAsleep } from "../../state/sleep.ts";
 
@@ -23,15 +28,6 @@ import { isAsleep } from "../../state/sleep.ts";
 const TARGETS_LOOKED_AT = 8;
 /** Number of hot nodes that are considered for each move that may begin. */
 const SOURCES_LOOKED_AT = 4;
-/**
- * How far a target may be above the mean after a move, as a part of the threshold: it must not become hot
- * itself.
- */
-const TARGET_PART = 0.75;
-/** Smallest gain that is considered. Whether a larger gain is worth its move is decided separately. */
-const MIN_GAIN = 0.002;
-/** A move must still be a gain when the two nodes' loads are off by this many times their likely error. */
-const NOISE_TIMES = 3;
 /**
  * For this many cool-down periods the balancer does not move a container back to a node that it took it from,
  * because whatever made that node hot may return.
@@ -56,8 +52,10 @@ export interface ChooseInputs {
   readonly simulation: Simulation;
   readonly settings: Readonly<BalanceSettings>;
   readonly nowMs: number;
-  /** Nodes to relieve, hottest first, and how long each has been hot. */
-  readonly sources: readonly { readonly node: string; readonly hotMs: number }[];
+  /** Nodes to relieve, the most urgent first. */
+  readonly sources: readonly Source[];
+  /** The loads of earlier rounds. Without them, the present loads are taken to last. */
+  readonly heat: Heat | undefined;
   /** Why a node takes no containers now; undefined when it does. */
   readonly closed: (node: string) => string | undefined;
   /** Running moves of any kind, by node. */
@@ -70,25 +68,40 @@ export interface Choice {
   readonly moves: readonly BalanceMove[];
   /** Why the nodes that are still hot are not relieved further. */
   readonly remarks: readonly string[];
+  /** Sources for which no move was found. */
+  readonly stuck?: readonly string[];
 }
 
-interface Option {
-  readonly container: Container;
-  readonly load: ContainerLoad;
-  readonly to: NodeLoad;
-  readonly effect: Effect;
-  readonly cost: MoveCost;
-  readonly benefitCoreSeconds: number;
-  readonly costCoreSeconds: number;
+/** A node that containers should leave. */
+export interface Source {
+  readonly node: string;
+  /** How long it has been hot. */
+  readonly hotMs: number;
+  /** Whether its memory will run out if its containers go on growing. */
+  readonly isEndangered: boolean;
 }
-
-const netOf = ({ benefitCoreSeconds, costCoreSeconds }: Option, gainOverCost: number): number =>
-  benefitCoreSeconds - gainOverCost * costCoreSeconds;
 
 /** The smaller one of the container's and the balancer's blackout budgets; 0 when neither is set. */
 export const budgetOf = (container: Container, { blackoutBudgetMs }: Readonly<BalanceSettings>): number => {
   const own = container.spec?.blackoutBudgetMs ?? 0;
   return own === 0 || blackoutBudgetMs === 0 ? own || blackoutBudgetMs : Math.min(own, blackoutBudgetMs);
+};
+
+/** Returns the `most` nodes of the lowest rank among those that `takes` accepts, without sorting all of them. */
+const lowest = (
+  loads: Iterable<NodeLoad>,
+  most: number,
+  rankOf: (load: NodeLoad) => number,
+  takes: (node: string) => boolean,
+): NodeLoad[] => {
+  const found: { readonly load: NodeLoad; readonly rank: number }[] = [];
+  for (const load of loads) {
+    const rank = rankOf(load);
+    if (rank >= (found[most - 1]?.rank ?? Infinity) || !takes(load.node)) continue;
+    found.splice(found.findLastIndex((one) => one.rank <= rank) + 1, 0, { load, rank });
+    if (found.length > most) found.pop();
+  }
+  return found.map(({ load }) => load);
 };
 
 class Chooser {
@@ -98,7 +111,8 @@ class Chooser {
   readonly #endedAtMs = new Map<string, number>();
   readonly #chosen = new Set<string>();
   readonly #underWay: Map<string, number>;
-  readonly #meanStrain: number;
+  /** Nodes that take containers, by each of the two orders of `#targets`. */
+  readonly #open = new Map<boolean, string[]>();
 
   constructor(inputs: ChooseInputs) {
     const { cluster } = inputs;
@@ -106,7 +120,6 @@ class Chooser {
     this.#planned = new PlannedUse(cluster);
     this.#history = new MoveHistory(cluster);
     this.#underWay = new Map(inputs.underWay);
-    this.#meanStrain = inputs.simulation.meanStrain();
     for (const id of cluster.index.ended) {
       const migration = cluster.state.migrations[id];
       if (migration !== undefined) this.#endedAtMs.set(migration.containerId, migration.endedAtMs);
@@ -117,6 +130,7 @@ class Chooser {
     const { settings, slots, sources } = this.#inputs;
     const moves: BalanceMove[] = [];
     const remarks: string[] = [];
+    const stuck: string[] = [];
     // Take one move per source in turn, so that a single hot node does not use every slot.
     let open = sources.slice(0, Math.max(1, slots) * SOURCES_LOOKED_AT);
     while (open.length > 0 && moves.length < slots) {
@@ -128,85 +142,139 @@ class Chooser {
             remarks.push(`${source.node} is at its limit of concurrent moves`);
           continue;
         }
-        const found = this.#best(source.node, source.hotMs);
-        if (typeof found === "string") remarks.push(found);
-        else {
-          moves.push(this.#take(source.node, found));
+        const found = this.#best(source);
+        if (typeof found === "string") {
+          remarks.push(found);
+          stuck.push(source.node);
+        } else {
+          moves.push(found);
           next.push(source);
         }
       }
       open = next;
     }
     if (slots <= 0) remarks.push("the cluster is at its limit of concurrent moves");
-    return { moves, remarks };
+    return { moves, remarks, stuck };
   }
 
-  #take(from: string, option: Option): BalanceMove {
+  #take(option: Option, cause: string): BalanceMove {
     const { simulation, settings } = this.#inputs;
-    const { container, load, to } = option;
-    const source = simulation.of(from);
-    const forecast: BalanceForecast = {
-      fromLoad: source === undefined ? 0 : loadOf(source),
-      toLoad: loadOf(to),
-      cpuMillis: load.cpuMillis,
-      memoryBytes: Math.round(load.memoryBytes),
-      predictedGain: option.effect.gain,
-      blackoutMs: option.cost.blackoutMs,
-      totalMs: option.cost.totalMs,
-      sentBytes: Math.round(option.cost.sentBytes),
-      benefitCoreSeconds: option.benefitCoreSeconds,
-      costCoreSeconds: option.costCoreSeconds,
-    };
-    simulation.move(container, load, from, to.node);
-    this.#planned.add(to.node, container);
+    const { before, container, load } = option;
+    const [from, to] = [before.from.node, before.to.node];
+    const now = { from: simulation.of(from) ?? before.from, to: simulation.of(to) ?? before.to };
+    const forecast = forecastOf(option, cause, now);
+    simulation.move(container, load, from, to);
+    this.#planned.add(to, container);
     this.#chosen.add(container.id);
-    for (const node of [from, to.node]) this.#underWay.set(node, (this.#underWay.get(node) ?? 0) + 1);
-    return { container, from, to: to.node, blackoutBudgetMs: budgetOf(container, settings), forecast };
+    for (const node of [from, to]) this.#underWay.set(node, (this.#underWay.get(node) ?? 0) + 1);
+    return { container, from, to, blackoutBudgetMs: budgetOf(container, settings), forecast };
   }
 
-  /** The nodes with the least load that may take a container, coldest first. */
-  #targets(from: string): NodeLoad[] {
-    const { closed, cluster, settings, simulation } = this.#inputs;
-    const coldest: NodeLoad[] = [];
-    for (const load of simulation.loads) {
-      const last = coldest.at(-1);
-      if (coldest.length === TARGETS_LOOKED_AT && last !== undefined && strainOf(load) >= strainOf(last))
-        continue;
-      if (load.node === from || strainOf(load) >= this.#meanStrain) continue;
-      if (cluster.state.nodes[load.node]?.schedulable !== true || closed(load.node) !== undefined) continue;
-      if ((this.#underWay.get(load.node) ?? 0) >= settings.parallelPerNode) continue;
-      coldest.push(load);
-      coldest.sort((a, b) => strainOf(a) - strainOf(b) || (a.node < b.node ? -1 : 1));
-      if (coldest.length > TARGETS_LOOKED_AT) coldest.pop();
+  /** The nodes that may take a container, at the peak of their loads: the coldest, or for a rescue those with most memory. */
+  #targets(from: string, isRescue: boolean): NodeLoad[] {
+    const { closed, cluster, heat, settings, simulation, slots } = this.#inputs;
+    const isFree = (node: string): boolean => (this.#underWay.get(node) ?? 0) < settings.parallelPerNode;
+    // The sum puts a node that is idle before one that only has as much of its scarcest resource.
+    const rankOf = (load: NodeLoad): number =>
+      isRescue
+        ? load.comingBytes - Math.min(load.spareBytes, (1 - load.memory) * load.memoryBytes)
+        : strainOf(load) + load.cpu + load.disk;
+    let open = this.#open.get(isRescue);
+    if (open === undefined) {
+      const takes = (node: string): boolean =>
+        cluster.state.nodes[node]?.schedulable === true && closed(node) === undefined && isFree(node);
+      open = lowest(simulation.loads, TARGETS_LOOKED_AT + 2 * slots, rankOf, takes).map(({ node }) => node);
+      this.#open.set(isRescue, open);
     }
-    return coldest;
+    const loads = open.flatMap((node) => simulation.of(node) ?? []);
+    return lowest(loads, TARGETS_LOOKED_AT, rankOf, (node) => node !== from && isFree(node)).map(
+      (load) => heat?.peak(load) ?? load,
+    );
   }
 
-  /** Returns the most valuable move off the node, or why there is none. */
-  #best(from: string, hotMs: number): Option | string {
+  /** Returns the best move off the node, or why there is none. */
+  #best({ hotMs, isEndangered, node }: Source): BalanceMove | string {
+    const { heat, settings, simulation } = this.#inputs;
+    const load = simulation.of(node);
+    if (load === undefined) return `${node} does not report`;
+    const rescue = isEndangered ? this.#rescue(load) : undefined;
+    if (typeof rescue === "object") return rescue;
+    const from = heat?.lasting(load) ?? load;
+    if (waitingOf(from) < MIN_WAITING)
+      return rescue ?? `${node} is hot, but its containers do not wait, or only in bursts`;
+    const netOf = (option: Option): number =>
+      option.benefitCoreSeconds - settings.gainOverCost * option.costCoreSeconds;
+    const found = this.#search(
+      from,
+      hotMs,
+      false,
+      (options) => {
+        const useful = options.filter(({ isRoomy, relief }) => isRoomy && relief > 0);
+        const worthy = useful.filter((option) => netOf(option) > 0);
+        if (worthy.length > 0) return worthy;
+        return useful.length > 0 ? "not worth the cost of a move" : "would not improve the balance";
+      },
+      (options) => options.sort((a, b) => netOf(b) - netOf(a)),
+    );
+    return typeof found === "string"
+      ? (rescue ?? `${node} is hot, but ${found}`)
+      : this.#take(found, found.resource);
+  }
+
+  /** Returns the move that keeps the node from running out of memory, or why there is none yet. */
+  #rescue(from: NodeLoad): BalanceMove | string {
+    const { roundMs } = this.#inputs.settings;
+    const lastsMs = memoryLastsMs(from);
+    const danger = `${from.node} runs out of memory${lastsMs > 0 ? ` in ${formatSeconds(lastsMs)}` : ""}`;
+    const rank = (options: Option[]): Option[] => rankRescues(options, roundMs);
+    const found = this.#search(
+      from,
+      0,
+      true,
+      (options) => (rank(options).length > 0 ? options : "would not help"),
+      rank,
+    );
+    if (typeof found === "string") return `${danger}, but ${found}`;
+    return lastsMs > leadMsOf(found.cost, roundMs)
+      ? `${danger} if its containers go on growing`
+      : this.#take(found, OUT_OF_MEMORY);
+  }
+
+  /**
+   * Returns the first move off the node that nothing forbids, or why there is none.
+   * @param sift keeps the good moves of one container, or says why it has none
+   * @param rank sorts the moves of all containers, the best first
+   */
+  #search(
+    from: NodeLoad,
+    hotMs: number,
+    isRescue: boolean,
+    sift: (options: Option[]) => Option[] | string,
+    rank: (options: Option[]) => Option[],
+  ): Option | string {
     const { cluster, settings, simulation } = this.#inputs;
-    const source = simulation.of(from);
-    if (source === undefined) return `${from} does not report`;
-    const targets = this.#targets(from);
-    if (targets.length === 0) return `${from} is hot, but no other node can take containers now`;
+    const targets = this.#targets(from.node, isRescue);
+    if (targets.length === 0) return "no other node can take containers now";
     const tally = new Map<string, number>();
     const count = (why: string): void => void tally.set(why, (tally.get(why) ?? 0) + 1);
     const options: Option[] = [];
-    for (const id of cluster.index.onNode.get(from) ?? []) {
+    for (const id of [...(cluster.index.onNode.get(from.node) ?? [])].sort()) {
       const container = cluster.state.containers[id];
       if (container === undefined || this.#chosen.has(id)) continue;
-      const found = this.#optionsOf(container, source, targets, hotMs);
+      const candidate = this.#candidateOf(container, from.node, hotMs, isRescue);
+      if (typeof candidate === "string") {
+        count(candidate);
+        continue;
+      }
+      const left = isRescue ? new Set() : this.#leftLately(id);
+      const allowed = targets.filter((to) => !left.has(to.node));
+      const found = sift(optionsOf(candidate, from, allowed, simulation.means, settings.threshold));
       if (typeof found === "string") count(found);
       else options.push(...found);
     }
-    options.sort(
-      (a, b) =>
-        netOf(b, settings.gainOverCost) - netOf(a, settings.gainOverCost) ||
-        (a.container.id < b.container.id ? -1 : 1),
-    );
     const refused = new Set<string>();
-    for (const option of options) {
-      const why = this.#refusal(option);
+    for (const option of rank(options)) {
+      const why = this.#refusal(option, isRescue);
       if (why === undefined) return option;
       if (!refused.has(option.container.id)) count(why);
       refused.add(option.container.id);
@@ -215,60 +283,31 @@ class Chooser {
       .toSorted(([a, x], [b, y]) => y - x || (a < b ? -1 : 1))
       .map(([why, times]) => `${times} ${why}`);
     return reasons.length === 0
-      ? `${from} is hot, but has no containers to move`
-      : `${from} is hot, but none of its containers can move: ${reasons.join(", ")}`;
+      ? "has no containers to move"
+      : `none of its containers can move: ${reasons.join(", ")}`;
   }
 
-  #optionsOf(
-    container: Container,
-    source: NodeLoad,
-    targets: readonly NodeLoad[],
-    hotMs: number,
-  ): Option[] | string {
-    const { book, forecasts, nowMs, settings, simulation } = this.#inputs;
+  /** Returns what is known of the container, or why the balancer leaves it where it is. */
+  #candidateOf(container: Container, from: string, hotMs: number, isRescue: boolean): Candidate | string {
+    const { book, forecasts, nowMs, settings } = this.#inputs;
     const load = book.container(container.id);
     const policy = container.spec?.migration;
     if (container.migrationId !== "") return "already moving";
     if (container.removing || container.retiring) return "being removed";
     if (policy === MigrationPolicy.NEVER || policy === MigrationPolicy.COLD) return "never moved live";
-    if (load === undefined || load.watchedMs < settings.smoothingMs) return "not measured for long enough";
+    if (load === undefined || (load.watchedMs < settings.smoothingMs && !isRescue))
+      return "not measured for long enough";
     if (this.#restsUntilMs(container) > nowMs)
       return `moved (or tried) within the last ${formatSeconds(settings.coolDownMs)}`;
     const cost =
-      forecasts.of(container.id, source.node, nowMs)?.cost ??
-      this.#history.expect(container.id, load.memoryBytes);
+      forecasts.of(container.id, from, nowMs)?.cost ?? this.#history.expect(container.id, load.residentBytes);
     const budgetMs = budgetOf(container, settings);
     if (budgetMs > 0 && cost.blackoutMs > budgetMs) return "over the blackout budget";
     const stayMs = Math.min(
       Math.max(settings.expectedStayMs, hotMs),
       this.#history.stayMs(container.id) ?? Infinity,
     );
-    const options: Option[] = [];
-    const left = this.#leftLately(container.id);
-    let isUseful = false;
-    for (const to of targets) {
-      if (left.has(to.node)) continue;
-      const effect = simulation.effect(container, load, source, to);
-      if (!this.#isEven(effect, Math.hypot(source.noise, to.noise))) continue;
-      isUseful = true;
-      const benefitCoreSeconds = (effect.relief * stayMs) / 1_000;
-      const costCoreSeconds = coreSecondsOf(cost, load.cpuMillis, [strainOf(source), strainOf(to)]);
-      const option = { container, load, to, effect, cost, benefitCoreSeconds, costCoreSeconds };
-      if (netOf(option, settings.gainOverCost) > 0) options.push(option);
-    }
-    if (options.length > 0) return options;
-    return isUseful ? "not worth the cost of a move" : "would not improve the balance";
-  }
-
-  /** Whether the move helps by more than noise and does not make the target the next hot node. */
-  #isEven({ gain, gainIfOff, relief, to }: Effect, noise: number): boolean {
-    const { threshold } = this.#inputs.settings;
-    return (
-      relief > 0 &&
-      gain >= MIN_GAIN &&
-      gainIfOff(noise * NOISE_TIMES) > 0 &&
-      strainOf(to) <= this.#meanStrain + threshold * TARGET_PART
-    );
+    return { container, load, cost, stayMs };
   }
 
   #leftLately(containerId: string): ReadonlySet<string> {
@@ -306,14 +345,14 @@ class Chooser {
   }
 
   /** Why the placement filters refuse the move. They cost more than all earlier checks, so they come last. */
-  #refusal({ container, to }: Option): string | undefined {
+  #refusal({ before: { to }, container }: Option, isRescue: boolean): string | undefined {
     const { cluster, seen } = this.#inputs;
     if (movesAsGroup(cluster, container)) return "tied to others by a shared volume";
     if (isAsleep(container) || stayCheck(cluster, seen, container, false) !== undefined)
       return "not movable now";
     if (targetRefusals(cluster, seen, container, to.node).length > 0) return "refused by cooler nodes";
     const node = cluster.state.nodes[to.node];
-    if (this.#crowds(container, to.node)) return "would join others of its service";
+    if (!isRescue && this.#crowds(container, to.node)) return "would join others of its service";
     return node !== undefined && hasRoom(node, this.#planned.of(to.node), limitsOf(container))
       ? undefined
       : "without room on cooler nodes";

@@ -3,23 +3,34 @@
  * would take four times the memory. A container keeps its row number for as long as it is in the table.
  */
 
-const FIELDS = [
-  "cpuMillis",
-  "memoryBytes",
-  "recentCpuMillis",
-  "watchedMs",
-  "watchedHereMs",
-  /** CPU time counter at the last sample, in microseconds. NaN: the next sample only sets it. */
-  "baseUsec",
+/** The columns of the table. Most are fields of ContainerLoad, which explains them. */
+export const Field = {
+  cpuMillis: 0,
+  memoryBytes: 1,
+  recentCpuMillis: 2,
+  watchedMs: 3,
+  watchedHereMs: 4,
+  residentBytes: 5,
+  growthBytesPerSecond: 6,
+  comingBytes: 7,
+  cpuWait: 8,
+  diskWait: 9,
+  recentDiskWait: 10,
+  diskBytesPerSecond: 11,
+  /** The kernel's average of the I/O pressure at the last sample. */
+  baseDiskWait: 12,
+  /** Counter of read and written bytes at the last sample. */
+  baseDiskBytes: 13,
+  /** CPU time counter at the last sample, in microseconds. NaN: the next sample only sets the counters. */
+  baseUsec: 14,
   /** Number of the node on which the container is counted. */
-  "node",
+  node: 15,
   /** Time of the last sample by its host's clock. NaN: not sampled yet. */
-  "clockMs",
-] as const;
-export type Field = (typeof FIELDS)[number];
+  clockMs: 16,
+} as const;
+export type Field = (typeof Field)[keyof typeof Field];
 
-const OFFSET = Object.fromEntries(FIELDS.map((field, at) => [field, at])) as Record<Field, number>;
-const WIDTH = FIELDS.length;
+const WIDTH = Object.keys(Field).length;
 /** Rows are allocated in chunks of 2^10, because a single array would have to be copied to grow. */
 const CHUNK_BITS = 10;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
@@ -42,13 +53,20 @@ export class LoadTable {
     const row = this.#free.pop() ?? this.#ids.length;
     this.#rows.set(id, row);
     this.#ids[row] = id;
-    const chunk = (this.#chunks[row >>> CHUNK_BITS] ??= new Float64Array(WIDTH << CHUNK_BITS));
-    const from = (row & CHUNK_MASK) * WIDTH;
-    chunk.fill(0, from, from + WIDTH);
-    this.set(row, "baseUsec", Number.NaN);
-    this.set(row, "clockMs", Number.NaN);
-    this.set(row, "node", node);
+    this.#chunks[row >>> CHUNK_BITS] ??= new Float64Array(WIDTH << CHUNK_BITS);
+    this.set(row, Field.node, node);
+    this.reset(row);
     return row;
+  }
+
+  /** Forgets all figures of the row but its node. */
+  reset(row: number): void {
+    const node = this.get(row, Field.node);
+    const from = (row & CHUNK_MASK) * WIDTH;
+    this.#chunks[row >>> CHUNK_BITS]?.fill(0, from, from + WIDTH);
+    this.set(row, Field.baseUsec, Number.NaN);
+    this.set(row, Field.clockMs, Number.NaN);
+    this.set(row, Field.node, node);
   }
 
   remove(row: number): void {
@@ -58,10 +76,10 @@ export class LoadTable {
   }
 
   get(row: number, field: Field): number {
-    return this.#chunks[row >>> CHUNK_BITS]?.[(row & CHUNK_MASK) * WIDTH + OFFSET[field]] ?? 0;
+    return this.#chunks[row >>> CHUNK_BITS]?.[(row & CHUNK_MASK) * WIDTH + field] ?? 0;
   }
   set(row: number, field: Field, value: number): void {
     const chunk = this.#chunks[row >>> CHUNK_BITS];
-    if (chunk !== undefined) chunk[(row & CHUNK_MASK) * WIDTH + OFFSET[field]] = value;
+    if (chunk !== undefined) chunk[(row & CHUNK_MASK) * WIDTH + field] = value;
   }
 }

@@ -7,11 +7,11 @@
 
 import type { Load, ObservedAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
-import { isOver } from "../../model/allocation-state.ts";
 import { balanceSettingsOf } from "../../resources/balancing/commands.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import type { News } from "../node-seen.ts";
-import { LoadTable, type Field } from "./load-table.ts";
+import { Field, LoadTable } from "./load-table.ts";
+import { measured, shareOf, smooth, waitedSince, weightOf, type SampleOptions } from "./smooth.ts";
 
 const SAMPLES_PER_HALF_LIFE = 6;
 const MIN_SPACING_MS = 200;
@@ -30,27 +30,41 @@ export interface Pressure {
   readonly io: number;
 }
 
-export interface ContainerLoad {
-  readonly node: string;
+/** Figures that a container has, and a node as the sum of its containers'. */
+interface Use {
   /** Smoothed, like the memory. */
   readonly cpuMillis: number;
   readonly memoryBytes: number;
   /** CPU use between the last two samples. */
   readonly recentCpuMillis: number;
+  /** Memory without cached files at the last sample, and how fast it has grown lately. */
+  readonly residentBytes: number;
+  readonly growthBytesPerSecond: number;
+  /** What that growth will add within OUTLOOK_MS, as far as the container's own limit allows. */
+  readonly comingBytes: number;
+  /** Share of the time in which the container waits for a disk: smoothed, and between the last two samples. */
+  readonly diskWait: number;
+  readonly recentDiskWait: number;
+  /** Smoothed rate of reading and writing. */
+  readonly diskBytesPerSecond: number;
+}
+
+export interface ContainerLoad extends Use {
+  readonly node: string;
+  /** Share of the last ten seconds in which the container has waited for a CPU. */
+  readonly cpuWait: number;
   /** How long the container's CPU use has been watched; 0 when only its memory is known. */
   readonly watchedMs: number;
   /** How long it has been watched on its present node. */
   readonly watchedHereMs: number;
 }
 
-export interface NodeUsage {
-  /** Sum of the containers' smoothed figures, as for memory. */
-  readonly cpuMillis: number;
-  readonly memoryBytes: number;
-  readonly recentCpuMillis: number;
-  /** Likely error of the smoothed CPU use, estimated from how much the samples differ from it. */
-  readonly noiseMillis: number;
+export interface NodeUsage extends Use {
   readonly pressure: Pressure | undefined;
+  /** CPU pressure between the last two samples. */
+  readonly recentCpuPressure: number;
+  /** Resident memory of all containers at which the kernel kills a process; Infinity if the agent does not say. */
+  readonly memoryRoomBytes: number;
   /** When the node was last sampled. */
   readonly atMs: number;
   readonly watchedMs: number;
@@ -60,9 +74,16 @@ class NodeEntry implements NodeUsage {
   cpuMillis = 0;
   memoryBytes = 0;
   recentCpuMillis = 0;
-  noiseMillis = 0;
-  /** Smoothed deviation of a single sample from the mean. */
-  deviationMillis = 0;
+  residentBytes = 0;
+  growthBytesPerSecond = 0;
+  comingBytes = 0;
+  diskWait = 0;
+  recentDiskWait = 0;
+  diskBytesPerSecond = 0;
+  memoryRoomBytes = Infinity;
+  recentCpuPressure = 0;
+  /** The kernel's average of the CPU pressure at the last sample. */
+  baseCpuPressure = 0;
   pressure: Pressure | undefined;
   atMs: number;
   clockMs: number;
@@ -83,16 +104,6 @@ class NodeEntry implements NodeUsage {
   }
 }
 
-const measured = (value: number): number => (Number.isFinite(value) && value > 0 ? value : 0);
-
-/**
- * Weight of a new sample. Halves the weight of the past with each half-life, and gives a plain mean while
- * little is known.
- * @param share weight that the half-life alone gives to the elapsed time
- */
-const weightOf = (share: number, elapsedMs: number, watchedMs: number): number =>
-  Math.max(share, elapsedMs / (watchedMs + elapsedMs));
-
 /** The load of a node and of some of its containers, as one report contains it. */
 export interface LoadNews extends News {
   readonly info: Pick<NodeInfo, "cpuMillis"> | undefined;
@@ -111,15 +122,22 @@ export class LoadBook {
     if (row === undefined) return undefined;
     return {
       node: this.#nodeOf(row)?.name ?? "",
-      cpuMillis: table.get(row, "cpuMillis"),
-      memoryBytes: table.get(row, "memoryBytes"),
-      recentCpuMillis: table.get(row, "recentCpuMillis"),
-      watchedMs: table.get(row, "watchedMs"),
-      watchedHereMs: table.get(row, "watchedHereMs"),
+      cpuMillis: table.get(row, Field.cpuMillis),
+      memoryBytes: table.get(row, Field.memoryBytes),
+      recentCpuMillis: table.get(row, Field.recentCpuMillis),
+      residentBytes: table.get(row, Field.residentBytes),
+      growthBytesPerSecond: table.get(row, Field.growthBytesPerSecond),
+      comingBytes: table.get(row, Field.comingBytes),
+      cpuWait: table.get(row, Field.cpuWait),
+      diskWait: table.get(row, Field.diskWait),
+      recentDiskWait: table.get(row, Field.recentDiskWait),
+      diskBytesPerSecond: table.get(row, Field.diskBytesPerSecond),
+      watchedMs: table.get(row, Field.watchedMs),
+      watchedHereMs: table.get(row, Field.watchedHereMs),
     };
   }
   #nodeOf(row: number): NodeEntry | undefined {
-    return this.#byNumber[this.#table.get(row, "node")];
+    return this.#byNumber[this.#table.get(row, Field.node)];
   }
   node(name: string): NodeUsage | undefined {
     return this.#nodes.get(name);
@@ -144,6 +162,7 @@ export class LoadBook {
       this.#byNumber.push(entry);
     }
     entry.spacingMs = Math.min(MAX_SPACING_MS, Math.max(MIN_SPACING_MS, smoothingMs / SAMPLES_PER_HALF_LIFE));
+    entry.memoryRoomBytes = load?.memoryRoomBytes ?? Infinity;
     const options: SampleOptions = {
       clockMs,
       spacingMs: entry.spacingMs,
@@ -174,7 +193,7 @@ export class LoadBook {
     this.#settle(row, entry);
     entry.containers.add(row);
     addTo(entry, table, row, -1);
-    smooth(table, row, observed, options, isMoving(cluster, containerId));
+    smooth(cluster, table, row, observed, options);
     addTo(entry, table, row, 1);
   }
 
@@ -205,16 +224,13 @@ export class LoadBook {
     if (elapsedMs === 0) return;
     entry.samples += 1;
     if (entry.samples % SAMPLES_PER_COUNT === 0) recount(entry, this.#table);
-    const weight = weightOf(shareOf(elapsedMs, options.halfLifeMs), elapsedMs, entry.watchedMs - elapsedMs);
-    const off = Math.abs(entry.recentCpuMillis - entry.cpuMillis);
-    entry.deviationMillis += weight * (off - entry.deviationMillis);
-    // The standard error of an exponentially weighted mean of independent samples.
-    entry.noiseMillis = entry.deviationMillis * Math.sqrt(weight / (2 - weight));
   }
 
   #smoothPressure(entry: NodeEntry, load: Load | undefined, elapsedMs: number, halfLifeMs: number): void {
     const now = pressureOf(load);
     const before = entry.pressure;
+    entry.recentCpuPressure = waitedSince(entry.baseCpuPressure, now?.cpu ?? 0, elapsedMs);
+    entry.baseCpuPressure = now?.cpu ?? 0;
     if (now === undefined || before === undefined) {
       entry.pressure = now;
       return;
@@ -231,17 +247,18 @@ export class LoadBook {
     if (row !== undefined && there !== undefined) this.#settle(row, there);
   }
 
-  /** Counts the container on that node. Its counters start again there, but its known load is kept. */
+  /** Counts the container on that node. Its counters start again there, and its waiting is left behind. */
   #settle(row: number, there: NodeEntry): void {
     const table = this.#table;
     const before = this.#nodeOf(row);
     if (before === there) return;
     if (before !== undefined) count(before, table, row, -1);
+    for (const field of [Field.cpuWait, Field.diskWait, Field.recentDiskWait]) table.set(row, field, 0);
     count(there, table, row, 1);
-    table.set(row, "node", there.number);
-    table.set(row, "baseUsec", Number.NaN);
-    table.set(row, "clockMs", Number.NaN);
-    table.set(row, "watchedHereMs", 0);
+    table.set(row, Field.node, there.number);
+    table.set(row, Field.baseUsec, Number.NaN);
+    table.set(row, Field.clockMs, Number.NaN);
+    table.set(row, Field.watchedHereMs, 0);
   }
 
   /** Drops nodes that were removed from the cluster. */
@@ -255,80 +272,41 @@ export class LoadBook {
   }
 }
 
-const SUMMED = ["cpuMillis", "memoryBytes", "recentCpuMillis"] as const;
+const SUMMED = [
+  "cpuMillis",
+  "memoryBytes",
+  "recentCpuMillis",
+  "residentBytes",
+  "growthBytesPerSecond",
+  "comingBytes",
+  "diskWait",
+  "recentDiskWait",
+  "diskBytesPerSecond",
+] as const satisfies (keyof Use)[];
+
+/** This runs twice for each sample, and a loop over SUMMED would take several times as long. */
 const addTo = (node: NodeEntry, table: LoadTable, row: number, sign: 1 | -1): void => {
-  for (const field of SUMMED) node[field] += sign * table.get(row, field);
+  node.cpuMillis += sign * table.get(row, Field.cpuMillis);
+  node.memoryBytes += sign * table.get(row, Field.memoryBytes);
+  node.recentCpuMillis += sign * table.get(row, Field.recentCpuMillis);
+  node.residentBytes += sign * table.get(row, Field.residentBytes);
+  node.growthBytesPerSecond += sign * table.get(row, Field.growthBytesPerSecond);
+  node.comingBytes += sign * table.get(row, Field.comingBytes);
+  node.diskWait += sign * table.get(row, Field.diskWait);
+  node.recentDiskWait += sign * table.get(row, Field.recentDiskWait);
+  node.diskBytesPerSecond += sign * table.get(row, Field.diskBytesPerSecond);
 };
 const count = (node: NodeEntry, table: LoadTable, row: number, sign: 1 | -1): void => {
   if (sign === 1) node.containers.add(row);
   else if (!node.containers.delete(row)) return;
   addTo(node, table, row, sign);
-  for (const field of SUMMED) node[field] = Math.max(0, node[field]);
+  for (const field of SUMMED) if (field !== "growthBytesPerSecond") node[field] = Math.max(0, node[field]);
 };
-
-/**
- * Whether the container is being moved. It is then frozen or slowed down for moments that say nothing about
- * its load.
- */
-const isMoving = ({ index, state }: Cluster, containerId: string): boolean =>
-  index.moving.size > 0 && state.containers[containerId]?.migrationId !== "";
-
-interface SampleOptions {
-  /** When the sample was measured, by the host's clock. */
-  readonly clockMs: number;
-  readonly spacingMs: number;
-  readonly halfLifeMs: number;
-  readonly mostMillis: number;
-}
-
-/** Weight that the half-life gives to the elapsed time. */
-const shareOf = (elapsedMs: number, halfLifeMs: number): number => 1 - 2 ** (-elapsedMs / halfLifeMs);
 
 /** Adds the sums up again, because sums that are adjusted very often drift. */
 const recount = (entry: NodeEntry, table: LoadTable): void => {
-  entry.cpuMillis = entry.memoryBytes = entry.recentCpuMillis = 0;
+  for (const field of SUMMED) entry[field] = 0;
   for (const row of entry.containers) addTo(entry, table, row, 1);
-};
-
-const SMOOTHED = ["cpuMillis", "memoryBytes", "recentCpuMillis", "watchedMs", "watchedHereMs"] as const;
-
-const smooth = (
-  table: LoadTable,
-  row: number,
-  observed: ObservedAllocation,
-  options: SampleOptions,
-  isMoving: boolean,
-): void => {
-  if (isOver(observed.state)) {
-    for (const field of SMOOTHED) table.set(row, field, 0);
-    for (const field of ["baseUsec", "clockMs"] as const) table.set(row, field, Number.NaN);
-    return;
-  }
-  const lastMs = table.get(row, "clockMs");
-  const sinceMs = Number.isNaN(lastMs) ? 0 : options.clockMs - lastMs;
-  if (!Number.isNaN(lastMs) && sinceMs >= 0 && sinceMs < options.spacingMs) return;
-  table.set(row, "clockMs", options.clockMs);
-  // Time went backwards: the host was restarted, and its counters with it.
-  const elapsedMs = Math.max(0, sinceMs);
-  const share = shareOf(elapsedMs, options.halfLifeMs);
-  const usec = measured(observed.cpuUsageUsec);
-  const memory = measured(observed.memoryBytes);
-  const base = table.get(row, "baseUsec");
-  table.set(row, "baseUsec", usec);
-  const watchedMs = table.get(row, "watchedMs");
-  const mix = (field: Field, value: number): void => {
-    const before = table.get(row, field);
-    table.set(row, field, before + weightOf(share, elapsedMs, watchedMs) * (value - before));
-  };
-  if (table.get(row, "memoryBytes") === 0 || elapsedMs === 0) table.set(row, "memoryBytes", memory);
-  else mix("memoryBytes", memory);
-  // A counter that has fallen was reset.
-  if (Number.isNaN(base) || usec < base || elapsedMs === 0 || isMoving) return;
-  const rate = Math.min((usec - base) / elapsedMs, options.mostMillis);
-  table.set(row, "recentCpuMillis", rate);
-  mix("cpuMillis", rate);
-  table.set(row, "watchedMs", watchedMs + elapsedMs);
-  table.set(row, "watchedHereMs", table.get(row, "watchedHereMs") + elapsedMs);
 };
 
 /** Converts the PSI averages that the agent reports, in percent of the last ten seconds, to shares. */
@@ -342,35 +320,3 @@ const pressureOf = (load: Load | undefined): Pressure | undefined => {
     io: share(pressure.ioSome),
   };
 };
-
-export interface NodeLoad {
-  readonly node: string;
-  readonly cores: number;
-  readonly memoryBytes: number;
-  /** Share of the node's CPU and memory that is used. */
-  readonly cpu: number;
-  readonly memory: number;
-  /** Likely error of `cpu`. */
-  readonly noise: number;
-  readonly pressure: Pressure | undefined;
-}
-
-export const nodeLoadOf = (info: NodeInfo, usage: NodeUsage): NodeLoad => ({
-  node: info.name,
-  cores: info.cpuMillis / 1_000,
-  memoryBytes: info.memoryBytes,
-  cpu: usage.cpuMillis / Math.max(1, info.cpuMillis),
-  memory: usage.memoryBytes / Math.max(1, info.memoryBytes),
-  noise: usage.noiseMillis / Math.max(1, info.cpuMillis),
-  pressure: usage.pressure,
-});
-
-/** Load of a node: the used share of CPU or memory, whichever is larger. */
-export const loadOf = ({ cpu, memory }: Pick<NodeLoad, "cpu" | "memory">): number => Math.max(cpu, memory);
-
-/**
- * Load weighted with pressure. A full node's use cannot show how much its containers lack, but its pressure
- * does.
- */
-export const strainOf = ({ cpu, memory, pressure }: Pick<NodeLoad, "cpu" | "memory" | "pressure">): number =>
-  Math.max(cpu * (1 + (pressure?.cpu ?? 0)), memory * (1 + (pressure?.memory ?? 0)));

@@ -1,10 +1,12 @@
 /** Measures what balancing moves have gained, compared with the prediction. Pure functions. */
 
 import { AllocationState, MigrationState, type Migration } from "../../../proto/gen/godwit/v1/log.ts";
-import type { BalanceOutcome, BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { BalanceForecast, BalanceOutcome, BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../../state/cluster.ts";
-import { nodeLoadOf, type ContainerLoad, type LoadBook, type NodeLoad } from "./load.ts";
-import { gapOf, shifted } from "./simulate.ts";
+import type { ContainerLoad, LoadBook } from "./load.ts";
+import { loadOf, nodeLoadOf, shifted, useOf, type NodeLoad } from "./node-load.ts";
+import { OUT_OF_MEMORY } from "./rescue.ts";
+import type { Pair } from "./waiting.ts";
 
 /** A prediction is missed when less than this part of it comes true, apart from noise. */
 const MISSED_PART = 0.5;
@@ -66,22 +68,50 @@ const outcomeOf = (
   }
   const [source, target] = [from, to].map((name) => loadNow(cluster, book, name));
   if (source === undefined || target === undefined || moved === undefined) return undefined;
-  const actualGain = gainOf(source, target, moved);
+  const [fromWait = 0, toWait = 0] = [from, to].map((name) => book.node(name)?.recentDiskWait);
+  const actualGain =
+    balance.cause === "disk"
+      ? diskGainOf(balance, fromWait, toWait)
+      : gainOf(balance.cause, { from: source, to: target }, moved);
   return {
     measuredAtMs: nowMs,
     actualGain,
-    missed: actualGain < balance.predictedGain * MISSED_PART - NOISE,
+    // A rescue is made for its source's memory, wherever the loads end up.
+    missed:
+      balance.cause !== OUT_OF_MEMORY &&
+      actualGain < balance.predictedGain - Math.abs(balance.predictedGain) * MISSED_PART - NOISE,
     remark: "",
   };
 };
+
+/** Returns the load that a move with this cause is about. Moves of earlier versions have no cause. */
+export const loadFor = (cause: string | undefined, load: NodeLoad): number => {
+  if (cause === "cpu" || cause === "disk") return load[cause];
+  return cause === undefined ? loadOf(load) : load.memory;
+};
+
+export const gapOf = (cause: string | undefined, { from, to }: Pair): number =>
+  Math.abs(loadFor(cause, from) - loadFor(cause, to));
 
 /**
  * How much closer the two loads are than they would be if the container were still on its source. Other
  * containers that have started, ended or moved there meanwhile thus do not count as a gain or a loss of this
  * move.
  */
-const gainOf = (source: NodeLoad, target: NodeLoad, moved: ContainerLoad): number =>
-  gapOf(shifted(source, moved, 1), shifted(target, moved, -1)) - gapOf(source, target);
+const gainOf = (cause: string | undefined, { from, to }: Pair, moved: ContainerLoad): number => {
+  const use = useOf(moved, to);
+  return gapOf(cause, { from: shifted(from, use, 1), to: shifted(to, use, -1) }) - gapOf(cause, { from, to });
+};
+
+/**
+ * How much waiting for disks has ended. If the container waited behind others, its waiting does not show up on the
+ * target. If others waited behind it, the two nodes together wait less.
+ */
+const diskGainOf = (
+  { fromLoad, predictedGain, toLoad }: BalanceForecast,
+  fromWait: number,
+  toWait: number,
+): number => Math.max(predictedGain - Math.max(0, toWait - toLoad), fromLoad + toLoad - fromWait - toWait);
 
 export const measureMoves = (
   cluster: Cluster,

@@ -7,9 +7,9 @@ import { event, type Events } from "../event.ts";
 const SUBJECT = "balancer";
 const policyName = (policy: string): string => policy.replace(/^BALANCE_POLICY_/, "").toLowerCase();
 
-/** Example: "n1 87% → n2 12%, gains 40 points; blackout 120 ms" */
+/** Example: "cpu n1 87% → n2 12%, gains 40 points, blackout about 120 ms" */
 export const forecastText = (from: string, to: string, forecast: BalanceForecast): string =>
-  `${from} ${formatPercent(forecast.fromLoad)} → ${to} ${formatPercent(forecast.toLoad)}, gains ${formatPoints(forecast.predictedGain)}, blackout about ${Math.round(forecast.blackoutMs)} ms`;
+  `${forecast.cause === undefined ? "" : `${forecast.cause} `}${from} ${formatPercent(forecast.fromLoad)} → ${to} ${formatPercent(forecast.toLoad)}, gains ${formatPoints(forecast.predictedGain)}, blackout about ${Math.round(forecast.blackoutMs)} ms`;
 
 export const events: Events = {
   balanceSet: ({ settings }) => event("balance.set", SUBJECT, `policy ${policyName(settings?.policy ?? "")}`),

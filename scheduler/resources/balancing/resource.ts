@@ -8,8 +8,9 @@ import type { BalanceSettings, BalanceAdvice, MigrationForecast } from "../../..
 import { balanceFault, mergedSettings } from "../../model/balance-settings.ts";
 import { checkedForecast } from "../../model/forecast-check.ts";
 import { adviceOf, frozenBecause } from "../../plan/balance/balancer.ts";
-import { type ContainerLoad, type NodeUsage, nodeLoadOf, strainOf } from "../../plan/balance/load.ts";
+import type { ContainerLoad, NodeUsage } from "../../plan/balance/load.ts";
 import { missesInARow, settlingNodes } from "../../plan/balance/measure.ts";
+import { nodeLoadOf, strainOf } from "../../plan/balance/node-load.ts";
 import { exclusionOf } from "../../plan/balance/simulate.ts";
 import { command } from "../../plan/command.ts";
 import { observedOn } from "../../plan/observed-cluster.ts";
@@ -118,7 +119,7 @@ export class BalanceOperations extends Operations {
       memory: load?.memory ?? 0,
       ...(load?.pressure === undefined
         ? {}
-        : { cpuPressure: load.pressure.cpu, memoryPressure: load.pressure.memory }),
+        : { cpuPressure: load.pressure.cpu, memoryPressure: load.pressure.memory, diskWaiting: load.disk }),
       hotRounds: balancer?.hot.get(name)?.rounds ?? 0,
       remark:
         exclusionOf(node) ??

@@ -37,6 +37,7 @@ export const forecastDocument = (forecast: BalanceForecast | undefined): Record<
   sentBytes: forecast?.sentBytes ?? 0,
   benefitCoreSeconds: Number((forecast?.benefitCoreSeconds ?? 0).toFixed(2)),
   costCoreSeconds: Number((forecast?.costCoreSeconds ?? 0).toFixed(2)),
+  cause: forecast?.cause ?? null,
 });
 
 export const outcomeDocument = (outcome: BalanceOutcome | undefined): Record<string, unknown> | null =>
@@ -63,7 +64,9 @@ export const balanceDocument = (
  */
 export function gainWords({ balance, balanceOutcome, from, to }: MigrationInfo): string | undefined {
   if (balance === undefined) return undefined;
-  const expected = `expected to bring the loads of ${from} (${percent(balance.fromLoad)}) and ${to} (${percent(balance.toLoad)}) ${points(balance.predictedGain)} closer`;
+  if (balance.cause === "out-of-memory") return `${from} was about to run out of memory`;
+  const loads = balance.cause === undefined ? "loads" : `${balance.cause} loads`;
+  const expected = `expected to bring the ${loads} of ${from} (${percent(balance.fromLoad)}) and ${to} (${percent(balance.toLoad)}) ${points(balance.predictedGain)} closer`;
   if (balanceOutcome === undefined) return `${expected}; not measured yet`;
   if (balanceOutcome.remark !== "") return `${expected}; ${balanceOutcome.remark}`;
   return `${expected}; it gained ${points(balanceOutcome.actualGain)}${balanceOutcome.missed ? " (missed)" : ""}`;
@@ -115,6 +118,7 @@ export function balanceStatusDocument(report: BalanceReport): Record<string, unk
       memory: share(node.memory),
       cpuPressure: node.cpuPressure === undefined ? null : share(node.cpuPressure),
       memoryPressure: node.memoryPressure === undefined ? null : share(node.memoryPressure),
+      diskWaiting: node.diskWaiting === undefined ? null : share(node.diskWaiting),
       hotRounds: node.hotRounds,
       remark: textOrNull(node.remark),
     })),
@@ -164,6 +168,7 @@ export const BALANCE_NODE_COLUMNS: readonly Column<BalanceNode>[] = [
   },
   { title: "HOT FOR", cell: ({ hotRounds }) => (hotRounds === 0 ? "-" : `${hotRounds} rounds`), right: true },
   { title: "REMARK", cell: ({ remark }) => remark || "-" },
+  { title: "DISK WAITING", cell: ({ diskWaiting }) => pressure(diskWaiting), right: true },
 ];
 
 export const ADVICE_COLUMNS: readonly Column<BalanceAdvice>[] = [
@@ -180,6 +185,7 @@ export const ADVICE_COLUMNS: readonly Column<BalanceAdvice>[] = [
       `${(forecast?.benefitCoreSeconds ?? 0).toFixed(1)} for ${(forecast?.costCoreSeconds ?? 0).toFixed(1)} core-s`,
     right: true,
   },
+  { title: "CAUSE", cell: ({ forecast }) => forecast?.cause ?? "-" },
 ];
 
 export const balanceMoveColumns = (nowMs: number): Column<MigrationInfo>[] => [
@@ -207,4 +213,5 @@ export const balanceMoveColumns = (nowMs: number): Column<MigrationInfo>[] => [
     cell: ({ balanceOutcome, error }) =>
       error || (balanceOutcome?.remark ?? "") || (balanceOutcome?.missed === true ? "missed" : "-"),
   },
+  { title: "CAUSE", cell: ({ balance }) => balance?.cause ?? "-" },
 ];

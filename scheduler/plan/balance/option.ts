@@ -1,0 +1,123 @@
+/** Weighs one move: a container, from its node to another. Pure functions. */
+
+import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
+import type { BalanceForecast } from "../../../proto/gen/godwit/v1/spec.ts";
+import { coreSecondsOf, type MoveCost } from "./cost.ts";
+import type { ContainerLoad } from "./load.ts";
+import { gapOf, loadFor } from "./measure.ts";
+import {
+  RESOURCES,
+  shifted,
+  strainIn,
+  strainOf,
+  useOf,
+  weightOf,
+  type NodeLoad,
+  type Resource,
+} from "./node-load.ts";
+import { hasSafeMemory } from "./rescue.ts";
+import { reliefOf, type Pair } from "./waiting.ts";
+
+/** A target may be filled to these loads whatever the mean is, because hardly anybody waits below them. */
+const EASY: Readonly<Record<Resource, number>> = { cpu: 0.7, memory: 0.85, disk: 0.5 };
+/** Beyond that, a target may be this far above the mean, as a part of the threshold: it must not become hot itself. */
+const TARGET_PART = 0.75;
+/** With fewer busy cores, or less waiting for its disk, nobody on a node would notice a busy newcomer. */
+const IDLE = 0.003;
+
+export interface Candidate {
+  readonly container: Container;
+  readonly load: ContainerLoad;
+  readonly cost: MoveCost;
+  /** How long the container is expected to stay on its target. */
+  readonly stayMs: number;
+}
+
+export interface Option extends Omit<Candidate, "stayMs"> {
+  readonly before: Pair;
+  readonly after: Pair;
+  /** Waiting that the move saves, in seconds per second, and the resource for which it saves most. */
+  readonly relief: number;
+  readonly resource: Resource;
+  readonly diskRelief: number;
+  /** Whether the target can take the container without becoming the next node where containers wait. */
+  readonly isRoomy: boolean;
+  readonly benefitCoreSeconds: number;
+  readonly costCoreSeconds: number;
+}
+
+/**
+ * Returns the container's move to each of the targets.
+ * @param means the cluster's mean strains
+ */
+export const optionsOf = (
+  candidate: Candidate,
+  from: NodeLoad,
+  targets: readonly NodeLoad[],
+  means: Readonly<Record<Resource, number>>,
+  threshold: number,
+): Option[] => {
+  const relieved = shifted(from, useOf(candidate.load, from), -1);
+  const weight = weightOf(candidate.container, candidate.load, from);
+  const most = (resource: Resource): number =>
+    Math.min(1, Math.max(EASY[resource], means[resource] + threshold * TARGET_PART));
+  const limits = { cpu: most("cpu"), memory: most("memory"), disk: most("disk") };
+  return targets.map((to) =>
+    optionOf(candidate, { from, to }, { from: relieved, to: shifted(to, weight, 1) }, limits),
+  );
+};
+
+/** @param limits the strains up to which the target may be filled */
+const optionOf = (
+  { container, cost, load, stayMs }: Candidate,
+  before: Pair,
+  after: Pair,
+  limits: Readonly<Record<Resource, number>>,
+): Option => {
+  const { from, to } = before;
+  const reliefs = reliefOf(load, before, after);
+  const relief = reliefs.cpu + reliefs.memory + reliefs.disk;
+  const fits = (resource: Resource): boolean => strainIn(resource, after.to) <= limits[resource];
+  return {
+    container,
+    load,
+    cost,
+    before,
+    after,
+    relief,
+    resource: RESOURCES.reduce((most, one) => (reliefs[one] > reliefs[most] ? one : most)),
+    diskRelief: reliefs.disk,
+    // A container that takes all the CPU or disk time there is can only go where nobody else needs it.
+    isRoomy:
+      (fits("cpu") || to.cpu * to.cores < IDLE) &&
+      (fits("disk") || to.disk < IDLE || load.diskWait < IDLE) &&
+      fits("memory") &&
+      hasSafeMemory(after.to),
+    benefitCoreSeconds: (relief * stayMs) / 1_000,
+    costCoreSeconds: coreSecondsOf(cost, load.cpuMillis, [strainOf(from), strainOf(to)]),
+  };
+};
+
+/**
+ * Returns what the log records of a move. Its gain is computed from use and not from demand, because only use can be
+ * measured afterwards.
+ * @param now the smoothed loads, with which the result will be compared
+ */
+export const forecastOf = (option: Option, cause: string, now: Pair): BalanceForecast => {
+  const { cost, load } = option;
+  const use = useOf(load, now.from);
+  const after = { from: shifted(now.from, use, -1), to: shifted(now.to, use, 1) };
+  return {
+    cause,
+    fromLoad: loadFor(cause, now.from),
+    toLoad: loadFor(cause, now.to),
+    cpuMillis: load.cpuMillis,
+    memoryBytes: Math.round(load.memoryBytes),
+    predictedGain: cause === "disk" ? option.diskRelief : gapOf(cause, now) - gapOf(cause, after),
+    blackoutMs: cost.blackoutMs,
+    totalMs: cost.totalMs,
+    sentBytes: Math.round(cost.sentBytes),
+    benefitCoreSeconds: option.benefitCoreSeconds,
+    costCoreSeconds: option.costCoreSeconds,
+  };
+};
