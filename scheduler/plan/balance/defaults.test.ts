@@ -43,13 +43,10 @@ describe.each([
   });
 
   test("is moved itself if a node is empty", () => {
-    const world = nine();
+    const world = nine({ ...SERVER, cpuMillis: 100 });
     world.drive.must(command("nodeJoined", { info: sampleNode("n4"), incarnation: "i-n4" }));
-    world.drive.must(command("nodeSchedulableSet", { node: "n4", schedulable: false }));
     world.add("hog", "n1", hog(ONSET_MS));
-    world.go(ONSET_MS / 1_000);
-    world.drive.must(command("nodeSchedulableSet", { node: "n4", schedulable: true }));
-    world.go(55);
+    world.go(ONSET_MS / 1_000 + 55);
     expect(world.moves).toMatchObject([{ container: "hog", to: "n4" }]);
   });
 });

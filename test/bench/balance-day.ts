@@ -1,0 +1,45 @@
+/**
+ * Simulates a large cluster through a day and a night, with the real balancer, its defaults and the real state machine.
+ * Prints how long tasks wait for a CPU: without balancing, with it, and at least. The figures do not depend on the machine.
+ *
+ *   npm run bench:balance:day -- [--hosts 1000] [--hours 24] [--seed 1]
+ */
+
+import { parseArgs } from "node:util";
+
+import Table from "cli-table3";
+
+import { parseCount } from "../../services/cli/quantity.ts";
+import { Day } from "./balance/day.ts";
+
+const { values } = parseArgs({
+  options: {
+    hosts: { type: "string", default: "1000" },
+    hours: { type: "string", default: "24" },
+    seed: { type: "string", default: "1" },
+  },
+});
+const hours = parseCount(values.hours, "number of hours", 1);
+const day = new Day(parseCount(values.hosts, "number of hosts", 2), parseCount(values.seed, "seed"));
+
+const head = ["until", "CPU wanted", "waiting: no balancing", "balancer", "lower bound", "moves"];
+const table = new Table({ head, style: { head: [], border: [], compact: true } });
+const all = { wanted: 0, unbalanced: 0, balanced: 0, least: 0, moves: 0, capacity: 0 };
+const rowOf = (
+  what: string,
+  { balanced, capacity, least, moves, unbalanced, wanted }: typeof all,
+): string[] => [
+  what,
+  `${((100 * wanted) / capacity).toFixed(0)} %`,
+  ...[unbalanced, balanced, least].map((waited) => `${((100 * waited) / wanted).toFixed(2)} %`),
+  String(moves),
+];
+for (let hour = 0; hour < hours; hour += 3) {
+  const sums = day.pass(Math.min(3, hours - hour) * 3_600_000);
+  for (const key of Object.keys(all) as (keyof typeof all)[]) all[key] += sums[key];
+  table.push(rowOf(`${Math.min(hours, hour + 3)}:00`, sums));
+}
+table.push(rowOf("all", all));
+console.log(
+  `${table.toString()}\nWaiting is in percent of the CPU time that containers want. ${day.verdict()}`,
+);

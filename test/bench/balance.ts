@@ -1,0 +1,79 @@
+/**
+ * Puts redis servers under clients through five kinds of trouble: with `balance set --policy auto` and no other setting,
+ * with evicting and restarting, and without balancing. Prints a trace of each run, and a table. Asserts nothing about time.
+ *
+ *   npm run bench:balance -- [--scenarios cpu,memory,disk,join,swing] [--methods auto,evict,none] [--json FILE]
+ */
+
+import { writeFileSync } from "node:fs";
+import { parseArgs } from "node:util";
+
+import Table from "cli-table3";
+
+import { TestCluster } from "../e2e/cluster.ts";
+import { METHODS, runScenario, type Method, type Result } from "./balance/run.ts";
+import { CAPACITY, SCENARIOS } from "./balance/scenarios.ts";
+
+const { values } = parseArgs({
+  options: { scenarios: { type: "string" }, methods: { type: "string" }, json: { type: "string" } },
+});
+
+function chosen<T extends string>(flag: "methods" | "scenarios", known: readonly T[]): T[] {
+  const words = values[flag]?.split(",") ?? known;
+  if (words.every((word) => known.includes(word as T))) return known.filter((one) => words.includes(one));
+  console.error(`--${flag} takes some of ${known.join(",")}`);
+  return process.exit(2);
+}
+
+const [names, methods] = [chosen("scenarios", Object.keys(SCENARIOS)), chosen("methods", METHODS)];
+const rows: (Result & { readonly scenario: string; readonly method: Method })[] = [];
+for (const [name, scenario] of Object.entries(SCENARIOS).filter(([one]) => names.includes(one))) {
+  const { diskBytesPerSecond, hosts, what } = scenario;
+  const disk = diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond };
+  await using cluster = await TestCluster.start(hosts, { ...CAPACITY, ...disk, verifyMoves: false });
+  for (const method of methods) {
+    console.log(`\n${name} (${what}), ${method}`);
+    rows.push({ scenario: name, method, ...(await runScenario(cluster, scenario, method, console.log)) });
+    if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(rows, null, 2)}\n`);
+  }
+}
+
+const table = new Table({
+  head: [
+    "scenario",
+    "method",
+    "99 %, ms: quiet",
+    "in all",
+    "at the end",
+    "back after",
+    "moves",
+    "kills",
+    "failed requests",
+  ],
+  style: { head: [], border: [], compact: true },
+});
+for (const {
+  backSeconds,
+  failed,
+  kills,
+  lastMs,
+  method,
+  moves,
+  overallMs,
+  quietMs,
+  scenario,
+  seconds,
+} of rows) {
+  const back =
+    backSeconds === undefined ? `not in ${seconds} s` : backSeconds === 0 ? "never left" : `${backSeconds} s`;
+  table.push([
+    scenario,
+    method,
+    ...[quietMs, overallMs, lastMs].map((ms) => ms.toFixed(1)),
+    back,
+    moves,
+    kills,
+    failed,
+  ]);
+}
+console.log(`\n${table.toString()}`);
