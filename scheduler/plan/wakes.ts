@@ -110,13 +110,11 @@ class Relief {
     planning: WakePlanning,
     limits: MoveLimits,
   ) {
-    [this.#cluster, this.#seen, this.#node, this.#planning, this.#limits] = [
-      cluster,
-      seen,
-      node,
-      planning,
-      limits,
-    ];
+    this.#cluster = cluster;
+    this.#seen = seen;
+    this.#node = node;
+    this.#planning = planning;
+    this.#limits = limits;
     const here = containersOf(cluster, cluster.index.onNode.get(node));
     const going = here.filter((one) => !isAsleep(one) && isGoing(cluster, node, one));
     const freeBytes = going.reduce((sum, one) => sum + usedBy(seen, one), freeMemoryOf(cluster, seen, node));
@@ -132,8 +130,7 @@ class Relief {
   }
 
   forSleeper(sleeper: Container): void {
-    const move = this.#move(sleeper);
-    if (move !== "impossible") return;
+    if (this.#move(sleeper)) return;
     const { cpuMillis, memoryBytes } = limitsOf(sleeper);
     const wanted = { memoryBytes, cpuMillis, usedBytes: usedBy(this.#seen, sleeper) };
     // A container does not wait for a resource of which it asks for nothing.
@@ -148,7 +145,7 @@ class Relief {
     this.#count(this.#shortage, sleeper, 1);
   }
 
-  /** Only containers that have slept, or may sleep, yield. If the host has merely shrunk, nothing happens. */
+  /** Only containers that have slept here or are idle yield. If the host has merely shrunk, nothing happens. */
   forOvercommit(): void {
     const yielding = [...this.#neighbours].filter((one) => this.#sleepOf(one) !== undefined);
     this.#makeRoom({ ...this.#shortage, usedBytes: 0 }, yielding);
@@ -186,17 +183,17 @@ class Relief {
       if (!helps) continue;
       if (idle.includes(one))
         this.commands.push(command("sleepRequested", { containerId: one.id, wake: false, makesRoom: true }));
-      else if (this.#move(one) === "impossible") continue;
+      else if (!this.#move(one)) continue;
       this.#neighbours.delete(one);
       for (const counted of [shortage, this.#shortage]) this.#count(counted, one, -1);
     }
   }
 
-  /** "queued" means that there is a target, but too many other moves are under way. */
-  #move(container: Container): "planned" | "queued" | "impossible" {
+  /** Returns whether the container has a target. Its move waits while too many others are under way. */
+  #move(container: Container): boolean {
     const to = this.#targetOf(container);
-    if (to === undefined) return "impossible";
-    if (!this.#limits.allows(this.#node, to, 0)) return "queued";
+    if (to === undefined) return false;
+    if (!this.#limits.allows(this.#node, to, 0)) return true;
     this.#limits.add(this.#node, to);
     this.#planning.planned.add(to, container);
     this.commands.push(
@@ -214,7 +211,7 @@ class Relief {
         ...(isAsleep(container) && { asleep: true }),
       }),
     );
-    return "planned";
+    return true;
   }
 
   #targetOf(container: Container): string | undefined {

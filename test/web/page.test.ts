@@ -144,6 +144,19 @@ test("a team sees its own containers on a telephone in the dark, and moves one b
   expect(tab.faults).toEqual([]);
 });
 
+test("a container is put to sleep and woken", async () => {
+  await using tab = await openTab(url);
+  const { page } = tab;
+  await page.getByLabel("Token").fill(tokens.team);
+  await press(page, "Log in");
+  await page.getByRole("link", { name: "counters" }).click();
+  await press(page, "Sleep");
+  await page.getByText(/asleep for .*, on request/).waitFor();
+  await expectAccessible(page);
+  await press(page, "Wake");
+  await page.getByText(/last woken on request/).waitFor();
+});
+
 test("a viewer gets no buttons that change anything", async () => {
   await using tab = await openTab(`${url}#token=${tokens.viewer}`);
   const { page } = tab;
