@@ -21,6 +21,8 @@ export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
 export { openRequestOf } from "./state/sleep.ts";
 export { verificationOf } from "./state/verification.ts";
 export { zoneOf } from "./state/zones.ts";
+export { isDown, powerFaultOf } from "./state/power.ts";
+export type { PowerSwitch } from "./leader/hosts/power-switch.ts";
 export { startScheduler } from "./leader/start.ts";
 export type {
   ContainerRuntime,

@@ -13,6 +13,7 @@ import type { Blocker, MemoryKills } from "../proto/gen/godwit/v1/spec.ts";
 import type { EventBacklog, EventQuery } from "./log/event-log.ts";
 import type { WhyView } from "./plan/movable.ts";
 import type { ResourceOperations } from "./resources/all.ts";
+import type { PowerSwitch } from "./leader/hosts/power-switch.ts";
 
 type DeepReadonly<T> = T extends Uint8Array
   ? T
@@ -55,6 +56,8 @@ export interface SchedulerOptions {
   /** Log entries between two log snapshots. Default 1,000. */
   readonly snapshotEvery?: number;
   readonly nowMs?: () => number;
+  /** Switches hosts off and on. Without it, this scheduler saves no power. */
+  readonly power?: PowerSwitch | undefined;
   /** Called with the time that it took to store an entry of the log. */
   readonly onAppended?: (ms: number) => void;
 }

@@ -120,6 +120,12 @@ export class KeptVolumes {
     });
   }
 
+  /** Counts the copies that are more than spare ones, so that the host is not switched off with them. */
+  get count(): number {
+    return [...this.#copies].filter(([name, { notes }]) => kindOf(name, notes) !== KeptVolumeKind.SPARE)
+      .length;
+  }
+
   /** Returns the ids of the volumes of which a copy can be deleted, if the leader agrees. */
   expired(): string[] {
     const ids = [...this.#copies.values()].flatMap((copy) =>

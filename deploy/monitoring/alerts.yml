@@ -3,7 +3,8 @@ groups:
   - name: godwit
     rules:
       - alert: GodwitProcessDown
-        expr: up{job=~"godwit.*"} == 0
+        # The agent of a host that is off to save power is not missed.
+        expr: label_replace(up{job=~"godwit.*"} == 0, "host", "$1", "instance", "(.*):[0-9]+") unless on (host) max_over_time(godwit_host_off[1m])
         for: 20s
         labels: { severity: critical }
         annotations:

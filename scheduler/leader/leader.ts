@@ -21,6 +21,7 @@ import { DesiredSender } from "./hosts/desired-sender.ts";
 import { DirectorySender } from "./hosts/directory-sender.ts";
 import { ReportService } from "./hosts/report-service.ts";
 import { Reports } from "./hosts/reports.ts";
+import { type PowerSwitch, runPowerOrders } from "./hosts/power-switch.ts";
 
 export interface LeaderOptions {
   readonly link: Link;
@@ -32,6 +33,10 @@ export interface LeaderOptions {
   readonly logger: Logger;
   /** Returns the version of the log's commands that all schedulers know; see LOG_VERSION. */
   readonly logVersion: () => number;
+  /** Undefined means that this scheduler cannot switch hosts off or on. */
+  readonly power?: PowerSwitch | undefined;
+  /** Returns the names and addresses of the machines that run a scheduler or a nats-server. */
+  readonly controlHosts: () => ReadonlySet<string>;
   /** Called after reports and after each round. */
   readonly onChange: () => void;
 }
@@ -191,6 +196,7 @@ export class Leader implements AsyncDisposable {
     if (!this.#acts || !link.connected) return;
     this.reports.forget(this.#cluster);
     this.#sendDesired();
+    runPowerOrders(this.#cluster, this.reports.power, { ...this.#options, nowMs: this.nowMs });
     if (this.#round !== undefined) {
       this.#again = true;
       return;
@@ -231,6 +237,13 @@ export class Leader implements AsyncDisposable {
     }
   }
 
+  #planPower(): Command[] {
+    const { controlHosts, leaseMs, machine, power: times } = this.#options;
+    const { reports } = this;
+    const scene = { cluster: this.#cluster, seen: reports, book: reports.balancer.book, nowMs: this.nowMs() };
+    return reports.power.plan({ ...scene, controlHosts, leaseMs, times }, () => idFrom(machine));
+  }
+
   async #reconcile(): Promise<void> {
     const { committer, leaseMs, logger, machine, onChange } = this.#options;
     try {
@@ -242,6 +255,7 @@ export class Leader implements AsyncDisposable {
         newId: () => idFrom(machine),
         waiting: this.#waiting,
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
+        planPower: () => this.#planPower(),
         settlesPorts: this.#options.logVersion() >= SINCE.v0_3,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });

@@ -53,6 +53,8 @@ import { operationsOf, type ResourceOperations } from "../resources/all.ts";
 import type { OperationsContext } from "../resources/operations.ts";
 import { rehearsalOf } from "../resources/rehearsal.ts";
 import type { EventDraft } from "../resources/event.ts";
+import { powerWarnings } from "../plan/power/warnings.ts";
+import { controlHostsOf, type PowerSwitch } from "./hosts/power-switch.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
@@ -70,6 +72,9 @@ export interface RunningSchedulerOptions {
   readonly expiries: () => Expiries;
   readonly version?: string | undefined;
   readonly onAppended?: ((ms: number) => void) | undefined;
+  readonly power?: PowerSwitch | undefined;
+  /** Names and addresses of this machine and of the nats-servers. */
+  readonly controlHosts?: readonly string[];
   /** How a leader makes sure that it leads; see Committer. */
   readonly confirmBy: "read" | "append";
   readonly snapshotEvery: number;
@@ -185,6 +190,8 @@ export class RunningScheduler implements Scheduler {
       leaderLeaseMs,
       logger,
       logVersion: () => this.#membership.logVersion,
+      power: this.#options.power,
+      controlHosts: () => controlHostsOf(this.schedulers(), this.#options.controlHosts),
       onChange: () => this.#changes.notify(),
     });
     this.#membership.setLeading(true);
@@ -316,6 +323,10 @@ export class RunningScheduler implements Scheduler {
     if (stranded !== undefined) warnings.push(stranded);
     warnings.push(...sleepWarnings(this.#cluster));
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
+    if (this.#leader !== undefined)
+      warnings.push(
+        ...powerWarnings(this.#cluster, this.#leader.reports.power, this.#options.power !== undefined),
+      );
     // Replicas' times come from the hosts' system clocks, and `machine.nowMs` ignores corrections of the system clock.
     if (this.#leader !== undefined) warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now()));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));

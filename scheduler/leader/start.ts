@@ -1,5 +1,6 @@
 /** Starts a scheduler: opens and replays the log, then leads or stands by. */
 
+import { hostname, networkInterfaces } from "node:os";
 import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import type { Scheduler, SchedulerOptions } from "../public.ts";
@@ -12,6 +13,11 @@ const LEASE_MS = 15_000;
 /** Shorter than a node's lease, which must not end while the leader changes. */
 const LEADER_LEASE_MS = 3_000;
 const SNAPSHOT_EVERY = 1_000;
+
+const ownNames = (): string[] => [
+  hostname(),
+  ...Object.values(networkInterfaces()).flatMap((some = []) => some.map(({ address }) => address)),
+];
 
 /** Resolves when this scheduler has replayed the log, and leads or stands by while another one does. */
 export const startScheduler = async (options: SchedulerOptions): Promise<Scheduler> => {
@@ -56,6 +62,8 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     expiries,
     version: options.version,
     onAppended: options.onAppended,
+    power: options.power,
+    controlHosts: [...ownNames(), ...[settings.servers ?? []].flat()],
     confirmBy: replicas === 1 ? "read" : "append",
     snapshotEvery,
     opened,

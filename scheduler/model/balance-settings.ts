@@ -3,6 +3,7 @@
 import { BalancePolicy, BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
 import { quoted } from "./invalid.ts";
 import { parseWindow } from "./maintenance-window.ts";
+import { isPowerSetting, powerFault } from "./power-settings.ts";
 
 /** The state machine reads `parallel` and `parallelPerNode`, so other defaults for them would change what old logs mean. */
 export const DEFAULT_BALANCE: BalanceSettings = {
@@ -54,6 +55,8 @@ export const balanceFault = (settings: BalanceSettings): string | undefined => {
   }
   if (!Object.values(BalancePolicy).includes(settings.policy))
     return "unknown balancing policy: use off, recommend or auto";
+  const ofPower = powerFault(settings);
+  if (ofPower !== undefined) return ofPower;
   if (settings.windows.length > MAX_WINDOWS)
     return `${settings.windows.length} windows are too many: use at most ${MAX_WINDOWS}`;
   const wrong = settings.windows.find((text) => parseWindow(text) === undefined);
@@ -68,7 +71,8 @@ export const mergedSettings = (
   given: BalanceSettings,
   fields: readonly string[],
 ): BalanceSettings | undefined => {
-  if (!fields.every((field) => Object.hasOwn(DEFAULT_BALANCE, field))) return undefined;
+  if (!fields.every((field) => Object.hasOwn(DEFAULT_BALANCE, field) || isPowerSetting(field)))
+    return undefined;
   const taken = fields.map((field) => [field, given[field as keyof BalanceSettings]]);
   return { ...now, ...(Object.fromEntries(taken) as Partial<BalanceSettings>) };
 };

@@ -24,6 +24,7 @@ import { command } from "./command.ts";
 import { lost } from "./migrations.ts";
 import { placeOne, type PlacementOptions } from "./placement/choose-node.ts";
 import { observedOn, type ObservedCluster, type ObservedNodes } from "./observed-cluster.ts";
+import { isSavingPower } from "../state/power.ts";
 
 /** Number of nodes that keep a checkpoint. */
 const KEEPERS = 2;
@@ -86,6 +87,7 @@ const chooseKeepers = (cluster: Cluster, seen: ObservedNodes, container: Contain
       ([name, node]) =>
         name !== source &&
         node.state === NodeState.READY &&
+        !isSavingPower(node) &&
         zoneOf(cluster, name) === zoneOf(cluster, source),
     )
     .map(([name, node]) => ({ name, rank: rankOf(name, node), keeps: index.keeping.get(name)?.size ?? 0 }))
@@ -197,6 +199,7 @@ const chooseBase = (
   const terms = { containerId: id, epoch: allocation?.epoch ?? 0, keepers };
   if (baseFault(cluster, newest.id, terms) !== undefined) return undefined;
   if (keepers.some((keeper) => cluster.state.nodes[keeper]?.state !== NodeState.READY)) return undefined;
+  if (keepers.some((keeper) => isSavingPower(cluster.state.nodes[keeper]))) return undefined;
   // A keeper may have been moved to another trust zone since.
   const zone = zoneOf(cluster, allocation?.node ?? "");
   if (keepers.some((keeper) => zoneOf(cluster, keeper) !== zone)) return undefined;

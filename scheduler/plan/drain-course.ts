@@ -36,8 +36,11 @@ export type Course =
   | LowerRung
   /** The container is stopped, and only its files move. */
   | { readonly kind: "copy"; readonly to: string; readonly why: string }
-  /** The obstacle will pass. `patient` means that it is worth waiting for even after the deadline. */
-  | { readonly kind: "wait"; readonly why: string; readonly patient?: true }
+  /**
+   * The obstacle will pass. `patient` means that it is worth waiting for even after the deadline, and `needsHost` that a
+   * host must be switched on.
+   */
+  | { readonly kind: "wait"; readonly why: string; readonly patient?: true; readonly needsHost?: true }
   /** Nothing can be done now. The cold move or stop in `rung` follows once such steps are allowed. */
   | { readonly kind: "later"; readonly why: string; readonly rung: LowerRung }
   /** The container stays, and does not keep the node from counting as drained. */

@@ -25,6 +25,10 @@ import type { MoveLimits } from "./move-limits.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { PlannedUse } from "./placement/choose-node.ts";
 import { waitsForTraffic } from "./through-traffic.ts";
+import { balanceSettingsOf } from "../resources/balancing/commands.ts";
+import { isSavingPower } from "../state/power.ts";
+import { budgetOf } from "./balance/choose.ts";
+import { orWaitForHost } from "./power/reserve.ts";
 
 /**
  * Time after the deadline in which a drain still waits for obstacles that are worth it, such as a disruption
@@ -193,7 +197,8 @@ const viewAt = (
       );
       continue;
     }
-    const { course, goesAlong } = decide(container);
+    const { course: decided, goesAlong } = decide(container);
+    const course = isLate ? decided : orWaitForHost({ cluster, seen, planned }, container, decided);
     const along = goesAlong && { goesAlong };
     view.courses.push({ container, course });
     switch (course.kind) {
@@ -348,6 +353,7 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
     const commands = view.stops.map(({ id, restartGeneration }) =>
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
     );
+    const savesPower = isSavingPower(cluster.state.nodes[node]);
     let free = drain.parallel - view.moving.length;
     for (const { container, to, mode, stopped } of view.departures.filter(({ goesAlong }) => !goesAlong)) {
       if (free <= 0) break;
@@ -362,10 +368,12 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
           to,
           epoch: (container.allocation?.epoch ?? 0) + 1,
           mode,
-          blackoutBudgetMs: container.spec?.blackoutBudgetMs ?? 0,
+          blackoutBudgetMs: savesPower
+            ? budgetOf(container, balanceSettingsOf(cluster.state))
+            : (container.spec?.blackoutBudgetMs ?? 0),
           drainId: drain.id,
           bandwidthBytesPerSecond: 0,
-          reason: "drain",
+          reason: savesPower ? "power" : "drain",
           ...(stopped && { stopped }),
           ...(isAsleep(container) && { asleep: true }),
         }),

@@ -5,9 +5,11 @@ import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
+import { isDown } from "../state/power.ts";
 
 const canHold = (node: Node | undefined, { connectivity }: Cluster["state"]): boolean =>
   node?.state === NodeState.READY &&
+  !isDown(node) &&
   [
     Feature.networks,
     ...featuresOfAddresses({ lan: connectivity?.entry?.lan }),

@@ -224,6 +224,7 @@ const MOVED_BY: Readonly<Record<string, string>> = {
   return: "by a return after a drain",
   balance: "to balance the load",
   spread: "to spread its service",
+  power: "to save power",
   preemption: "to make room for a container of a higher priority",
   wake: "because a wake needed more room than there was",
 };

@@ -46,6 +46,8 @@ export interface ReconcileOptions {
   readonly waiting?: WaitingRoom;
   /** Absent while some scheduler is too old to read log entries about voters and frozen containers. */
   readonly voters?: VoterPlanner;
+  /** Plans the steps of saving power. */
+  readonly planPower?: () => Command[];
   /** False while some scheduler is too old to read log entries about the owners of ports. */
   readonly settlesPorts?: boolean;
   /** Creates an AES-256 key, for a checkpoint or as the secret of sleep. */
@@ -120,5 +122,6 @@ export const reconcile = (
     ...planNodes(cluster, observed, disruptions, options),
     ...planMaintenance(cluster, observed, { ...options, disruptions }),
     ...(observed.balancer?.round({ cluster, seen: observed, nowMs }, options.newId) ?? []),
+    ...(isTick ? (options.planPower?.() ?? []) : []),
   ];
 };

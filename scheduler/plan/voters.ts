@@ -13,6 +13,7 @@ import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
+import { isDown, isSavingPower } from "../state/power.ts";
 
 /** Number of voters in a cluster of this many hosts. */
 export const voterCount = (hosts: number): number =>
@@ -27,11 +28,13 @@ const wishedVoters = (cluster: Cluster, observed: ObservedNodes): readonly strin
   const present = votersOf(cluster).nodes;
   const kept = present.filter((name) => {
     const node = nodes[name];
-    return node !== undefined && canVouch(node) && !isFenced(node);
+    return node !== undefined && canVouch(node) && !isFenced(node) && !isSavingPower(node);
   });
   // This runs after every change of the log, so a large cluster's other hosts are looked at only if one is needed.
   if (kept.length === MAX_VOTERS) return kept;
-  const ready = Object.keys(nodes).filter((name) => nodes[name]?.state === NodeState.READY);
+  const ready = Object.keys(nodes).filter(
+    (name) => nodes[name]?.state === NodeState.READY && !isSavingPower(nodes[name]),
+  );
   const others = ready
     .filter((name) => !kept.includes(name) && observed.nodes.has(name))
     .flatMap((name) => {
@@ -84,12 +87,12 @@ export class VoterPlanner {
 
 /**
  * Whether every host knows the present voters, so that none can ask the previous ones any more. A fenced host
- * does not matter: it must hear from a leader before it continues.
+ * does not matter: it must hear from a leader before it continues. Nor does one that is off, and has no containers.
  */
 const isKnownToAll = ({ state }: Cluster, observed: ObservedCluster, version: number): boolean =>
   Object.keys(state.nodes).every((name) => {
     const node = state.nodes[name];
-    if (node === undefined || isFenced(node)) return true;
+    if (node === undefined || isFenced(node) || (isDown(node) && node.state === NodeState.LOST)) return true;
     const known = observed.votersKnownTo(name);
     return known >= version || (known === 0 && !canVouch(node));
   });

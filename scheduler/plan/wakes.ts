@@ -56,7 +56,7 @@ const isGoing = ({ state }: Cluster, node: string, container: Container): boolea
 const usedBy = ({ nodes }: ObservedNodes, { allocation, id }: Container): number =>
   allocation?.asleep?.memoryBytes ?? observedOn(nodes.get(allocation?.node ?? ""), id)?.memoryBytes ?? 0;
 
-function freeMemoryOf({ state }: Cluster, { nodes }: ObservedNodes, node: string): number {
+export function freeMemoryOf({ state }: Cluster, { nodes }: ObservedNodes, node: string): number {
   const [capacity, seen] = [state.nodes[node]?.info?.memoryBytes ?? 0, nodes.get(node)];
   let usedBytes = seen?.report.load?.memoryBytesUsed ?? 0;
   // A node may offer only a part of its host, and then only its containers count.

@@ -26,6 +26,7 @@ import { migrations } from "./migrations/resource.ts";
 import { networks } from "./networks/resource.ts";
 import { nodes } from "./nodes/resource.ts";
 import { placement } from "./placement/resource.ts";
+import { power } from "./power/resource.ts";
 import { secrets } from "./secrets/resource.ts";
 import { services } from "./services/resource.ts";
 import { sleep } from "./sleep/resource.ts";
@@ -50,6 +51,7 @@ export const RESOURCES = {
   networks,
   nodes,
   placement,
+  power,
   secrets,
   services,
   sleep,

@@ -9,7 +9,10 @@ import type { Cluster } from "../state/cluster.ts";
 import { checkUpgraded } from "../state/log-version.ts";
 import type { Outcome } from "../state/rejection.ts";
 
-export type LeaderReports = ObservedCluster & { readonly balancer: Balancer };
+export type LeaderReports = ObservedCluster & {
+  readonly balancer: Balancer;
+  readonly power?: { readonly remarks: readonly string[] };
+};
 
 /** Everything impure that operations need. The scheduler supplies it. */
 export interface OperationsContext {

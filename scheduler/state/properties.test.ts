@@ -17,6 +17,7 @@ import { canonicalPieces, firstFormatPieces } from "./hash.ts";
 import { portKeys } from "./placement-index.ts";
 import { portsToWithhold } from "./port-owners.ts";
 import { userOf } from "./sharing.ts";
+import { isDown } from "./power.ts";
 
 /** Returns everything in the index as text, in a fixed order. */
 const indexAsText = (cluster: Cluster): string => {
@@ -111,6 +112,8 @@ const faultsOf = (cluster: Cluster): string[] => {
   for (const [name, { memoryBytes }] of index.use)
     if (state.nodes[name] !== undefined && memoryBytes > 1024 * MIB)
       faults.push(`${name} has promised more than it has`);
+  for (const [name, node] of Object.entries(state.nodes))
+    if (isDown(node) && (node.schedulable || index.use.has(name))) faults.push(`${name} is off and in use`);
   for (const [name, service] of Object.entries(state.services)) {
     const revisions = service.history.map(({ revision }) => revision);
     if (!revisions.includes(service.revision)) faults.push(`${name} has forgotten its present revision`);

@@ -24,6 +24,7 @@ import { sleepCommands } from "./arbitrary-sleep.ts";
 import { volumeCommands } from "./arbitrary-volumes.ts";
 import { idOf, type Drive } from "./drive.ts";
 import { digestOf, memoryLimit, sampleImage, sampleSpec, sampleVoter } from "./sample.ts";
+import { phaseOf } from "../state/power.ts";
 
 const hash = fc.constantFrom("a".repeat(64), "b".repeat(64));
 const node = fc.constantFrom("n1", "n2", "n3");
@@ -319,6 +320,8 @@ const fit = (drive: Drive, { command: raw }: Command): Command => {
   const [moving] = drive.cluster.index.moving;
   if (/^migration(?!Started)/.test(raw.$case) && moving !== undefined)
     return { command: { ...raw, value: { ...raw.value, id: moving } } as typeof raw };
+  if (raw.$case === "powerChanged")
+    return command(raw.$case, { ...raw.value, from: phaseOf(drive.cluster.state.nodes[raw.value.node]) });
   const { services } = drive.cluster.state;
   if (raw.$case === "servicesApplied")
     return command(raw.$case, {

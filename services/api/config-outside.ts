@@ -1,4 +1,4 @@
-/** Parses the settings for services outside the cluster: the provider of logins, and hooks. Pure. */
+/** Parses the settings for services outside the cluster: the provider of logins, hooks, and the power of hosts. Pure. */
 
 import { isName } from "../../proto/contract/ids.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
@@ -12,6 +12,16 @@ export interface HookConfig {
   readonly target: { readonly url: string; readonly key: Buffer } | { readonly command: readonly string[] };
 }
 
+export interface PowerConfig {
+  /** A program and its arguments, in which NODE_PLACEHOLDER stands for the node's name. */
+  readonly off: readonly string[];
+  readonly on: readonly string[];
+  readonly commandMs: number;
+  readonly offMs: number;
+  readonly onMs: number;
+}
+
+export const NODE_PLACEHOLDER = "{node}";
 const MIN_KEY_BYTES = 16;
 
 function section(setting: string, value: unknown, known: readonly string[]): Fields {
@@ -80,6 +90,29 @@ function parseHook(value: unknown): HookConfig {
   if (key.length < MIN_KEY_BYTES)
     throw wrong(`the secret of the hook ${name} is too short: use 'openssl rand -base64 32'`);
   return { name, events, target: { url: parseUrl("hooks.url", url), key } };
+}
+
+export function parsePower(value: unknown): PowerConfig {
+  const read = section("power", value, ["off", "on", "commandSeconds", "offSeconds", "onSeconds"]);
+  const command = (name: string): string[] => {
+    const words = read.texts(name);
+    const [program] = words;
+    if (program === undefined)
+      throw wrong(`power.${name} is missing: give a program and its arguments as a list`);
+    // A host chooses its own name.
+    if (program.includes(NODE_PLACEHOLDER))
+      throw wrong(`power.${name} may have ${NODE_PLACEHOLDER} only in the program's arguments`);
+    checkAbsolute(`power.${name}`, program);
+    return words;
+  };
+  const ms = (name: string, byDefault: number): number => 1_000 * read.integer(name, byDefault, 1, 3_600);
+  return {
+    off: command("off"),
+    on: command("on"),
+    commandMs: ms("commandSeconds", 30),
+    offMs: ms("offSeconds", 120),
+    onMs: ms("onSeconds", 600),
+  };
 }
 
 export function parseHooks(value: unknown): HookConfig[] {

@@ -13,7 +13,14 @@ import {
   refuseUnknown,
   wrong,
 } from "./config-fields.ts";
-import { type HookConfig, parseHooks, parseOidc, parseUrl } from "./config-outside.ts";
+import {
+  type HookConfig,
+  parseHooks,
+  parseOidc,
+  parsePower,
+  parseUrl,
+  type PowerConfig,
+} from "./config-outside.ts";
 
 export type { ListenAddress } from "./config-fields.ts";
 
@@ -68,6 +75,7 @@ export interface ApiConfig {
   readonly sealKey?: string;
   readonly oidc?: OidcConfig;
   readonly hooks?: readonly HookConfig[];
+  readonly power?: PowerConfig;
   readonly tracesUrl?: string;
   readonly logLevel: LogLevel;
 }
@@ -104,6 +112,8 @@ export const API_KEYS = {
   sealKey: "The key that encrypts secrets in the log, as 64 hexadecimal digits. All APIs need the same.",
   oidc: "OpenID Connect logins: `issuer`, `clientId`, `clientSecret`, `scope`, `nameClaim`, `groupsClaim`, `allowUnverifiedEmail`, `cliClientId`, `cliClientSecret`, `webParameters`.",
   hooks: "List of receivers of events, each with `name`, `events`, and `command` or `url` and `secret`.",
+  power:
+    "The commands `off` and `on` that switch a host, and their times: `commandSeconds`, `offSeconds`, `onSeconds`.",
   tracesUrl: "The URL at which an OpenTelemetry collector takes traces over HTTP. Default: none.",
   logLevel: "trace, debug, info (the default), warn, error, fatal or silent.",
 };
@@ -169,6 +179,7 @@ export function parseConfig(text: string): ApiConfig {
     ...read.parsed("tracesUrl", (one) => parseUrl("tracesUrl", one)),
     ...(fields.has("oidc") ? { oidc: parseOidc(fields.get("oidc")) } : {}),
     ...(fields.has("hooks") ? { hooks: parseHooks(fields.get("hooks")) } : {}),
+    ...(fields.has("power") ? { power: parsePower(fields.get("power")) } : {}),
     logLevel,
   };
 }

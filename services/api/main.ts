@@ -21,6 +21,7 @@ import { HostService } from "./membership/host-service.ts";
 import { serveJoins } from "./membership/join-server.ts";
 import { serveNatsGate } from "./membership/nats-gate.ts";
 import { connectNats, natsSettings, pause, watchNats } from "./nats.ts";
+import { PowerCommands } from "./power-commands.ts";
 import { startApi } from "./server.ts";
 import { oneLine } from "./status.ts";
 
@@ -125,6 +126,7 @@ async function startingScheduler(
     version: VERSION,
     disks: () => ownDisks(config),
     expiries: certificates.expiries,
+    power: config.power && new PowerCommands(config.power),
     ...(counted === undefined ? {} : { onAppended: counted.onAppended }),
     snapshotEvery,
   });

@@ -196,6 +196,8 @@ describe("commands that change something refuse an incomplete name", () => {
     "node ls": READS,
     "node cordon": ["n1", node],
     "node uncordon": ["n1", node],
+    "node wake": ["n1", node],
+    "node exempt": ["n1", node],
     "node label": [node, "zone=a"],
     "node zone": [node, "a"],
     "node trust": [node, randomBytes(32).toString("base64url")],
@@ -377,6 +379,7 @@ describe("API calls that change something refuse an incomplete name, as older co
     setNodeLabels: [{ node, set: { zone: "a" }, remove: [] }],
     setSchedulable: [{ node, schedulable: false }],
     setNodeZone: [{ node, zone: "a" }],
+    setNodePower: [{ node, exempt: true, wake: false }],
     listKept: READS,
     // Only agents keep files, and this cluster has none.
     restoreKept: NAMES_NOTHING,

@@ -150,7 +150,7 @@ describe("images, containers, moves and nodes from the command line", () => {
     expect(await godwit(["node", "uncordon", "n2"])).toMatchObject({ code: 0 });
     expect(await json("status")).toMatchObject({
       leader: "s1",
-      nodes: { ready: 2, total: 2 },
+      nodes: { ready: 2, total: 2, off: 0 },
       containers: { running: 1, total: 1 },
     });
     // Another test's barred host, or this machine's disk, may cause a warning.

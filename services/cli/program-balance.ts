@@ -35,6 +35,11 @@ interface BalanceFlags {
   readonly misses?: number;
   readonly window?: string[];
   readonly freezeUntil?: number;
+  readonly savePower?: boolean;
+  readonly spareHosts?: number;
+  readonly lowFor?: number;
+  readonly packTo?: number;
+  readonly wakeAt?: number;
 }
 
 const wrong = (what: string, text: string, wanted: string): GodwitError =>
@@ -47,11 +52,15 @@ const parsePolicy = (text: string): BalancePolicy => {
 };
 
 /** Parses points out of 100: "15" and "15%" both give 0.15. */
-export const parsePoints = (text: string): number => {
-  const match = /^([0-9]+(?:\.[0-9]+)?)%?$/.exec(text.trim());
-  if (match === null) throw wrong("threshold", text, "a percentage such as 15");
-  return Number(match[1]) / 100;
-};
+const parseShare =
+  (what: string) =>
+  (text: string): number => {
+    const match = /^([0-9]+(?:\.[0-9]+)?)%?$/.exec(text.trim());
+    if (match === null) throw wrong(what, text, "a percentage such as 15");
+    return Number(match[1]) / 100;
+  };
+export const parsePoints = parseShare("threshold");
+const parseLoad = parseShare("load");
 
 const parseFactor = (text: string): number => {
   if (!/^[0-9]+(\.[0-9]+)?$/.test(text.trim())) throw wrong("factor", text, "a number such as 2 or 1.5");
@@ -152,6 +161,27 @@ export function addBalanceVerbs(program: Command): void {
       "move nothing until this time, or for this long, such as 2h; none: lift the freeze",
       (text: string) => parseUntilMs(text, Date.now()),
     )
+    .option(
+      "--save-power",
+      "empty hosts and switch them off while the load is low; only with the policy auto",
+    )
+    .option("--no-save-power", "stop saving power, and switch all hosts on")
+    .option(
+      "--spare-hosts <number>",
+      "keep room for the loss of this many hosts (default 1)",
+      count("number of hosts", 0),
+    )
+    .option(
+      "--low-for <duration>",
+      "empty a host only when the load has been low for this long (default 15m)",
+      parseDurationMs,
+    )
+    .option(
+      "--pack-to <load>",
+      "empty a host only if the load of the others stays below this (default 60%)",
+      parseLoad,
+    )
+    .option("--wake-at <load>", "switch a host on when the load is above this (default 80%)", parseLoad)
     .addOption(detachOption())
     .addOption(outputOption())
     .addOption(apiOption())
@@ -207,6 +237,11 @@ function settingsOf(flags: BalanceFlags): Partial<BalanceSettings> {
     misses: flags.misses,
     windows: window.length === 0 ? undefined : window.filter((text) => text !== NONE),
     freezeUntilMs: flags.freezeUntil,
+    savePower: flags.savePower,
+    spareHosts: flags.spareHosts,
+    lowForMs: flags.lowFor,
+    packTo: flags.packTo,
+    wakeAt: flags.wakeAt,
   };
   return Object.fromEntries(
     Object.entries(given).filter(([, value]) => value !== undefined),

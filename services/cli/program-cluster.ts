@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import { parseCount, parseDurationMs, parseKey, parseSinceMs } from "./quantity.ts";
 
 interface Common {
@@ -64,7 +64,7 @@ export function addClusterVerbs(program: Command): void {
   const node = program
     .command("node")
     .description(
-      "manage nodes: ls, invite, label, zone, cordon, uncordon, drain, evacuate, return, trust, rm",
+      "manage nodes: ls, invite, label, zone, cordon, uncordon, drain, evacuate, return, wake, exempt, trust, rm",
     );
   addNodeVerbs(node);
   addMaintenanceVerbs(program, node);
@@ -157,6 +157,26 @@ function addNodeVerbs(node: Command): void {
     .action(async (name: string, zone: string, _: unknown, self: Command) => {
       const { setZone } = await import("./verb/node.ts");
       await setZone(name, zone === "none" ? "" : zone, self.optsWithGlobals());
+    });
+  node
+    .command("wake")
+    .description("switch on hosts that are off to save power, and wait until they are ready")
+    .argument("<nodes...>")
+    .addOption(detachOption())
+    .addOption(apiOption())
+    .action(async (names: string[], _: unknown, self: Command) => {
+      const { wakeNodes } = await import("./verb/power.ts");
+      await wakeNodes(names, self.optsWithGlobals());
+    });
+  node
+    .command("exempt")
+    .description("never switch these hosts off to save power")
+    .argument("<nodes...>")
+    .option("--cancel", "allow it again", false)
+    .addOption(apiOption())
+    .action(async (names: string[], _: unknown, self: Command) => {
+      const { exemptNodes } = await import("./verb/power.ts");
+      await exemptNodes(names, self.optsWithGlobals());
     });
   node
     .command("trust")

@@ -6,6 +6,7 @@ import { globSync } from "node:fs";
 
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
+import { BalancePolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { remark, say } from "../cli/say.ts";
 import { askApi, listMembers, listNodes, readStatus } from "./cluster.ts";
 import { patiently } from "./control-client.ts";
@@ -76,6 +77,12 @@ const nothingChanged = (why: string): GodwitError =>
 
 /** Returns the machines that do not run the version yet, each with the version of its nats-server. */
 async function machinesBehind(version: string, control: readonly Member[]) {
+  const { settings } = await askApi((api) => api.call("balanceStatus", {}));
+  // Hosts that are off would miss the upgrade, and others might go off in the middle of theirs.
+  if (settings?.savePower === true && settings.policy === BalancePolicy.AUTO)
+    throw nothingChanged(
+      "the cluster saves power: run 'godwit balance set --no-save-power', and wait until all hosts are on",
+    );
   const { answers, failures } = await orderEach(await listMembers(), "describe", {});
   const fault = failures[0]?.error.message ?? (await controlFault(control));
   if (fault !== undefined) throw nothingChanged(fault);

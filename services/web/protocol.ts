@@ -5,7 +5,7 @@
 
 export const UI_CALLS = [
   ...["whoAmI", "overview", "history", "why", "events", "logs", "exec"],
-  ...["move", "setDesired", "setSchedulable", "drain", "cancelDrain"],
+  ...["move", "setDesired", "setSchedulable", "setNodePower", "drain", "cancelDrain"],
   ...["containerHistory", "inspectVolume", "inspectService", "readServiceFailure", "rollBackService"],
   ...["inspectJob", "jobLogs", "runJob", "stopJob"],
 ] as const;

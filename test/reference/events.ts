@@ -141,6 +141,15 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "config.set": "A configuration file for containers was created or replaced.",
     "config.removed": "Such a file was removed.",
   },
+  "Saving power": {
+    "power.emptying": "A host is drained, so that it can be switched off.",
+    "power.stopping": "The command that switches a host off is run.",
+    "power.off": "That host has stopped reporting.",
+    "power.waking": "The command that switches a host on is run; the message says why.",
+    "power.on": "A host is in service again.",
+    "power.failed": "A host did not go off, or did not wake.",
+    "power.exempt": "An operator has exempted a host, or has taken that back.",
+  },
   "The balancer": {
     "balance.set": "Its settings changed.",
     "balance.advised": "The moves that it advises changed.",

@@ -148,6 +148,7 @@ const hostOf = (
             hear: () => undefined,
             report: () => ({}),
             bytesToMove: () => 0,
+            kept: { count: 0 },
             gatheringOf: () => undefined,
           }
         : new VolumeStore(volumesPath(machine), machine.name, loggerOf(owner.name)),

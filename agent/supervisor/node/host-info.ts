@@ -131,6 +131,7 @@ export function measureLoad(host: AgentContext, cpuMillisUsed: number, pressure:
     measuredAtMs: Number(process.hrtime.bigint() / 1_000n) / 1_000,
     diskBytesFree: freeDisk(host.config.dataDir),
     ...host.kept.load,
+    keptVolumes: host.volumes.kept.count,
     ...(pressure === undefined ? {} : { pressure }),
   };
 }

@@ -19,6 +19,7 @@ import {
 import type { Cluster } from "../../state/cluster.ts";
 import { touchNode } from "../../state/touched.ts";
 import { Withholding } from "./withholding.ts";
+import { PowerPlanner } from "../../plan/power/planner.ts";
 
 export class Reports implements ObservedCluster {
   readonly nodes = new Map<string, NodePicture>();
@@ -27,6 +28,7 @@ export class Reports implements ObservedCluster {
   readonly fresh = new Set<string>();
   readonly leaderSinceMs: number;
   readonly balancer: Balancer;
+  readonly power = new PowerPlanner();
   readonly #leaseMs: number;
   readonly #lastReportMs = new Map<string, number>();
   /** Time of the last report or beat, by node. */

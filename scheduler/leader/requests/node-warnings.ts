@@ -10,6 +10,7 @@ import { describeLostNode, type VotersAwaited } from "../../plan/failover.ts";
 import { votersOf } from "../../resources/failover/voters.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import type { Reports } from "../hosts/reports.ts";
+import { isDown } from "../../state/power.ts";
 
 /** The leader's view of the hosts; other schedulers have none. */
 interface Watch {
@@ -64,7 +65,7 @@ export const nodeWarnings = (cluster: Cluster, watch: Watch | undefined): string
   const { nodes } = cluster.state;
   return Object.keys(nodes).flatMap((name) => {
     const node = nodes[name];
-    if (node === undefined) return [];
+    if (node === undefined || isDown(node)) return [];
     if (node.state === NodeState.LOST) return ofLost(cluster, watch, name, node);
     const mutedMs = watch?.reports.mutedForMs(name, watch.nowMs()) ?? 0;
     if (mutedMs > 0)

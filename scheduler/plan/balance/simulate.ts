@@ -2,6 +2,7 @@
 
 import { MigrationState, NodeState, type Container, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../../state/cluster.ts";
+import { isSavingPower } from "../../state/power.ts";
 import type { ContainerLoad, LoadBook } from "./load.ts";
 import { nodeLoadOf, shifted, strainIn, useOf, weightOf, type NodeLoad, type Resource } from "./node-load.ts";
 
@@ -69,6 +70,7 @@ export class Simulation {
 
 /** Why a node takes no part in balancing at all; undefined when it does. */
 export const exclusionOf = (node: Node): string | undefined => {
+  if (isSavingPower(node)) return "saves power";
   if (node.state === NodeState.LOST) return "lost";
   return node.drain?.outcome === "" ? "is being drained" : undefined;
 };

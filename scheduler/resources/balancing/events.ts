@@ -12,7 +12,12 @@ export const forecastText = (from: string, to: string, forecast: BalanceForecast
   `${forecast.cause === undefined ? "" : `${forecast.cause} `}${from} ${formatPercent(forecast.fromLoad)} → ${to} ${formatPercent(forecast.toLoad)}, gains ${formatPoints(forecast.predictedGain)}, blackout about ${Math.round(forecast.blackoutMs)} ms`;
 
 export const events: Events = {
-  balanceSet: ({ settings }) => event("balance.set", SUBJECT, `policy ${policyName(settings?.policy ?? "")}`),
+  balanceSet: ({ settings }) =>
+    event(
+      "balance.set",
+      SUBJECT,
+      `policy ${policyName(settings?.policy ?? "")}${settings?.savePower ? ", saves power" : ""}`,
+    ),
   balancePaused: ({ reason }) => event("balance.paused", SUBJECT, reason),
   balanceMeasured({ migrationId, outcome }, { state }) {
     const migration = state.migrations[migrationId];

@@ -17,6 +17,8 @@ import { observedOn } from "../../plan/observed-cluster.ts";
 import { type LeaderReports, Operations } from "../operations.ts";
 import { balanceSettingsOf, balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./commands.ts";
 import { events } from "./events.ts";
+import { isPowerSetting, powerSettingsOf } from "../../model/power-settings.ts";
+import { SINCE } from "../../state/log-version.ts";
 
 const MOVES_SHOWN = 20;
 /** Largest number of moves in one run; the settings allow no more. */
@@ -137,7 +139,10 @@ export class BalanceOperations extends Operations {
     const fault =
       merged === undefined ? `unknown balancer setting: ${fields.join(", ")}` : balanceFault(merged);
     if (fault !== undefined) throw new GodwitError("invalid", fault);
-    await this.propose(command("balanceSet", { settings: merged }));
+    const isOfPower = fields.some(isPowerSetting);
+    if (isOfPower) this.requires(SINCE.v0_3);
+    const whole = isOfPower && merged !== undefined ? { ...merged, ...powerSettingsOf(merged) } : merged;
+    await this.propose(command("balanceSet", { settings: whole }));
   }
 
   /**

@@ -38,6 +38,7 @@ import { roomCheck } from "../../state/resting.ts";
 import { zoneOf, zoneWords } from "../../state/zones.ts";
 import { verificationOf } from "../../state/verification.ts";
 import { closeRequest, isAsleep } from "../../state/sleep.ts";
+import { isDown } from "../../state/power.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -124,7 +125,7 @@ export const checkpointStarted = (
       "a checkpoint needs one or more different keepers, none of which runs the container",
     );
   for (const keeper of keepers)
-    if (state.nodes[keeper]?.state !== NodeState.READY)
+    if (state.nodes[keeper]?.state !== NodeState.READY || isDown(state.nodes[keeper]))
       return reject("refused", `node ${keeper} is not ready`);
   const elsewhere = keepers.find((keeper) => zoneOf(cluster, keeper) !== zoneOf(cluster, allocation.node));
   if (elsewhere !== undefined)

@@ -11,6 +11,7 @@ import { containerName, event, type EventDraft, type Events } from "../event.ts"
 import { isHeldBySource } from "../migrations/commands.ts";
 import { aborted, switchedTo } from "../migrations/events.ts";
 import { leavesFencedNode, waitsForTarget } from "./commands.ts";
+import { isDown } from "../../state/power.ts";
 
 const notStartedElsewhere = (cluster: Cluster, node: string): EventDraft[] =>
   [...(cluster.index.onNode.get(node) ?? [])].flatMap((id) => {
@@ -30,6 +31,7 @@ export const events: Events = {
     return event("node.fence", node, fenceMs > 0 ? armed : fault || "open");
   },
   nodeFenced({ holdsWriters, node }, cluster) {
+    if (isDown(cluster.state.nodes[node])) return [];
     const undone = switchedTo(cluster, node).filter(
       (migration) =>
         isHeldBySource(cluster, migration) &&

@@ -7,6 +7,7 @@ import type { Cluster } from "../../state/cluster.ts";
 import { isShuttingDown, leavingWord } from "../../state/leaving.ts";
 import { type ApplyContext, noSuchNode, type Outcome, reject } from "../../state/rejection.ts";
 import { drainStarted, endDrain, returnEnded, returnStarted } from "../maintenance/commands.ts";
+import { isDown, isSavingPower } from "../../state/power.ts";
 
 /** More moves at a time would share the host's link, and the most important container would arrive later. */
 const PARALLEL = 2;
@@ -25,7 +26,8 @@ export const leavingStarted = (cluster: Cluster, started: LeavingStarted, contex
     if (notice !== undefined) leaving.notice = notice;
     return undefined;
   }
-  const staysCordoned = !node.schedulable;
+  // A host that is switched off to save power comes back into service by the rules of that.
+  const staysCordoned = isSavingPower(node) ? isDown(node) : !node.schedulable;
   if (drain?.outcome === "") endDrain(cluster, name, "cancelled", context.atMs);
   if (node.return?.outcome === "")
     returnEnded(cluster, { node: name, returnId: node.return.id, outcome: "cancelled" }, context);

@@ -4,6 +4,7 @@ import { ShutdownKind } from "../../../proto/gen/godwit/v1/leaving.ts";
 import { formatTime } from "../../model/quantity.ts";
 import { event, type Events } from "../event.ts";
 import { drainBegun } from "../maintenance/events.ts";
+import { isDown } from "../../state/power.ts";
 
 const CAUSES: Readonly<Record<ShutdownKind, string>> = {
   [ShutdownKind.UNSPECIFIED]: "it has been given notice",
@@ -13,6 +14,7 @@ const CAUSES: Readonly<Record<ShutdownKind, string>> = {
 
 export const events: Events = {
   leavingStarted({ goneAtMs, node, shutdown }, cluster) {
+    if (isDown(cluster.state.nodes[node])) return [];
     const { drain, leaving, return: back } = cluster.state.nodes[node] ?? {};
     const until = formatTime(Math.min(goneAtMs, leaving?.goneAtMs ?? Infinity));
     const announced = event("node.leaving", node, `${CAUSES[shutdown]}; its containers have until ${until}`);
@@ -25,6 +27,7 @@ export const events: Events = {
     ];
   },
   leavingEnded({ cancelled, node }, { state }) {
+    if (isDown(state.nodes[node])) return [];
     const { drain, leaving } = state.nodes[node] ?? {};
     const why = cancelled ? "its notice was cancelled" : "its host is up again";
     return [

@@ -11,6 +11,8 @@ import type { Cluster } from "../../state/cluster.ts";
 import { settleEvacuees } from "../../state/evacuation.ts";
 import { describeLeaving } from "../../state/leaving.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
+import { downText, isDown, isSavingPower } from "../../state/power.ts";
 
 /** Returns the reason for which a move is aborted when its target begins to be drained. */
 export const drainAbortReason = (node: string): string => `node ${node} is being drained`;
@@ -20,7 +22,9 @@ export const drainCheck = ({ state }: Cluster, name: string): Outcome => {
   const node = state.nodes[name];
   if (node === undefined) return noSuchNode(name);
   if (node.leaving !== undefined) return reject("refused", describeLeaving(name, node.leaving));
-  if (node.drain?.outcome === "") return reject("refused", `node ${name} is being drained already`);
+  // This drain replaces one that only saves power.
+  if (node.drain?.outcome === "" && !isSavingPower(node))
+    return reject("refused", `node ${name} is being drained already`);
   if (node.return?.outcome === "")
     return reject(
       "refused",
@@ -35,6 +39,7 @@ export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: 
   if (started.drainId === "") return reject("invalid", "the drain has no id");
   const refused = drainCheck(cluster, started.node);
   if (refused !== undefined) return refused;
+  stopEmptying(cluster, started.node, atMs);
   node.schedulable = false;
   cluster.altered.add(started.node);
   node.drain = {
@@ -73,6 +78,15 @@ export const endDrain = (cluster: Cluster, name: string, outcome: string, atMs: 
   cluster.index.draining.delete(name);
 };
 
+/** Takes a node that is being emptied to save power out of that. It stays cordoned. */
+export const stopEmptying = (cluster: Cluster, name: string, atMs: number): void => {
+  const { drain, power } = cluster.state.nodes[name] ?? {};
+  if (power?.phase !== PowerPhase.EMPTYING) return;
+  Object.assign(power, { phase: PowerPhase.UNSPECIFIED, changedAtMs: atMs, reason: "", wanted: false });
+  cluster.news.gained.add(name);
+  if (drain?.outcome === "") endDrain(cluster, name, "cancelled", atMs);
+};
+
 export const drainEnded = (cluster: Cluster, ended: DrainEnded, { atMs }: ApplyContext): Outcome => {
   const drain = cluster.state.nodes[ended.node]?.drain;
   if (drain?.id !== ended.drainId || drain.outcome !== "")
@@ -87,6 +101,7 @@ export const returnCheck = ({ state }: Cluster, name: string): Outcome => {
   const node = state.nodes[name];
   if (node === undefined) return noSuchNode(name);
   if (node.leaving !== undefined) return reject("refused", describeLeaving(name, node.leaving));
+  if (isDown(node)) return reject("refused", downText(name));
   if (node.drain?.outcome === "")
     return reject(
       "refused",
@@ -103,6 +118,7 @@ export const returnStarted = (cluster: Cluster, started: ReturnStarted, { atMs }
   if (started.returnId === "") return reject("invalid", "the return has no id");
   const refused = returnCheck(cluster, started.node);
   if (refused !== undefined) return refused;
+  stopEmptying(cluster, started.node, atMs);
   node.schedulable = true;
   cluster.altered.add(started.node);
   node.return = {

@@ -16,6 +16,7 @@ import {
   returnProgressOf,
   type DrainProgress,
 } from "./progress.ts";
+import { downText, isDown } from "../../state/power.ts";
 
 const DEFAULT_PARALLEL = 2;
 const MAX_PARALLEL = 64;
@@ -167,6 +168,7 @@ export class MaintenanceOperations extends Operations {
   }
   #checkReports(name: string, why: string): void {
     this.#checkNode(name);
+    if (isDown(this.cluster.state.nodes[name])) throw new GodwitError("refused", downText(name));
     if (this.cluster.state.nodes[name]?.state === NodeState.LOST)
       throw new GodwitError("refused", `node ${name} is lost: ${why}`);
   }

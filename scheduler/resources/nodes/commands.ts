@@ -15,13 +15,14 @@ import { allowSuccessor, stolenHostCheck, isStolen } from "../../state/removed-h
 import { MAX_NODES } from "../../model/network.ts";
 import { nodeInfoFault } from "../../model/report-check.ts";
 import { keyCheck, sameKey } from "../../state/node-key.ts";
-import { endDrain } from "../maintenance/commands.ts";
+import { endDrain, stopEmptying } from "../maintenance/commands.ts";
 import { endMovesOf } from "../failover/commands.ts";
 import { indexFeatures, reindexNode, type Cluster } from "../../state/cluster.ts";
 import { touchNode, touchPeers } from "../../state/touched.ts";
 import { forgetEvacuees } from "../../state/evacuation.ts";
 import { isFenced } from "../../state/failover.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
+import { isDown, stoppingCheck } from "../../state/power.ts";
 
 const NO_KEY = new Uint8Array();
 
@@ -151,11 +152,18 @@ export const nodeSchedulableSet = (
 ): Outcome => {
   const node = cluster.state.nodes[set.node];
   if (node === undefined) return noSuchNode(set.node);
+  if (node.power !== undefined && isDown(node)) {
+    // This takes effect when the host is on again.
+    node.power.cordoned = !set.schedulable;
+    cluster.news.gained.add(set.node);
+    return undefined;
+  }
   if (node.leaving !== undefined) {
     // The node takes no containers for now in any case, so this decides what it does when it is back.
     node.leaving.staysCordoned = !set.schedulable;
     return undefined;
   }
+  stopEmptying(cluster, set.node, atMs);
   node.schedulable = set.schedulable;
   cluster.altered.add(set.node);
   // Without this node, another place may be the one with the fewest containers of a service.
@@ -178,6 +186,8 @@ export const nodeRemoved = (
   const { state, index } = cluster;
   const node = state.nodes[name];
   if (node === undefined) return noSuchNode(name);
+  const stopping = stoppingCheck(name, node);
+  if (stopping !== undefined) return stopping;
   const holds = index.onNode.has(name) || index.arriving.has(name) || index.leaving.has(name);
   if (node.state !== NodeState.LOST && holds)
     return reject(

@@ -6,12 +6,14 @@ import { event, type Events } from "../event.ts";
 import { isHeldBySource } from "../migrations/commands.ts";
 import { aborted, followingFrom, lost, switchedTo } from "../migrations/events.ts";
 import { versionChanges } from "./version-changes.ts";
+import { isDown } from "../../state/power.ts";
 
 export const events: Events = {
   nodeJoined({ incarnation, info }, { state }) {
     const name = info?.name ?? "";
     const known = state.nodes[name];
     if (known === undefined) return event("node.joined", name, info?.underlayAddress);
+    if (isDown(known)) return event("node.ready", name, versionChanges(known.info, info));
     if (known.incarnation !== incarnation)
       return event(
         "node.joined",
@@ -24,6 +26,7 @@ export const events: Events = {
   nodeKeyTrusted: ({ key, node }) => event("node.key-trusted", node, `new stream key ${formatKey(key)}`),
   nodeStateChanged({ node, reason, state }, cluster) {
     if (state !== NodeState.LOST) return event("node.ready", node, reason);
+    if (isDown(cluster.state.nodes[node])) return event("power.off", node);
     const stalled = switchedTo(cluster, node).map(({ containerName, from, id }) =>
       event(
         "migration.stands",

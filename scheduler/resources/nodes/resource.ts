@@ -11,10 +11,11 @@ import { SINCE } from "../../state/log-version.ts";
 import { hostBarred } from "../../state/removed-hosts.ts";
 import { nodeZoneSet } from "../../state/zones.ts";
 import { isLostWithSource } from "../migrations/commands.ts";
-import { Operations } from "../operations.ts";
+import { allow, Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
 import { nodeJoined, nodeKeyTrusted, nodeRemoved, nodeSchedulableSet, nodeStateChanged } from "./commands.ts";
 import { events } from "./events.ts";
+import { stoppingCheck } from "../../state/power.ts";
 
 export class NodeOperations extends Operations {
   #checkNode(node: string): void {
@@ -68,6 +69,7 @@ export class NodeOperations extends Operations {
         "refused",
         `node ${name} is still reporting and would rejoin at once: stop its agent and wait until the node is lost`,
       );
+    allow(stoppingCheck(name, state.nodes[name]));
     const held = this.#heldBy(name);
     const removal = removalOf(this.cluster, this.seen, name, held);
     if (held.length > 0 && !isOff)

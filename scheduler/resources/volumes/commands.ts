@@ -28,6 +28,7 @@ import { migrationOf, sharersOf, userOf, volumesBeside, volumesNeededBy } from "
 import { carriedCheck, changeVolume, movingCheck, replicaCheck } from "../../state/volumes.ts";
 import { zoneOf } from "../../state/zones.ts";
 import { sharersWaitCheck } from "./sharers.ts";
+import { downText, isDown } from "../../state/power.ts";
 
 export const noSuchVolume = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
 
@@ -49,6 +50,7 @@ export const holderCheck = (
 ): Outcome => {
   const node = cluster.state.nodes[name];
   if (node?.info === undefined) return noSuchNode(name);
+  if (isDown(node)) return reject("refused", downText(name));
   if (node.state !== NodeState.READY) return reject("refused", `node ${name} is lost`);
   if (!node.schedulable) return reject("refused", `node ${name} is cordoned`);
   const [lack] = missingFeatures([featureOfVolume(volume)], node.info);

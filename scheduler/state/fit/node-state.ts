@@ -3,6 +3,7 @@
 import { NodeState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { describeLeaving, leavingWord } from "../leaving.ts";
 import type { Filter, Obstacle } from "./filter.ts";
+import { downText, isDown, isSavingPower } from "../power.ts";
 
 /** Returns undefined when the node takes new containers. */
 export const nodeStateObstacle = (name: string, node: Node): Obstacle | undefined => {
@@ -12,11 +13,17 @@ export const nodeStateObstacle = (name: string, node: Node): Obstacle | undefine
     one: words,
     many: words,
   });
+  if (isDown(node)) return refused(downText(name), "off");
   if (node.state === NodeState.LOST)
     return refused(`node ${name} is lost: ${node.stateReason || "it does not report"}`, "lost");
   if (node.schedulable) return undefined;
   if (node.leaving !== undefined)
     return refused(describeLeaving(name, node.leaving), leavingWord(node.leaving));
+  if (isSavingPower(node))
+    return refused(
+      `node ${name} is being emptied to save power: "godwit node wake ${name}" ends that`,
+      "being emptied",
+    );
   return node.drain?.outcome === ""
     ? refused(`node ${name} is being drained`, "being drained")
     : refused(

@@ -7,6 +7,7 @@ import { MigrationState, NodeState, type Container, type Node } from "../../../p
 import type { SpreadRule } from "../../../proto/gen/godwit/v1/service.ts";
 import { attributeOf, satisfies } from "../../model/labels.ts";
 import type { Cluster } from "../cluster.ts";
+import { isInReserve } from "../power.ts";
 
 /** A spread rule that limits how uneven the distribution may be, with the present numbers. */
 export interface SpreadDemand {
@@ -55,7 +56,8 @@ const fewest = (
 ): number => {
   let least = Infinity;
   for (const [name, node] of Object.entries(state.nodes)) {
-    if (node.state !== NodeState.READY || !node.schedulable) continue;
+    // A host that saves power counts, so that it is switched on rather than the rule bent.
+    if (!isInReserve(node) && (node.state !== NodeState.READY || !node.schedulable)) continue;
     if (spec?.constraints.every((constraint) => satisfies(name, node, constraint)) === false) continue;
     const place = placeOf(name, node, label);
     if (place !== undefined) least = Math.min(least, counts.get(place) ?? 0);

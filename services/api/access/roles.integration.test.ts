@@ -173,6 +173,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
     trustNodeKey: node,
     setNodeLabels: node,
     setNodeZone: node,
+    setNodePower: node,
     removeNode: node,
     cancelDrain: node,
     cancelReturn: node,

@@ -12,7 +12,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { ListKeptResponse } from "../../../proto/gen/godwit/v1/kept.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { imageOf, type Scheduler } from "../../../scheduler/mod.ts";
+import { imageOf, isDown, type Scheduler } from "../../../scheduler/mod.ts";
 
 /** Images without a name are looked at this often. Hosts are asked again only after a change, or a longer time. */
 const LOOK_MS = 2_000;
@@ -53,7 +53,9 @@ export class ImageRemoval {
     const runtime = this.#scheduler.runtime();
     const [away] =
       Object.entries(this.#scheduler.state().nodes).find(
-        ([name, { state }]) => state !== NodeState.READY || runtime.node(name)?.hasCountedKept?.() === false,
+        ([name, node]) =>
+          !isDown(node) &&
+          (node.state !== NodeState.READY || runtime.node(name)?.hasCountedKept?.() === false),
       ) ?? [];
     const { copies, silent } = await this.#listKept();
     const unknown = away === undefined ? silent[0] : `${away} has not reported its kept files`;

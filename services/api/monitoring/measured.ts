@@ -6,7 +6,7 @@ import type { Registry } from "prom-client";
 import { messageOf } from "../../../shared/error.ts";
 import { diskGauges, gauge } from "../../../shared/daemon/gauges.ts";
 import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { isDown, powerFaultOf, type Scheduler } from "../../../scheduler/mod.ts";
 import { nodeState } from "../view/node.ts";
 
 const SERVERS_MS = 1_000;
@@ -45,6 +45,15 @@ export function measured(
     "holder",
   );
   const nodes = make("nodes", "Nodes in each state.", "state");
+  const off = make(
+    "host_off",
+    "1 for the name, and for the address, of each host that is off to save power.",
+    "host",
+  );
+  const powerFaults = make(
+    "power_faults",
+    "Hosts that did not go off, or did not wake, after their command.",
+  );
   const lease = make("node_lease_seconds", "Time left of a node's lease; negative after its end.", "node");
   const cpu = make("node_cpu_ratio", "Share of a node's CPU that its containers use.", "node");
   const memory = make("node_memory_ratio", "Share of a node's memory that its containers use.", "node");
@@ -68,10 +77,16 @@ export function measured(
     warnings.set(status.warnings.length);
     for (const { expiresAtMs, holder } of scheduler.certificates())
       expiry.set({ holder }, expiresAtMs / 1_000);
-    for (const state of ["ready", "lost", "draining", "drained"]) nodes.set({ state }, 0);
+    for (const state of ["ready", "lost", "draining", "drained", "stopping", "off", "waking"])
+      nodes.set({ state }, 0);
+    powerFaults.set(Object.values(scheduler.state().nodes).filter(powerFaultOf).length);
     const runtime = scheduler.runtime();
     for (const [node, record] of Object.entries(scheduler.state().nodes)) {
       nodes.inc({ state: nodeState(record) });
+      if (isDown(record)) {
+        for (const host of [node, record.info?.underlayAddress ?? node]) off.set({ host }, 1);
+        continue;
+      }
       lease.set({ node }, (runtime.node(node)?.leaseMs ?? 0) / 1_000);
       const usage = scheduler.balancing.nodeUsage(node);
       cpu.set({ node }, (usage?.recentCpuMillis ?? 0) / (record.info?.cpuMillis || 1));

@@ -4,7 +4,7 @@ import { setImmediate as turn } from "node:timers/promises";
 
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, isDown, type Scheduler } from "../../../scheduler/mod.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
 
 /** Other work is let in after this many containers, which take less than a millisecond. */
@@ -17,6 +17,7 @@ export interface Census {
   /** Names of the nodes, by rack and then by name. */
   readonly nodes: readonly string[];
   readonly nodesReady: number;
+  readonly nodesOff: number;
   /** Containers without a host are under the empty name. */
   readonly onNode: ReadonlyMap<string, readonly StateContainer[]>;
   /** Each host has its containers' names in one text, so that a search need not look at every container. */
@@ -64,6 +65,7 @@ export async function takeCensus(
   const nodes = [...new Set([...(before?.nodes ?? []), ...Object.keys(state.nodes)])]
     .filter((name) => state.nodes[name] !== undefined)
     .sort((a, b) => byNumbers(rackOf(state.nodes[a]), rackOf(state.nodes[b])) || byNumbers(a, b));
-  const nodesReady = nodes.filter((name) => state.nodes[name]?.state === NodeState.READY).length;
-  return { namesOn, nodes, nodesReady, onNode, ofProject };
+  const on = nodes.filter((name) => !isDown(state.nodes[name]));
+  const nodesReady = on.filter((name) => state.nodes[name]?.state === NodeState.READY).length;
+  return { namesOn, nodes, nodesReady, nodesOff: nodes.length - on.length, onNode, ofProject };
 }

@@ -13,7 +13,7 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { sight } from "../access/scope.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
-import { nodeSummary } from "../view/node.ts";
+import { isSchedulable, nodeSummary } from "../view/node.ts";
 import { nodeStats } from "../view/stats.ts";
 import { type Census, rackOf, SLICE } from "./census.ts";
 
@@ -24,14 +24,18 @@ const HOSTS_PER_SCREEN = 24;
 const TILES_PER_HOST = 24;
 const TILES_OF_ONE_HOST = 1_000;
 
-type Totals = Pick<OverviewPage, "containersRunning" | "containersTotal" | "hostsReady" | "hostsTotal">;
+type Totals = Pick<
+  OverviewPage,
+  "containersRunning" | "containersTotal" | "hostsOff" | "hostsReady" | "hostsTotal"
+>;
 type HostRows = Pick<OverviewPage, "hosts" | "hostsMatching" | "hostsPerPage" | "waiting" | "waitingTotal">;
 
-export function totalsOf({ nodes, nodesReady, ofProject }: Census): Totals {
+export function totalsOf({ nodes, nodesOff, nodesReady, ofProject }: Census): Totals {
   const sees = sight();
   const counts = [...ofProject].filter(([project]) => sees(project)).map(([, ofOne]) => ofOne);
   return {
     hostsReady: nodesReady,
+    hostsOff: nodesOff || undefined,
     hostsTotal: nodes.length,
     containersRunning: counts.reduce((sum, { running }) => sum + running, 0),
     containersTotal: counts.reduce((sum, { total }) => sum + total, 0),
@@ -95,7 +99,7 @@ export async function hostRows(
     const most = only === "" ? TILES_PER_HOST : TILES_OF_ONE_HOST;
     hosts.push({
       stats: nodeStats(name, node, count, runtime.node(name)?.load, scheduler.balancing.nodeUsage(name)),
-      schedulable: node.schedulable,
+      schedulable: isSchedulable(node),
       rack: rackOf(node),
       containers: tilesOf(found, node.state === NodeState.LOST, most),
       containersMatching: found.length,

@@ -40,6 +40,7 @@ export class BalanceService {
       idleBecause: [...view.idleBecause],
       nodes: [...view.nodes],
       advice: [...view.advice],
+      powerRemarks: [...this.#scheduler.power.remarks()],
       moves: view.moves.map((record): MigrationInfo => migrationInfo(record, runtime.migration(record.id))),
     };
   }

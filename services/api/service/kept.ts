@@ -19,7 +19,7 @@ import {
   type SetKeepResponse,
 } from "../../../proto/gen/godwit/v1/kept.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { portText, requestId, type Scheduler } from "../../../scheduler/mod.ts";
+import { isDown, portText, requestId, type Scheduler } from "../../../scheduler/mod.ts";
 import { findContainer } from "../find.ts";
 import { askAgent } from "../session/agent-request.ts";
 import { describeVolume, type KeptMeans, restoreVolume } from "./kept-volumes.ts";
@@ -40,7 +40,17 @@ export class KeptService {
   async list(): Promise<ListKeptResponse> {
     const runtime = this.#scheduler.runtime();
     const silent: string[] = [];
-    const nodes = Object.entries(this.#scheduler.state().nodes).flatMap(([node, { info, state }]) => {
+    const { nodes: all, volumes } = this.#scheduler.state();
+    const needsSpares = Object.values(volumes).some(
+      ({ node }) => node !== "" && all[node]?.state !== NodeState.READY,
+    );
+    const nodes = Object.entries(all).flatMap(([node, { info, state }]) => {
+      // A host is switched off only if it has no kept files but spare copies of volumes.
+      if (isDown(all[node]) && state !== NodeState.READY) {
+        if (needsSpares)
+          silent.push(`${node} is off, so its spare copies are not listed: "godwit node wake ${node}"`);
+        return [];
+      }
       if ((runtime.node(node)?.load.keptCopies ?? 0) > 0) return node;
       if (info?.features.includes(Feature.keptVolumes) !== true) return [];
       if (state === NodeState.READY) return node;

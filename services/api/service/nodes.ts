@@ -12,10 +12,11 @@ import {
   type TrustNodeKeyRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { NodePowerSet } from "../../../proto/gen/godwit/v1/power.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import { type LogServer, type Scheduler } from "../../../scheduler/mod.ts";
+import { isDown, type LogServer, type Scheduler } from "../../../scheduler/mod.ts";
 import { inTurn } from "../access/call-meter.ts";
 import { sight } from "../access/scope.ts";
 import { findNode, projectOfContainer } from "../find.ts";
@@ -70,7 +71,10 @@ export class NodeService {
     const status = this.#scheduler.status();
     const state = this.#scheduler.state();
     const nodes = Object.entries(state.nodes);
-    const lost = nodes.filter(([, node]) => node.state === NodeState.LOST).map(([name]) => name);
+    const lost = nodes
+      .filter(([, node]) => node.state === NodeState.LOST && !isDown(node))
+      .map(([name]) => name);
+    const off = nodes.filter(([, node]) => isDown(node)).length;
     const sees = sight();
     const containers = Object.values(state.containers).filter(({ spec }) => sees(projectOfSpec(spec)));
     const states = containers.map((one) => containerState(one, lost.includes(one.allocation?.node ?? "")));
@@ -84,7 +88,8 @@ export class NodeService {
       stateHash: status.snapshotHash,
       version: this.#versions.godwit,
       natsVersion: this.#versions.nats(),
-      nodesReady: nodes.length - lost.length,
+      nodesReady: nodes.length - lost.length - off,
+      nodesOff: off || undefined,
       nodesTotal: nodes.length,
       containersRunning: running.length,
       containersAsleep: states.filter((name) => name === "asleep").length || undefined,
@@ -152,6 +157,12 @@ export class NodeService {
     return this.#summary(name);
   }
 
+  async setPower(request: NodePowerSet): Promise<NodeSummary> {
+    const { name } = findNode(this.#scheduler.state(), request.node);
+    await this.#scheduler.power.set({ ...request, node: name });
+    return this.#summary(name);
+  }
+
   async trustKey(request: TrustNodeKeyRequest): Promise<NodeSummary> {
     const name = this.#nameOf(request.node);
     await this.#scheduler.nodes.trustKey(name, request.key);
@@ -202,6 +213,7 @@ export const nodeHandlers = (calls: Calls, nodes: NodeService) =>
     listNodes: [inProject("view"), calls.unary(() => nodes.list())],
     trustNodeKey: [inCluster("admin"), calls.change((request) => nodes.trustKey(request))],
     setSchedulable: [inCluster("hosts"), calls.change((request) => nodes.setSchedulable(request))],
+    setNodePower: [inCluster("hosts"), calls.change((request) => nodes.setPower(request))],
     setNodeZone: [inCluster("admin"), calls.change((request) => nodes.setZone(request))],
     removeNode: [inCluster("admin"), calls.change((request) => nodes.remove(request))],
   }) satisfies Handlers;

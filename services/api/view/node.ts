@@ -3,12 +3,24 @@
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import type { DeepReadonlyState, NodeRuntime } from "../../../scheduler/mod.ts";
+import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
+import { type DeepReadonlyState, isDown, type NodeRuntime, powerFaultOf } from "../../../scheduler/mod.ts";
 
 export type NodeRecord = DeepReadonlyState["nodes"][string];
-export type NodeStateName = "ready" | "lost" | "draining" | "drained";
+export type NodeStateName = "ready" | "lost" | "draining" | "drained" | "stopping" | "off" | "waking";
+
+function stateWhileDown({ power, state }: NodeRecord): NodeStateName {
+  if (power?.phase === PowerPhase.STARTING || power?.wanted === true) return "waking";
+  if (state === NodeState.LOST) return "off";
+  return power?.phase === PowerPhase.STOPPING || power?.phase === PowerPhase.STILL_ON ? "stopping" : "waking";
+}
+
+/** A node that is off to save power counts as cordoned only if an operator has cordoned it. */
+export const isSchedulable = (node: NodeRecord): boolean =>
+  isDown(node) ? node.power?.cordoned !== true : node.schedulable;
 
 export function nodeState(node: NodeRecord): NodeStateName {
+  if (isDown(node)) return stateWhileDown(node);
   if (node.state === NodeState.LOST) return "lost";
   if (node.drain !== undefined && node.drain.outcome === "") return "draining";
   // A drained node is shown as drained until it takes containers again.
@@ -45,7 +57,9 @@ export function nodeSummary(
   return {
     name,
     state: nodeState(node),
-    schedulable: node.schedulable,
+    schedulable: isSchedulable(node),
+    exempt: node.power?.exempt || undefined,
+    powerFault: powerFaultOf(node),
     containers,
     cpuMillis: node.info?.cpuMillis ?? 0,
     memoryBytes: node.info?.memoryBytes ?? 0,

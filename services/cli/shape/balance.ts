@@ -126,6 +126,7 @@ export function balanceStatusDocument(report: BalanceReport): Record<string, unk
     advisedAt: timeOrNull(report.advisedAtMs),
     moves: report.moves.map(moveDocument),
     missesInARow: report.missesInARow,
+    powerRemarks: report.powerRemarks,
     settings: report.settings === undefined ? null : settingsDocument(report.settings),
   };
 }
@@ -149,6 +150,12 @@ export function balanceLines(report: BalanceReport, nowMs: number): [string, str
       `${settings.parallel} moves at once, ${settings.parallelPerNode} per node; each container at most every ${formatDuration(settings.coolDownMs)}; ${settings.blackoutBudgetMs === 0 ? "no blackout budget" : `blackout up to ${formatDuration(settings.blackoutBudgetMs)}`}`,
     ]);
   }
+  if (settings?.savePower === true)
+    lines.push([
+      "Saves power",
+      `packs up to a load of ${percent(settings.packTo ?? 0)} after ${formatDuration(settings.lowForMs ?? 0)}, wakes a host above ${percent(settings.wakeAt ?? 0)}; spare hosts: ${settings.spareHosts ?? 0}`,
+    ]);
+  for (const remark of report.powerRemarks) lines.push(["Power", remark]);
   return lines;
 }
 

@@ -12,7 +12,7 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
     snapshotSequence: status.snapshotSequence,
     stateHash: status.stateHash,
     versions: { godwit: status.version, nats: status.natsVersion },
-    nodes: { ready: status.nodesReady, total: status.nodesTotal },
+    nodes: { ready: status.nodesReady, total: status.nodesTotal, off: status.nodesOff ?? 0 },
     containers: {
       running: status.containersRunning,
       total: status.containersTotal,
@@ -37,8 +37,16 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
   };
 }
 
-export const isWell = ({ nodesReady, nodesTotal, schedulers, warnings }: ClusterStatus): boolean =>
-  warnings.length === 0 && nodesReady === nodesTotal && schedulers.every(({ role }) => role !== "silent");
+export const isWell = ({
+  nodesOff = 0,
+  nodesReady,
+  nodesTotal,
+  schedulers,
+  warnings,
+}: ClusterStatus): boolean =>
+  warnings.length === 0 &&
+  nodesReady + nodesOff === nodesTotal &&
+  schedulers.every(({ role }) => role !== "silent");
 
 export function statusFields(status: ClusterStatus): (readonly [string, string])[] {
   return [
@@ -50,7 +58,10 @@ export function statusFields(status: ClusterStatus): (readonly [string, string])
     ...schedulerFields(status),
     ...serverFields(status),
     ["Versions", `godwit ${status.version}, nats-server ${status.natsVersion}`],
-    ["Nodes", `${status.nodesReady} of ${status.nodesTotal} ready`],
+    [
+      "Nodes",
+      `${status.nodesReady} of ${status.nodesTotal} ready${status.nodesOff ? `, ${status.nodesOff} off to save power` : ""}`,
+    ],
     [
       "Containers",
       `${status.containersRunning} of ${status.containersTotal} running${status.containersAsleep ? `, ${status.containersAsleep} asleep` : ""}`,

@@ -36,6 +36,8 @@ export function nodeRow(node: NodeSummary): Record<string, unknown> {
     lastStandstill: node.lastStandstill,
     zone: node.zone === "" ? null : node.zone,
     ownLabels: Object.keys(node.ownLabels).sort(),
+    exempt: node.exempt ?? false,
+    powerFault: node.powerFault ?? null,
   };
 }
 
@@ -63,7 +65,7 @@ export const NODE_COLUMNS: readonly Column<NodeSummary>[] = [
   { title: "MEMORY", cell: (node) => formatBytes(node.memoryBytes), right: true },
   { title: "RESERVED", cell: (node) => formatBytes(node.memoryReservedBytes), right: true },
   { title: "LOAD", cell: (node) => node.load.toFixed(2), right: true },
-  { title: "LEASE", cell: (node) => leaseText(node.leaseMs), right: true },
+  { title: "LEASE", cell: (node) => (node.state === "off" ? "-" : leaseText(node.leaseMs)), right: true },
   { title: "FENCE", cell: (node) => node.fence, wide: true },
   {
     title: "FROZEN",
@@ -85,4 +87,5 @@ export const NODE_COLUMNS: readonly Column<NodeSummary>[] = [
   { title: "CRIU", cell: (node) => node.criuVersion, wide: true },
   { title: "RUNC", cell: (node) => node.runcVersion, wide: true },
   { title: "GODWIT", cell: (node) => node.godwitVersion, wide: true },
+  { title: "POWER", cell: (node) => node.powerFault ?? (node.exempt ? "exempt" : "-"), wide: true },
 ];

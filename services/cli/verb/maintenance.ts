@@ -93,7 +93,7 @@ function chosen(nodes: readonly NodeSummary[], wanted: string): string[] {
       "'godwit node ls' lists them",
     );
     // Check all nodes before anything is done to the first.
-    if (node.state === "lost" || node.state === "draining")
+    if (["lost", "draining", "stopping", "off", "waking"].includes(node.state))
       throw new ExitWith(EXIT.refused, `node ${name} is ${node.state}; nothing was started`);
   }
   return names;

@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { Invitation } from "../../../proto/gen/godwit/v1/membership.ts";
+import type { ApiClient } from "../../client/api-client.ts";
 import { type OutputFormat, printJson } from "../output.ts";
 import { formatAge } from "../quantity.ts";
 import { connectApi } from "../session.ts";
@@ -28,19 +29,21 @@ export async function invite(options: {
   else sayInvitation(invitation);
 }
 
+export const lookUpNodes = (api: ApiClient, names: readonly string[]) =>
+  lookUpAll(names, {
+    kind: "node",
+    hint: "'godwit node ls' lists them",
+    list: async () => (await api.call("listNodes", {})).nodes.map(({ name }) => ({ name })),
+    label: ({ name }) => name,
+  });
+
 export async function setSchedulable(
   names: readonly string[],
   schedulable: boolean,
   options: { readonly api?: string },
 ): Promise<void> {
   using api = await connectApi(options.api);
-  const found = await lookUpAll(names, {
-    kind: "node",
-    hint: "'godwit node ls' lists them",
-    list: async () => (await api.call("listNodes", {})).nodes.map(({ name }) => ({ name })),
-    label: ({ name }) => name,
-  });
-  for (const node of found) {
+  for (const node of await lookUpNodes(api, names)) {
     const summary = await api.call("setSchedulable", { node, schedulable });
     say(
       schedulable

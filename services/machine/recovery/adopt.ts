@@ -15,6 +15,7 @@ import { adoptContainers } from "./adopt-containers.ts";
 import { adoptJobs } from "./adopt-jobs.ts";
 import { adoptServices } from "./adopt-services.ts";
 import type { Findings } from "./findings.ts";
+import { NodePower, PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
 
 /** A host may have seen higher leader epochs than its files record, if its disk was full. */
 const EPOCH_MARGIN = 1_000;
@@ -36,6 +37,12 @@ function adoptNodes(state: State, { gone, hosts, nowMs }: Findings, notes: strin
     if (index >= 0) node.index = index;
     else if (known === undefined) node.index = state.nextNodeIndex++;
     state.nodes[name] = { ...node, incarnation, state: NodeState.READY, stateReason: "", fenced: false };
+    // The host is on, and may have got containers since the backup.
+    if (node.power !== undefined && node.power.phase !== PowerPhase.UNSPECIFIED)
+      Object.assign(state.nodes[name], {
+        schedulable: !node.power.cordoned,
+        power: NodePower.create({ exempt: node.power.exempt }),
+      });
     state.hostKeys[name] = keyHash;
   }
   for (const [name, node] of Object.entries(state.nodes)) {

@@ -39,7 +39,7 @@ export const tiles = (containers: readonly ContainerTile[], total: number): Comp
 
 export const loads = ({ stats }: HostOverview): ComponentChildren =>
   stats &&
-  stats.state !== "lost" && [
+  !["lost", "off", "waking"].includes(stats.state) && [
     meter("CPU", (stats.cpuMillisUsed ?? 0) / (stats.cpuMillis || 1)),
     meter("Memory", stats.memoryBytesUsed / (stats.memoryBytes || 1)),
   ];

@@ -58,6 +58,7 @@ function about(node: NodeSummary): ComponentChildren {
     ["CRIU", node.criuVersion],
     ["runc", node.runcVersion],
     ["Fence", node.fence],
+    ["Power", node.powerFault ?? (node.exempt === true && "always on")],
     ["Trust zone", node.zone],
     ["Labels", labelsText(node.labels)],
   ]);
@@ -72,6 +73,7 @@ export function HostPanel({ name: node }: { name: string }): ComponentChildren {
   const [request, setRequest] = useState<{ follow: boolean }>();
   const host = answer?.hosts[0];
   const isDraining = host?.stats?.state === "draining";
+  const isOff = host?.stats?.state === "off" || host?.stats?.state === "stopping";
 
   useEffect(() => {
     if (isDraining && request === undefined && may("view")) setRequest({ follow: true });
@@ -106,7 +108,12 @@ export function HostPanel({ name: node }: { name: string }): ComponentChildren {
     h(
       "p",
       { class: "actions" },
-      may("view") && !isDraining && button("Plan a drain", () => act(makePlan)),
+      may("view") && !isDraining && !isOff && button("Plan a drain", () => act(makePlan)),
+      may("hosts") &&
+        isOff &&
+        button("Switch on", () =>
+          act(() => connection.call("setNodePower", { node, wake: true }).then(() => "")),
+        ),
       may("hosts") &&
         isDraining &&
         button("Cancel the drain", () => act(() => connection.call("cancelDrain", { node }).then(() => ""))),

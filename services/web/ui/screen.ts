@@ -114,7 +114,8 @@ export function useScreen(list: "volumes" | "workloads" | undefined, searched: s
           h(
             "div",
             { class: "summary" },
-            figure(page.hostsReady, page.hostsTotal, "hosts ready", true),
+            figure(page.hostsReady, page.hostsTotal - (page.hostsOff ?? 0), "hosts ready", true),
+            page.hostsOff !== undefined && figure(page.hostsOff, page.hostsTotal, "hosts off"),
             figure(page.containersRunning, page.containersTotal, "containers running"),
             servicesTotal > 0 &&
               figure(servicesSteady, servicesTotal, "services steady", page.attention?.troubledTotal !== 0),

@@ -506,7 +506,11 @@ export interface Load {
   /** The oldest kept files are removed when less than this is free on the disk. */
   keptUntilFreeBytes: number;
   /** How much resident memory all containers together can have before the kernel kills a process. Absent: not known. */
-  memoryRoomBytes?: number | undefined;
+  memoryRoomBytes?:
+    | number
+    | undefined;
+  /** Number of kept copies of volumes, without the spare ones. Absent: the agent is too old to say. */
+  keptVolumes?: number | undefined;
 }
 
 export interface ObservedAllocation {
@@ -2533,6 +2537,7 @@ function createBaseLoad(): Load {
     keptBytes: 0,
     keptUntilFreeBytes: 0,
     memoryRoomBytes: undefined,
+    keptVolumes: undefined,
   };
 }
 
@@ -2567,6 +2572,9 @@ export const Load: MessageFns<Load> = {
     }
     if (message.memoryRoomBytes !== undefined) {
       writer.uint32(24001).double(message.memoryRoomBytes);
+    }
+    if (message.keptVolumes !== undefined) {
+      writer.uint32(23200).uint32(message.keptVolumes);
     }
     return writer;
   },
@@ -2664,6 +2672,14 @@ export const Load: MessageFns<Load> = {
             message.memoryRoomBytes = reader.double();
             continue;
           }
+          case 2900: {
+            if (tag !== 23200) {
+              break;
+            }
+
+            message.keptVolumes = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2720,6 +2736,11 @@ export const Load: MessageFns<Load> = {
         : isSet(object.memory_room_bytes)
         ? globalThis.Number(object.memory_room_bytes)
         : undefined,
+      keptVolumes: isSet(object.keptVolumes)
+        ? globalThis.Number(object.keptVolumes)
+        : isSet(object.kept_volumes)
+        ? globalThis.Number(object.kept_volumes)
+        : undefined,
     };
   },
 
@@ -2755,6 +2776,9 @@ export const Load: MessageFns<Load> = {
     if (message.memoryRoomBytes !== undefined) {
       obj.memoryRoomBytes = floatToJson(message.memoryRoomBytes);
     }
+    if (message.keptVolumes !== undefined) {
+      obj.keptVolumes = Math.round(message.keptVolumes);
+    }
     return obj;
   },
 
@@ -2775,6 +2799,7 @@ export const Load: MessageFns<Load> = {
     message.keptBytes = object.keptBytes ?? 0;
     message.keptUntilFreeBytes = object.keptUntilFreeBytes ?? 0;
     message.memoryRoomBytes = object.memoryRoomBytes ?? undefined;
+    message.keptVolumes = object.keptVolumes ?? undefined;
     return message;
   },
 };

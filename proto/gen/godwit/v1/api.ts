@@ -126,6 +126,7 @@ import {
   NetworkRef,
 } from "./network.ts";
 import { Attention, ContainerUsageHistory, VolumeList, WorkloadList } from "./overview.ts";
+import { NodePowerSet } from "./power.ts";
 import {
   ConfigContent,
   ListSecretsRequest,
@@ -199,6 +200,8 @@ export interface ClusterStatus {
   natsVersion: string;
   nodesReady: number;
   nodesTotal: number;
+  /** These are off to save power, or on their way off or on. They are not among `nodes_ready`. Absent: none. */
+  nodesOff?: number | undefined;
   containersRunning: number;
   containersTotal: number;
   migrationsRunning: number;
@@ -665,7 +668,7 @@ export interface ListNodesRequest {
 
 export interface NodeSummary {
   name: string;
-  /** ready|lost|draining|drained */
+  /** ready|lost|draining|drained|stopping|off|waking */
   state: string;
   schedulable: boolean;
   containers: number;
@@ -709,7 +712,15 @@ export interface NodeSummary {
     | string
     | undefined;
   /** The node takes containers and checkpoints from an older release of CRIU than its own. Absent: it does not. */
-  restoresOlderDumps?: boolean | undefined;
+  restoresOlderDumps?:
+    | boolean
+    | undefined;
+  /** It is never switched off to save power. Absent: it may be. */
+  exempt?:
+    | boolean
+    | undefined;
+  /** Why it has not gone off, or has not come on. Absent: no power command has failed. */
+  powerFault?: string | undefined;
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -1088,6 +1099,8 @@ export interface BalanceReport {
   /** Newest first. */
   moves: MigrationInfo[];
   missesInARow: number;
+  /** These say what is done, or would be done, to save power, and why no more. */
+  powerRemarks: string[];
 }
 
 export interface BalanceNode {
@@ -1412,6 +1425,8 @@ export interface OverviewPage {
   hostsPerPage: number;
   hostsReady: number;
   hostsTotal: number;
+  /** See ClusterStatus.nodes_off. */
+  hostsOff?: number | undefined;
   containersRunning: number;
   containersTotal: number;
   /** Containers without a host. */
@@ -1542,6 +1557,7 @@ function createBaseClusterStatus(): ClusterStatus {
     natsVersion: "",
     nodesReady: 0,
     nodesTotal: 0,
+    nodesOff: undefined,
     containersRunning: 0,
     containersTotal: 0,
     migrationsRunning: 0,
@@ -1585,6 +1601,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     }
     if (message.nodesTotal !== 0) {
       writer.uint32(72).uint32(message.nodesTotal);
+    }
+    if (message.nodesOff !== undefined) {
+      writer.uint32(23200).uint32(message.nodesOff);
     }
     if (message.containersRunning !== 0) {
       writer.uint32(80).uint32(message.containersRunning);
@@ -1708,6 +1727,14 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
             }
 
             message.nodesTotal = reader.uint32();
+            continue;
+          }
+          case 2900: {
+            if (tag !== 23200) {
+              break;
+            }
+
+            message.nodesOff = reader.uint32();
             continue;
           }
           case 10: {
@@ -1853,6 +1880,11 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
         : isSet(object.nodes_total)
         ? globalThis.Number(object.nodes_total)
         : 0,
+      nodesOff: isSet(object.nodesOff)
+        ? globalThis.Number(object.nodesOff)
+        : isSet(object.nodes_off)
+        ? globalThis.Number(object.nodes_off)
+        : undefined,
       containersRunning: isSet(object.containersRunning)
         ? globalThis.Number(object.containersRunning)
         : isSet(object.containers_running)
@@ -1939,6 +1971,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     if (message.nodesTotal !== 0) {
       obj.nodesTotal = Math.round(message.nodesTotal);
     }
+    if (message.nodesOff !== undefined) {
+      obj.nodesOff = Math.round(message.nodesOff);
+    }
     if (message.containersRunning !== 0) {
       obj.containersRunning = Math.round(message.containersRunning);
     }
@@ -1992,6 +2027,7 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     message.natsVersion = object.natsVersion ?? "";
     message.nodesReady = object.nodesReady ?? 0;
     message.nodesTotal = object.nodesTotal ?? 0;
+    message.nodesOff = object.nodesOff ?? undefined;
     message.containersRunning = object.containersRunning ?? 0;
     message.containersTotal = object.containersTotal ?? 0;
     message.migrationsRunning = object.migrationsRunning ?? 0;
@@ -7360,6 +7396,8 @@ function createBaseNodeSummary(): NodeSummary {
     cgroupMode: undefined,
     hostKey: undefined,
     restoresOlderDumps: undefined,
+    exempt: undefined,
+    powerFault: undefined,
   };
 }
 
@@ -7448,6 +7486,12 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     }
     if (message.restoresOlderDumps !== undefined) {
       writer.uint32(12800).bool(message.restoresOlderDumps);
+    }
+    if (message.exempt !== undefined) {
+      writer.uint32(23200).bool(message.exempt);
+    }
+    if (message.powerFault !== undefined) {
+      writer.uint32(23210).string(message.powerFault);
     }
     return writer;
   },
@@ -7695,6 +7739,22 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.restoresOlderDumps = reader.bool();
             continue;
           }
+          case 2900: {
+            if (tag !== 23200) {
+              break;
+            }
+
+            message.exempt = reader.bool();
+            continue;
+          }
+          case 2901: {
+            if (tag !== 23210) {
+              break;
+            }
+
+            message.powerFault = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7836,6 +7896,12 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.restores_older_dumps)
         ? globalThis.Boolean(object.restores_older_dumps)
         : undefined,
+      exempt: isSet(object.exempt) ? globalThis.Boolean(object.exempt) : undefined,
+      powerFault: isSet(object.powerFault)
+        ? globalThis.String(object.powerFault)
+        : isSet(object.power_fault)
+        ? globalThis.String(object.power_fault)
+        : undefined,
     };
   },
 
@@ -7937,6 +8003,12 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.restoresOlderDumps !== undefined) {
       obj.restoresOlderDumps = message.restoresOlderDumps;
     }
+    if (message.exempt !== undefined) {
+      obj.exempt = message.exempt;
+    }
+    if (message.powerFault !== undefined) {
+      obj.powerFault = message.powerFault;
+    }
     return obj;
   },
 
@@ -7991,6 +8063,8 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     message.cgroupMode = object.cgroupMode ?? undefined;
     message.hostKey = object.hostKey ?? undefined;
     message.restoresOlderDumps = object.restoresOlderDumps ?? undefined;
+    message.exempt = object.exempt ?? undefined;
+    message.powerFault = object.powerFault ?? undefined;
     return message;
   },
 };
@@ -12557,6 +12631,7 @@ function createBaseBalanceReport(): BalanceReport {
     advisedAtMs: 0,
     moves: [],
     missesInARow: 0,
+    powerRemarks: [],
   };
 }
 
@@ -12594,6 +12669,9 @@ export const BalanceReport: MessageFns<BalanceReport> = {
     }
     if (message.missesInARow !== 0) {
       writer.uint32(88).uint32(message.missesInARow);
+    }
+    for (const v of message.powerRemarks) {
+      writer.uint32(23202).string(v!);
     }
     return writer;
   },
@@ -12699,6 +12777,14 @@ export const BalanceReport: MessageFns<BalanceReport> = {
             message.missesInARow = reader.uint32();
             continue;
           }
+          case 2900: {
+            if (tag !== 23202) {
+              break;
+            }
+
+            message.powerRemarks.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12750,6 +12836,11 @@ export const BalanceReport: MessageFns<BalanceReport> = {
         : isSet(object.misses_in_a_row)
         ? globalThis.Number(object.misses_in_a_row)
         : 0,
+      powerRemarks: globalThis.Array.isArray(object?.powerRemarks)
+        ? object.powerRemarks.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.power_remarks)
+        ? object.power_remarks.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -12788,6 +12879,9 @@ export const BalanceReport: MessageFns<BalanceReport> = {
     if (message.missesInARow !== 0) {
       obj.missesInARow = Math.round(message.missesInARow);
     }
+    if (message.powerRemarks?.length) {
+      obj.powerRemarks = message.powerRemarks;
+    }
     return obj;
   },
 
@@ -12809,6 +12903,7 @@ export const BalanceReport: MessageFns<BalanceReport> = {
     message.advisedAtMs = object.advisedAtMs ?? 0;
     message.moves = object.moves?.map((e) => MigrationInfo.fromPartial(e)) || [];
     message.missesInARow = object.missesInARow ?? 0;
+    message.powerRemarks = object.powerRemarks?.map((e) => e) || [];
     return message;
   },
 };
@@ -17166,6 +17261,7 @@ function createBaseOverviewPage(): OverviewPage {
     hostsPerPage: 0,
     hostsReady: 0,
     hostsTotal: 0,
+    hostsOff: undefined,
     containersRunning: 0,
     containersTotal: 0,
     waiting: [],
@@ -17196,6 +17292,9 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     }
     if (message.hostsTotal !== 0) {
       writer.uint32(40).uint32(message.hostsTotal);
+    }
+    if (message.hostsOff !== undefined) {
+      writer.uint32(23200).uint32(message.hostsOff);
     }
     if (message.containersRunning !== 0) {
       writer.uint32(48).uint32(message.containersRunning);
@@ -17284,6 +17383,14 @@ export const OverviewPage: MessageFns<OverviewPage> = {
             }
 
             message.hostsTotal = reader.uint32();
+            continue;
+          }
+          case 2900: {
+            if (tag !== 23200) {
+              break;
+            }
+
+            message.hostsOff = reader.uint32();
             continue;
           }
           case 6: {
@@ -17409,6 +17516,11 @@ export const OverviewPage: MessageFns<OverviewPage> = {
         : isSet(object.hosts_total)
         ? globalThis.Number(object.hosts_total)
         : 0,
+      hostsOff: isSet(object.hostsOff)
+        ? globalThis.Number(object.hostsOff)
+        : isSet(object.hosts_off)
+        ? globalThis.Number(object.hosts_off)
+        : undefined,
       containersRunning: isSet(object.containersRunning)
         ? globalThis.Number(object.containersRunning)
         : isSet(object.containers_running)
@@ -17460,6 +17572,9 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     if (message.hostsTotal !== 0) {
       obj.hostsTotal = Math.round(message.hostsTotal);
     }
+    if (message.hostsOff !== undefined) {
+      obj.hostsOff = Math.round(message.hostsOff);
+    }
     if (message.containersRunning !== 0) {
       obj.containersRunning = Math.round(message.containersRunning);
     }
@@ -17506,6 +17621,7 @@ export const OverviewPage: MessageFns<OverviewPage> = {
     message.hostsPerPage = object.hostsPerPage ?? 0;
     message.hostsReady = object.hostsReady ?? 0;
     message.hostsTotal = object.hostsTotal ?? 0;
+    message.hostsOff = object.hostsOff ?? undefined;
     message.containersRunning = object.containersRunning ?? 0;
     message.containersTotal = object.containersTotal ?? 0;
     message.waiting = object.waiting?.map((e) => ContainerTile.fromPartial(e)) || [];
@@ -18333,6 +18449,16 @@ export const GodwitService = {
     responseStream: false as const,
     requestSerialize: (value: SetNodeZoneRequest): Buffer => Buffer.from(SetNodeZoneRequest.encode(value).finish()),
     requestDeserialize: (value: Buffer): SetNodeZoneRequest => SetNodeZoneRequest.decode(value),
+    responseSerialize: (value: NodeSummary): Buffer => Buffer.from(NodeSummary.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NodeSummary => NodeSummary.decode(value),
+  },
+  /** Exempts a node from saving power, or has it switched on. It returns before the node is on. */
+  setNodePower: {
+    path: "/godwit.v1.Godwit/SetNodePower" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NodePowerSet): Buffer => Buffer.from(NodePowerSet.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NodePowerSet => NodePowerSet.decode(value),
     responseSerialize: (value: NodeSummary): Buffer => Buffer.from(NodeSummary.encode(value).finish()),
     responseDeserialize: (value: Buffer): NodeSummary => NodeSummary.decode(value),
   },
@@ -19363,6 +19489,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   setSchedulable: handleUnaryCall<SetSchedulableRequest, NodeSummary>;
   /** Puts a node into a trust zone, which its containers do not leave. */
   setNodeZone: handleUnaryCall<SetNodeZoneRequest, NodeSummary>;
+  /** Exempts a node from saving power, or has it switched on. It returns before the node is on. */
+  setNodePower: handleUnaryCall<NodePowerSet, NodeSummary>;
   /** Lists files of replaced copies of containers, with the hosts that keep them. */
   listKept: handleUnaryCall<ListKeptRequest, ListKeptResponse>;
   restoreKept: handleUnaryCall<RestoreKeptRequest, RestoreKeptResponse>;
@@ -19872,6 +20000,22 @@ export interface GodwitClient extends Client {
   ): ClientUnaryCall;
   setNodeZone(
     request: SetNodeZoneRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: NodeSummary) => void,
+  ): ClientUnaryCall;
+  /** Exempts a node from saving power, or has it switched on. It returns before the node is on. */
+  setNodePower(
+    request: NodePowerSet,
+    callback: (error: ServiceError | null, response: NodeSummary) => void,
+  ): ClientUnaryCall;
+  setNodePower(
+    request: NodePowerSet,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: NodeSummary) => void,
+  ): ClientUnaryCall;
+  setNodePower(
+    request: NodePowerSet,
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: NodeSummary) => void,

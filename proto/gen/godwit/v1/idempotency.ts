@@ -95,6 +95,7 @@ export const REPEATABLE_CALLS = [
   "setFailover",
   "setKeep",
   "setNodeLabels",
+  "setNodePower",
   "setNodeZone",
   "setPlacementDefault",
   "setProject",

@@ -54,6 +54,14 @@ import {
   NetworkCreated,
   NetworkRemoved,
 } from "./network.ts";
+import {
+  NodePower,
+  NodePowerSet,
+  PowerPhase,
+  powerPhaseFromJSON,
+  powerPhaseToJSON,
+  powerPhaseToNumber,
+} from "./power.ts";
 import { Secret, SecretRemoved, SecretSet } from "./secret.ts";
 import { FailureOutput, RevisionFailure, ServiceSpec } from "./service.ts";
 import { Asleep, SleepReport, SleepRequested, SleepRequests, SleepSecretSet } from "./sleep.ts";
@@ -556,6 +564,8 @@ export interface Command {
     | { $case: "balancePaused"; value: BalancePaused }
     | { $case: "balanceMeasured"; value: BalanceMeasured }
     | { $case: "balanceAdvised"; value: BalanceAdvised }
+    | { $case: "powerChanged"; value: PowerChanged }
+    | { $case: "nodePowerSet"; value: NodePowerSet }
     | { $case: "nodeLabelsSet"; value: NodeLabelsSet }
     | { $case: "projectSet"; value: ProjectSet }
     | { $case: "projectRemoved"; value: ProjectRemoved }
@@ -1283,6 +1293,20 @@ export interface BalanceAdvised {
   moves: BalanceAdvice[];
 }
 
+/** Takes a node from one phase of saving power to the next. A leader runs a power command only after its own such entry. */
+export interface PowerChanged {
+  node: string;
+  from: PowerPhase;
+  to: PowerPhase;
+  /** For EMPTYING, this is also the id of the drain. */
+  id: string;
+  reason: string;
+  /** The command has ended and taken effect within this time after the entry, or never will. */
+  waitMs: number;
+  /** For EMPTYING: the targets of the drain. */
+  plan?: DrainPlan | undefined;
+}
+
 /** ---- state ---- */
 export interface State {
   epoch: number;
@@ -1588,7 +1612,11 @@ export interface Node {
   /** The node is lost, and its containers are frozen. */
   fenced: boolean;
   /** Containers that were evacuated from this node and have not come back, in the order in which they left. */
-  evacuees?: Evacuees | undefined;
+  evacuees?:
+    | Evacuees
+    | undefined;
+  /** Absent: it was never emptied to save power, nor made exempt. */
+  power?: NodePower | undefined;
   return?: NodeReturn | undefined;
   leaving?: Leaving | undefined;
   labels: { [key: string]: string };
@@ -2251,6 +2279,12 @@ export const Command: MessageFns<Command> = {
         break;
       case "balanceAdvised":
         BalanceAdvised.encode(message.command.value, writer.uint32(1146).fork()).join();
+        break;
+      case "powerChanged":
+        PowerChanged.encode(message.command.value, writer.uint32(23202).fork()).join();
+        break;
+      case "nodePowerSet":
+        NodePowerSet.encode(message.command.value, writer.uint32(23210).fork()).join();
         break;
       case "nodeLabelsSet":
         NodeLabelsSet.encode(message.command.value, writer.uint32(882).fork()).join();
@@ -2942,6 +2976,22 @@ export const Command: MessageFns<Command> = {
             }
 
             message.command = { $case: "balanceAdvised", value: BalanceAdvised.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2900: {
+            if (tag !== 23202) {
+              break;
+            }
+
+            message.command = { $case: "powerChanged", value: PowerChanged.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 2901: {
+            if (tag !== 23210) {
+              break;
+            }
+
+            message.command = { $case: "nodePowerSet", value: NodePowerSet.decode(reader, reader.uint32()) };
             continue;
           }
           case 110: {
@@ -3710,6 +3760,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "balanceAdvised", value: BalanceAdvised.fromJSON(object.balanceAdvised) }
         : isSet(object.balance_advised)
         ? { $case: "balanceAdvised", value: BalanceAdvised.fromJSON(object.balance_advised) }
+        : isSet(object.powerChanged)
+        ? { $case: "powerChanged", value: PowerChanged.fromJSON(object.powerChanged) }
+        : isSet(object.power_changed)
+        ? { $case: "powerChanged", value: PowerChanged.fromJSON(object.power_changed) }
+        : isSet(object.nodePowerSet)
+        ? { $case: "nodePowerSet", value: NodePowerSet.fromJSON(object.nodePowerSet) }
+        : isSet(object.node_power_set)
+        ? { $case: "nodePowerSet", value: NodePowerSet.fromJSON(object.node_power_set) }
         : isSet(object.nodeLabelsSet)
         ? { $case: "nodeLabelsSet", value: NodeLabelsSet.fromJSON(object.nodeLabelsSet) }
         : isSet(object.node_labels_set)
@@ -4075,6 +4133,10 @@ export const Command: MessageFns<Command> = {
       obj.balanceMeasured = BalanceMeasured.toJSON(message.command.value);
     } else if (message.command?.$case === "balanceAdvised") {
       obj.balanceAdvised = BalanceAdvised.toJSON(message.command.value);
+    } else if (message.command?.$case === "powerChanged") {
+      obj.powerChanged = PowerChanged.toJSON(message.command.value);
+    } else if (message.command?.$case === "nodePowerSet") {
+      obj.nodePowerSet = NodePowerSet.toJSON(message.command.value);
     } else if (message.command?.$case === "nodeLabelsSet") {
       obj.nodeLabelsSet = NodeLabelsSet.toJSON(message.command.value);
     } else if (message.command?.$case === "projectSet") {
@@ -4584,6 +4646,18 @@ export const Command: MessageFns<Command> = {
       case "balanceAdvised": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "balanceAdvised", value: BalanceAdvised.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "powerChanged": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "powerChanged", value: PowerChanged.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "nodePowerSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "nodePowerSet", value: NodePowerSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -13293,6 +13367,183 @@ export const BalanceAdvised: MessageFns<BalanceAdvised> = {
   },
 };
 
+function createBasePowerChanged(): PowerChanged {
+  return {
+    node: "",
+    from: PowerPhase.UNSPECIFIED,
+    to: PowerPhase.UNSPECIFIED,
+    id: "",
+    reason: "",
+    waitMs: 0,
+    plan: undefined,
+  };
+}
+
+export const PowerChanged: MessageFns<PowerChanged> = {
+  encode(message: PowerChanged, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
+    }
+    if (message.from !== PowerPhase.UNSPECIFIED) {
+      writer.uint32(16).int32(powerPhaseToNumber(message.from));
+    }
+    if (message.to !== PowerPhase.UNSPECIFIED) {
+      writer.uint32(24).int32(powerPhaseToNumber(message.to));
+    }
+    if (message.id !== "") {
+      writer.uint32(34).string(message.id);
+    }
+    if (message.reason !== "") {
+      writer.uint32(42).string(message.reason);
+    }
+    if (message.waitMs !== 0) {
+      writer.uint32(48).uint32(message.waitMs);
+    }
+    if (message.plan !== undefined) {
+      DrainPlan.encode(message.plan, writer.uint32(58).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PowerChanged {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePowerChanged();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.from = powerPhaseFromJSON(reader.int32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.to = powerPhaseFromJSON(reader.int32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.reason = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.waitMs = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.plan = DrainPlan.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): PowerChanged {
+    return {
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+      from: isSet(object.from) ? powerPhaseFromJSON(object.from) : PowerPhase.UNSPECIFIED,
+      to: isSet(object.to) ? powerPhaseFromJSON(object.to) : PowerPhase.UNSPECIFIED,
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      reason: isSet(object.reason) ? globalThis.String(object.reason) : "",
+      waitMs: isSet(object.waitMs)
+        ? globalThis.Number(object.waitMs)
+        : isSet(object.wait_ms)
+        ? globalThis.Number(object.wait_ms)
+        : 0,
+      plan: isSet(object.plan) ? DrainPlan.fromJSON(object.plan) : undefined,
+    };
+  },
+
+  toJSON(message: PowerChanged): unknown {
+    const obj: any = {};
+    if (message.node !== "") {
+      obj.node = message.node;
+    }
+    if (message.from !== PowerPhase.UNSPECIFIED) {
+      obj.from = powerPhaseToJSON(message.from);
+    }
+    if (message.to !== PowerPhase.UNSPECIFIED) {
+      obj.to = powerPhaseToJSON(message.to);
+    }
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.reason !== "") {
+      obj.reason = message.reason;
+    }
+    if (message.waitMs !== 0) {
+      obj.waitMs = Math.round(message.waitMs);
+    }
+    if (message.plan !== undefined) {
+      obj.plan = DrainPlan.toJSON(message.plan);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<PowerChanged>): PowerChanged {
+    return PowerChanged.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PowerChanged>): PowerChanged {
+    const message = createBasePowerChanged();
+    message.node = object.node ?? "";
+    message.from = object.from ?? PowerPhase.UNSPECIFIED;
+    message.to = object.to ?? PowerPhase.UNSPECIFIED;
+    message.id = object.id ?? "";
+    message.reason = object.reason ?? "";
+    message.waitMs = object.waitMs ?? 0;
+    message.plan = (object.plan !== undefined && object.plan !== null) ? DrainPlan.fromPartial(object.plan) : undefined;
+    return message;
+  },
+};
+
 function createBaseState(): State {
   return {
     epoch: 0,
@@ -17512,6 +17763,7 @@ function createBaseNode(): Node {
     fenceFault: "",
     fenced: false,
     evacuees: undefined,
+    power: undefined,
     return: undefined,
     leaving: undefined,
     labels: {},
@@ -17554,6 +17806,9 @@ export const Node: MessageFns<Node> = {
     }
     if (message.evacuees !== undefined) {
       Evacuees.encode(message.evacuees, writer.uint32(1042).fork()).join();
+    }
+    if (message.power !== undefined) {
+      NodePower.encode(message.power, writer.uint32(23202).fork()).join();
     }
     if (message.return !== undefined) {
       NodeReturn.encode(message.return, writer.uint32(1050).fork()).join();
@@ -17674,6 +17929,14 @@ export const Node: MessageFns<Node> = {
             message.evacuees = Evacuees.decode(reader, reader.uint32());
             continue;
           }
+          case 2900: {
+            if (tag !== 23202) {
+              break;
+            }
+
+            message.power = NodePower.decode(reader, reader.uint32());
+            continue;
+          }
           case 131: {
             if (tag !== 1050) {
               break;
@@ -17754,6 +18017,7 @@ export const Node: MessageFns<Node> = {
         : "",
       fenced: isSet(object.fenced) ? globalThis.Boolean(object.fenced) : false,
       evacuees: isSet(object.evacuees) ? Evacuees.fromJSON(object.evacuees) : undefined,
+      power: isSet(object.power) ? NodePower.fromJSON(object.power) : undefined,
       return: isSet(object.return) ? NodeReturn.fromJSON(object.return) : undefined,
       leaving: isSet(object.leaving) ? Leaving.fromJSON(object.leaving) : undefined,
       labels: isObject(object.labels)
@@ -17810,6 +18074,9 @@ export const Node: MessageFns<Node> = {
     if (message.evacuees !== undefined) {
       obj.evacuees = Evacuees.toJSON(message.evacuees);
     }
+    if (message.power !== undefined) {
+      obj.power = NodePower.toJSON(message.power);
+    }
     if (message.return !== undefined) {
       obj.return = NodeReturn.toJSON(message.return);
     }
@@ -17851,6 +18118,9 @@ export const Node: MessageFns<Node> = {
     message.fenced = object.fenced ?? false;
     message.evacuees = (object.evacuees !== undefined && object.evacuees !== null)
       ? Evacuees.fromPartial(object.evacuees)
+      : undefined;
+    message.power = (object.power !== undefined && object.power !== null)
+      ? NodePower.fromPartial(object.power)
       : undefined;
     message.return = (object.return !== undefined && object.return !== null)
       ? NodeReturn.fromPartial(object.return)

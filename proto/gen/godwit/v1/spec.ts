@@ -1145,6 +1145,21 @@ export interface BalanceSettings {
   windows: string[];
   /** Time, in milliseconds since 1970, until which nothing is moved. 0: no freeze. */
   freezeUntilMs: number;
+  /** With the policy AUTO, hosts are emptied and switched off while the load is low. Absent: they are not. */
+  savePower?:
+    | boolean
+    | undefined;
+  /** The hosts that stay on have room for the loss of this many of them. */
+  spareHosts?:
+    | number
+    | undefined;
+  /** The load must have been low for this long. */
+  lowForMs?:
+    | number
+    | undefined;
+  /** A host is emptied if the load of the others stays below `pack_to`, and one is switched on above `wake_at`. Both are shares. */
+  packTo?: number | undefined;
+  wakeAt?: number | undefined;
 }
 
 /** Why the balancer makes a move, calculated before it. */
@@ -6984,6 +6999,11 @@ function createBaseBalanceSettings(): BalanceSettings {
     misses: 0,
     windows: [],
     freezeUntilMs: 0,
+    savePower: undefined,
+    spareHosts: undefined,
+    lowForMs: undefined,
+    packTo: undefined,
+    wakeAt: undefined,
   };
 }
 
@@ -7033,6 +7053,21 @@ export const BalanceSettings: MessageFns<BalanceSettings> = {
     }
     if (message.freezeUntilMs !== 0) {
       writer.uint32(120).int64(message.freezeUntilMs);
+    }
+    if (message.savePower !== undefined) {
+      writer.uint32(23200).bool(message.savePower);
+    }
+    if (message.spareHosts !== undefined) {
+      writer.uint32(23208).uint32(message.spareHosts);
+    }
+    if (message.lowForMs !== undefined) {
+      writer.uint32(23216).uint32(message.lowForMs);
+    }
+    if (message.packTo !== undefined) {
+      writer.uint32(23225).double(message.packTo);
+    }
+    if (message.wakeAt !== undefined) {
+      writer.uint32(23233).double(message.wakeAt);
     }
     return writer;
   },
@@ -7170,6 +7205,46 @@ export const BalanceSettings: MessageFns<BalanceSettings> = {
             message.freezeUntilMs = longToNumber(reader.int64());
             continue;
           }
+          case 2900: {
+            if (tag !== 23200) {
+              break;
+            }
+
+            message.savePower = reader.bool();
+            continue;
+          }
+          case 2901: {
+            if (tag !== 23208) {
+              break;
+            }
+
+            message.spareHosts = reader.uint32();
+            continue;
+          }
+          case 2902: {
+            if (tag !== 23216) {
+              break;
+            }
+
+            message.lowForMs = reader.uint32();
+            continue;
+          }
+          case 2903: {
+            if (tag !== 23225) {
+              break;
+            }
+
+            message.packTo = reader.double();
+            continue;
+          }
+          case 2904: {
+            if (tag !== 23233) {
+              break;
+            }
+
+            message.wakeAt = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7241,6 +7316,31 @@ export const BalanceSettings: MessageFns<BalanceSettings> = {
         : isSet(object.freeze_until_ms)
         ? globalThis.Number(object.freeze_until_ms)
         : 0,
+      savePower: isSet(object.savePower)
+        ? globalThis.Boolean(object.savePower)
+        : isSet(object.save_power)
+        ? globalThis.Boolean(object.save_power)
+        : undefined,
+      spareHosts: isSet(object.spareHosts)
+        ? globalThis.Number(object.spareHosts)
+        : isSet(object.spare_hosts)
+        ? globalThis.Number(object.spare_hosts)
+        : undefined,
+      lowForMs: isSet(object.lowForMs)
+        ? globalThis.Number(object.lowForMs)
+        : isSet(object.low_for_ms)
+        ? globalThis.Number(object.low_for_ms)
+        : undefined,
+      packTo: isSet(object.packTo)
+        ? globalThis.Number(object.packTo)
+        : isSet(object.pack_to)
+        ? globalThis.Number(object.pack_to)
+        : undefined,
+      wakeAt: isSet(object.wakeAt)
+        ? globalThis.Number(object.wakeAt)
+        : isSet(object.wake_at)
+        ? globalThis.Number(object.wake_at)
+        : undefined,
     };
   },
 
@@ -7291,6 +7391,21 @@ export const BalanceSettings: MessageFns<BalanceSettings> = {
     if (message.freezeUntilMs !== 0) {
       obj.freezeUntilMs = Math.round(message.freezeUntilMs);
     }
+    if (message.savePower !== undefined) {
+      obj.savePower = message.savePower;
+    }
+    if (message.spareHosts !== undefined) {
+      obj.spareHosts = Math.round(message.spareHosts);
+    }
+    if (message.lowForMs !== undefined) {
+      obj.lowForMs = Math.round(message.lowForMs);
+    }
+    if (message.packTo !== undefined) {
+      obj.packTo = floatToJson(message.packTo);
+    }
+    if (message.wakeAt !== undefined) {
+      obj.wakeAt = floatToJson(message.wakeAt);
+    }
     return obj;
   },
 
@@ -7314,6 +7429,11 @@ export const BalanceSettings: MessageFns<BalanceSettings> = {
     message.misses = object.misses ?? 0;
     message.windows = object.windows?.map((e) => e) || [];
     message.freezeUntilMs = object.freezeUntilMs ?? 0;
+    message.savePower = object.savePower ?? undefined;
+    message.spareHosts = object.spareHosts ?? undefined;
+    message.lowForMs = object.lowForMs ?? undefined;
+    message.packTo = object.packTo ?? undefined;
+    message.wakeAt = object.wakeAt ?? undefined;
     return message;
   },
 };

@@ -1,0 +1,33 @@
+/** Saving power: what operators can ask for. The settings are the balancer's. */
+
+import { GodwitError } from "../../../shared/error.ts";
+import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { NodePowerSet } from "../../../proto/gen/godwit/v1/power.ts";
+import { command } from "../../plan/command.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { isSavingPower } from "../../state/power.ts";
+import { Operations } from "../operations.ts";
+import { unknownNode } from "../unknown.ts";
+import { nodePowerSet, powerChanged } from "./commands.ts";
+import { events } from "./events.ts";
+
+export class PowerOperations extends Operations {
+  protected override readonly since = SINCE.v0_3;
+
+  /** Says what is done, or would be done, to save power, and why no more. */
+  remarks(): readonly string[] {
+    return this.context.reports()?.power?.remarks ?? [];
+  }
+
+  /** Resolves before the host is on. */
+  async set({ exempt, node: name, wake }: NodePowerSet): Promise<void> {
+    const node = this.cluster.state.nodes[name];
+    if (node === undefined) throw unknownNode(name);
+    if (exempt === undefined && !wake) throw new GodwitError("invalid", "the request asks for nothing");
+    if (wake && node.state === NodeState.LOST && !isSavingPower(node) && !this.isRequestDone)
+      throw new GodwitError("refused", `node ${name} is lost, and was not switched off to save power`);
+    await this.propose(command("nodePowerSet", { node: name, exempt, wake }));
+  }
+}
+
+export const power = { commands: { nodePowerSet, powerChanged }, events, Operations: PowerOperations };
