@@ -11,7 +11,8 @@ import {
   RestartPolicy,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { interruption, isLeftAlone, nextStep, type Step } from "./next-step.ts";
-import type { ContainerRecord, RecordStatus } from "./record.ts";
+import type { ContainerRecord, RecordStatus, Sleep } from "./record.ts";
+import type { SleeperObservation } from "./sleep-step.ts";
 
 const init = { pid: 100, startTicks: 7 };
 const running: RecordStatus = { kind: "running", init, startedAtMs: 0 };
@@ -41,6 +42,22 @@ const stopped = (exitCode: number, more: Partial<RecordStatus & { kind: "stopped
   message: "",
   startAtMs: 0,
   ...more,
+});
+
+const sleep: Sleep = {
+  id: "s",
+  cause: 1,
+  sinceMs: 0,
+  memoryBytes: 1,
+  diskBytes: 1,
+  needs: [],
+  description: "",
+};
+const asleep = (sent: "no" | "maybe" | "yes", migrationId = "m1"): RecordStatus => ({
+  kind: "asleep",
+  sleep,
+  migrationId,
+  sent,
 });
 
 const record = (status: RecordStatus, more: Partial<ContainerRecord> = {}): ContainerRecord => ({
@@ -335,4 +352,64 @@ test("a paused container is neither checkpointed, rehearsed nor given up, and a 
     "none",
     "abort",
   ]);
+});
+
+describe("a sleeper that moves", () => {
+  const waitedLong = { isCalled: true, calledForMs: 2_000 };
+  const stepOf = (
+    status: RecordStatus,
+    sleeper: Partial<SleeperObservation> = {},
+    { copy = true, hasFailed = false, switched = false, role = Role.SOURCE as Role } = {},
+  ): Step["kind"] =>
+    nextStep(
+      order(role, {
+        sleep: {},
+        migration: { id: "m1", mode: MigrationMode.COLD, asleep: true, copy, switched },
+      }),
+      {
+        record: record(status),
+        failedMigrations: new Set(hasFailed ? ["m1"] : []),
+        sleeper: {
+          isCalled: false,
+          calledForMs: 0,
+          isListening: true,
+          hasRoom: () => true,
+          againAtMs: undefined,
+          ...sleeper,
+        },
+        nowMs: 0,
+      },
+    ).kind;
+
+  test("is copied once, when the target is ready", () => {
+    expect(stepOf(asleep("no"), {}, { copy: false })).toBe("none");
+    expect(stepOf(asleep("no"))).toBe("copy");
+    expect(stepOf(asleep("no"), {}, { hasFailed: true })).toBe("none");
+    expect(stepOf(asleep("yes"))).toBe("none");
+  });
+
+  test("wakes on its source only if that has room, and the caller has waited or the move has failed", () => {
+    expect(stepOf(asleep("no"), { isCalled: true })).toBe("copy");
+    expect(stepOf(asleep("no"), { isCalled: true }, { hasFailed: true })).toBe("wake");
+    expect(stepOf(asleep("no"), waitedLong)).toBe("wake");
+    expect(stepOf(asleep("no"), { ...waitedLong, hasRoom: () => false })).toBe("copy");
+  });
+
+  test.each(["maybe", "yes"] as const)(
+    "neither wakes nor listens on its source when `sent` is %s",
+    (sent) => {
+      for (const hasFailed of [false, true])
+        expect(stepOf(asleep(sent), { ...waitedLong, isListening: false }, { hasFailed })).toBe("none");
+    },
+  );
+
+  test("listens again if it was sent in an earlier move", () => {
+    expect(stepOf(asleep("yes", "m0"), waitedLong)).toBe("listen");
+  });
+
+  test("is never started from its files or removed on a target that owns it", () => {
+    const received: RecordStatus = { kind: "restoring", migrationId: "m1", stage: "received", sleep };
+    expect(stepOf(received, {}, { role: Role.OWNER, switched: true })).toBe("settle-asleep");
+    expect(step(order(Role.OWNER), received)).toBe("settle-asleep");
+  });
 });

@@ -62,6 +62,9 @@ longTest(
     expect(await outside.open("published", N2, 7100)).toBe(`app ${Outside.ADDRESS}`);
     await Promise.all([client.ask("probe six"), outside.ask("probe published")]);
 
+    const clockOffset = async (): Promise<number> =>
+      Number(await cluster.sh("app", `python3 -S -c "import time; print(time.time() - time.monotonic())"`));
+    const offsetBefore = await clockOffset();
     await sleep("app");
     const { sinceMs } = (await cluster.info("app")).sleep?.asleep ?? {};
     expect(await stranger.knock(address)).toBe("no");
@@ -71,6 +74,8 @@ longTest(
     expect(cluster.runningOn(id)).toEqual([]);
     expect(await outside.again("published")).toBe(`app ${Outside.ADDRESS}`);
     expect(await client.again("six")).toBe("app fd00:1::6");
+    // The probes came a second apart, and the monotonic clock has stood still meanwhile.
+    expect(await clockOffset()).toBeGreaterThan(offsetBefore + 3);
     await Promise.all([client.ask("close six"), outside.ask("close published")]);
 
     // Nobody sends a datagram again, so an answer shows that it was held. The client has to ask for the MAC address too.

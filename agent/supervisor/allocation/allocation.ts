@@ -242,7 +242,7 @@ export class Allocation {
       seen: {
         ...observe(record, this.#currentStep.step, findings, obstacles),
         restartInMs: inMs,
-        sleep: this.#sleeping.report(),
+        sleep: this.#sleeping.report(this.#idle.idleSinceMs),
       },
       restartAtMs: inMs === 0 ? 0 : nowMs + inMs,
       use: () => ({

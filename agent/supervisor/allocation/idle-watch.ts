@@ -14,6 +14,9 @@ import type { ContainerRecord } from "../../model/record.ts";
 import type { TrafficWatch } from "../../runtime/network/traffic-watch.ts";
 import type { RecordedContainer } from "./container.ts";
 
+/** The leader hears that a container is idle only after this time, so that reports seldom change. */
+const REPORTED_AFTER_MS = 10_000;
+
 interface IdleSurroundings {
   /** Whether the orders only want the container to run on this host. */
   readonly isToStay: () => boolean;
@@ -28,6 +31,8 @@ interface Watch {
   idleness: Idleness;
   cpuUsec: number;
   wasUsed: boolean;
+  /** The wall clock's time for `idleness.idleSinceMs`, once that is to be reported. */
+  reportedSinceMs?: number | undefined;
 }
 
 export class IdleWatch implements Disposable {
@@ -40,6 +45,11 @@ export class IdleWatch implements Disposable {
   constructor(container: RecordedContainer, around: IdleSurroundings) {
     this.#container = container;
     this.#around = around;
+  }
+
+  /** See SleepReport.idleSinceMs. */
+  get idleSinceMs(): number | undefined {
+    return this.#watch?.reportedSinceMs;
   }
 
   /** Call this when somebody uses the container in a way that a look could miss, such as a short command. */
@@ -77,6 +87,9 @@ export class IdleWatch implements Disposable {
       wasUsed: hadTraffic || watch.wasUsed || host.exec().isBusy(id) || !this.#maySleep(record),
     });
     [watch.cpuUsec, watch.wasUsed] = [cpuUsec, false];
+    const idleMs = nowMs - watch.idleness.idleSinceMs;
+    watch.reportedSinceMs =
+      idleMs < REPORTED_AFTER_MS ? undefined : (watch.reportedSinceMs ?? Math.round(Date.now() - idleMs));
     if (!this.#isAsking && isDueToSleep(watch.idleness, afterMs)) void this.#ask(watch);
   }
 

@@ -206,16 +206,17 @@ export class Sleeping {
     if (ranAtMs !== undefined) this.#container.noteSleep({ failure: "", wokenBy, wakeMs: ranAtMs - atMs });
   }
 
-  report(): SleepReport | undefined {
+  report(idleSinceMs: number | undefined): SleepReport | undefined {
     const { record, status } = this.#container;
     const sleep = this.#around.currentStep.step.kind === "sleep" ? undefined : sleepOf(status);
-    if (sleep === undefined && record?.sleepNotes === undefined) return undefined;
+    if ((sleep ?? record?.sleepNotes ?? idleSinceMs) === undefined) return undefined;
     return {
       answeredGeneration: 0,
       failure: "",
       wokenBy: WakeCause.UNSPECIFIED,
       wakeMs: 0,
       ...record?.sleepNotes,
+      idleSinceMs,
       asleep: sleep && {
         sinceMs: sleep.sinceMs,
         cause: sleep.cause,
