@@ -10,6 +10,7 @@ import {
   MigrationMode,
   RestartPolicy,
 } from "../../proto/gen/godwit/v1/spec.ts";
+import { SleepCause } from "../../proto/gen/godwit/v1/sleep.ts";
 import { interruption, isLeftAlone, nextStep, type Step } from "./next-step.ts";
 import type { ContainerRecord, RecordStatus, Sleep } from "./record.ts";
 import type { SleeperObservation } from "./sleep-step.ts";
@@ -46,7 +47,7 @@ const stopped = (exitCode: number, more: Partial<RecordStatus & { kind: "stopped
 
 const sleep: Sleep = {
   id: "s",
-  cause: 1,
+  cause: SleepCause.IDLE,
   sinceMs: 0,
   memoryBytes: 1,
   diskBytes: 1,

@@ -110,8 +110,11 @@ export async function makeSurroundings(
 ): Promise<{ readonly placeholderPid: number; readonly admission: Admission }> {
   const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
   const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
-  await runtime.plug(record);
-  if (!runtime.sleeper.isListening) await holdClosings(runtime.attachment);
+  // A sleeper has these rules already, and should not hold the plug's descriptors while it sleeps.
+  if (!runtime.sleeper.isListening) {
+    await runtime.plug(record);
+    await holdClosings(runtime.attachment);
+  }
   // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
   runtime.cgroup.liftLimits();
   // If this host cannot set these, the move must fail before the switch.

@@ -59,8 +59,13 @@ export class IdleWatch implements Disposable {
 
   /** Call this every second. It costs nothing for a container that never sleeps by itself. */
   look(): void {
+    if (!this.#isChecking) this.#measure(() => this.#look());
+  }
+
+  /** A failure only begins the wait again. */
+  #measure(work: () => void): void {
     try {
-      if (!this.#isChecking) this.#look();
+      work();
     } catch (error) {
       this[Symbol.dispose]();
       this.#container.logger.warn({ err: error }, "could not find out whether the container is idle");
@@ -121,19 +126,19 @@ export class IdleWatch implements Disposable {
   }
 
   /** Runs a health check, whose CPU time and packets do not count. */
-  async without<T>(check: () => Promise<T>): Promise<T> {
+  without<T>(check: () => Promise<T>): Promise<T> {
     this.look();
+    const watch = this.#watch;
+    if (watch === undefined) return check();
     this.#isChecking = true;
-    try {
-      return await check();
-    } finally {
+    return check().finally(() => {
       this.#isChecking = false;
-      const watch = this.#watch;
-      if (watch !== undefined) {
+      if (this.#watch !== watch) return;
+      this.#measure(() => {
         watch.cpuUsec = this.#container.runtime.cgroup.cpuUsageUsec();
         if (hasOthersTraffic(watch.traffic.take())) watch.wasUsed = true;
-      }
-    }
+      });
+    });
   }
 
   [Symbol.dispose](): void {

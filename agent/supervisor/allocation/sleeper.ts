@@ -108,6 +108,8 @@ export class Sleeper {
     const { runtime, status } = this.#container;
     if (status?.kind !== "asleep") return;
     if (status.sent !== "no") this.#container.setStatus({ kind: "asleep", sleep: status.sleep, sent: "no" });
+    // A prepared place belongs to the namespace that is about to be replaced.
+    if (!runtime.sleeper.isPluggedIn) this.#takePlace()?.[Symbol.dispose]();
     await clearRemains(runtime);
     await runtime.listenAsleep(this.#record, this.#onPacket);
     if (runtime.sleeper.isCalled) this.#onPacket();
