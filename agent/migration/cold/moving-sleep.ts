@@ -128,7 +128,7 @@ const isText = (value: unknown): boolean => typeof value === "string";
 /** These values go into this host's reports, and one that is malformed would make the leader refuse them all. */
 const IS_VALID: Readonly<Record<keyof Sleep, (value: unknown) => boolean>> = {
   id: isText,
-  cause: (value) => Object.values<unknown>(SleepCause).includes(value) && isCount(value),
+  cause: (value) => Object.values<unknown>(SleepCause).includes(value),
   sinceMs: isCount,
   memoryBytes: isCount,
   diskBytes: isCount,
