@@ -16,6 +16,7 @@ export { imageOf } from "./state/image-of.ts";
 export { isReplicaVolume, ownerOf } from "./state/ownership.ts";
 export { placeOf } from "./state/fit/spread-demand.ts";
 export { refOf, refsOf, secretOf, versionKey, withoutVersions } from "./state/secret-versions.ts";
+export { leavingWord } from "./state/leaving.ts";
 export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, isResting, whyItWaits } from "./state/failover.ts";
 export { openRequestOf } from "./state/sleep.ts";

@@ -49,6 +49,8 @@ export const Feature = {
   signals: "signals",
   /** The agent puts containers to sleep and wakes them, and follows MigrationOrder.asleep. */
   sleep: "sleep",
+  /** The agent saves or stops its containers before its host goes down; see LeavingTerms. */
+  leaving: "leaving",
   /** The agent runs commands below a relay; see `hasRelay`. */
   relay: "attach",
   /** Limits that the host can enforce; see rates.ts. */

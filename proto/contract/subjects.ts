@@ -64,6 +64,11 @@ export const isInbox = (subject: string | undefined): boolean => subject?.starts
  * @param id Id of the question.
  */
 export const answerSubject = (node: string, id: string): string => `godwit.answer.${node}.${id}`;
+/**
+ * Takes a host's questions about its own leaving; see LeavingQuestion. It is among the node's answers because the NATS
+ * users of earlier versions may send there too.
+ */
+export const leavingSubject = (node: string): string => answerSubject(node, "leaving");
 /** Takes a node's requests for pieces of images; see ImageQuestion. */
 export const imageSubject = (node: string): string => `godwit.image.${node}`;
 export const ALL_IMAGE_QUESTIONS_SUBJECT = "godwit.image.*";

@@ -73,7 +73,7 @@ const wholeBytesOf = (cluster: Cluster, seen: ObservedNodes, { allocation, id }:
  * Chooses the two nodes that keep the fewest checkpoints. Nodes that have room for this one come first, then
  * nodes that could restore it.
  */
-const chooseKeepers = (cluster: Cluster, seen: ObservedNodes, container: Container): string[] => {
+export const chooseKeepers = (cluster: Cluster, seen: ObservedNodes, container: Container): string[] => {
   const wholeBytes = wholeBytesOf(cluster, seen, container);
   const { index, state } = cluster;
   const source = container.allocation?.node ?? "";
@@ -88,6 +88,7 @@ const chooseKeepers = (cluster: Cluster, seen: ObservedNodes, container: Contain
         name !== source &&
         node.state === NodeState.READY &&
         !isSavingPower(node) &&
+        node.leaving === undefined &&
         zoneOf(cluster, name) === zoneOf(cluster, source),
     )
     .map(([name, node]) => ({ name, rank: rankOf(name, node), keeps: index.keeping.get(name)?.size ?? 0 }))
@@ -200,6 +201,7 @@ const chooseBase = (
   if (baseFault(cluster, newest.id, terms) !== undefined) return undefined;
   if (keepers.some((keeper) => cluster.state.nodes[keeper]?.state !== NodeState.READY)) return undefined;
   if (keepers.some((keeper) => isSavingPower(cluster.state.nodes[keeper]))) return undefined;
+  if (keepers.some((keeper) => cluster.index.goingDown.has(keeper))) return undefined;
   // A keeper may have been moved to another trust zone since.
   const zone = zoneOf(cluster, allocation?.node ?? "");
   if (keepers.some((keeper) => zoneOf(cluster, keeper) !== zone)) return undefined;
@@ -217,7 +219,7 @@ export const startCheckpoint = (
   cluster: Cluster,
   seen: ObservedNodes,
   container: Container,
-  reason: "operator" | "periodic",
+  reason: "operator" | "periodic" | "leaving",
   { newId, newKey }: Pick<CheckpointOptions, "newId" | "newKey">,
 ): Command | undefined => {
   const fresh = chooseKeepers(cluster, seen, container);

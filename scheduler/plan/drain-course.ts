@@ -17,11 +17,13 @@ import { isResting } from "../state/failover.ts";
 import { companionsCheck } from "../state/group-move.ts";
 import { leaveCheck, staysStopped } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { sharersOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
 import { disruptionCheck, type PlannedDisruptions } from "./disruption.ts";
 import { blockersOf, chooseStoppedTarget, chooseTarget, stayCheck } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import type { Placement, PlannedUse } from "./placement/choose-node.ts";
+import type { Timetable } from "./timetable.ts";
 
 /** A container is left alone after this many aborted moves of one kind, live or cold. */
 export const MOVE_ATTEMPTS = 3;
@@ -32,7 +34,7 @@ type LowerRung =
 
 export type Course =
   /** This also stands for a sleeper's move. `why` says why a less usual course was taken; empty for the usual one. */
-  | { readonly kind: "live"; readonly to: string; readonly why: string }
+  | { readonly kind: "live"; readonly to: string; readonly why: string; readonly postcopy?: true }
   | LowerRung
   /** The container is stopped, and only its files move. */
   | { readonly kind: "copy"; readonly to: string; readonly why: string }
@@ -67,7 +69,14 @@ export interface CourseOptions {
   readonly attempts: readonly Migration[];
   /** Target in the plan that was shown to the operator. */
   readonly preferred?: string | undefined;
+  /** Present for a node that has been given notice. A move then has to end in time. */
+  readonly timetable?: Timetable | undefined;
 }
+
+export const modeOf = (course: Course): MigrationMode => {
+  if (course.kind !== "live") return MigrationMode.COLD;
+  return course.postcopy ? MigrationMode.POSTCOPY : MigrationMode.PRECOPY;
+};
 
 const STAYS = "stays on its node until started or removed";
 
@@ -146,7 +155,18 @@ const moveOf = (options: CourseOptions, container: Container, mode: MigrationMod
     };
   }
   const placement = targetOf(options, container, mode);
-  return placement.node ?? { why: placement.failure };
+  if (placement.node === undefined) return { why: placement.failure };
+  const late = options.timetable?.obstacle(container, mode);
+  return late === undefined ? placement.node : { why: late };
+};
+
+/** Post-copy is chosen only when the time left allows no pre-copy, and is tried once. */
+const postcopyOf = (options: CourseOptions, container: Container, why: string): Course | undefined => {
+  const { attempts, cluster, timetable } = options;
+  const isTried = attempts.some(({ mode }) => mode === MigrationMode.POSTCOPY);
+  if (timetable === undefined || isTried || sharersOf(cluster, container).length > 0) return undefined;
+  const to = moveOf(options, container, MigrationMode.POSTCOPY);
+  return typeof to === "string" ? { kind: "live", to, why, postcopy: true } : undefined;
 };
 
 /** With --force, disruption budgets are kept only until the deadline. */
@@ -209,7 +229,10 @@ export const courseOf = (options: CourseOptions, container: Container): Course =
   if (policy !== MigrationPolicy.COLD) {
     const move = moveOf(options, container, MigrationMode.PRECOPY);
     if (typeof move === "string") return { kind: "live", to: move, why: "" };
-    if (move.passes === true && options.isYoung && !isLate) return { kind: "wait", why: move.why };
+    const mayWait = options.isYoung && (!isLate || options.timetable !== undefined);
+    if (move.passes === true && mayWait) return { kind: "wait", why: move.why };
+    const postcopy = postcopyOf(options, container, move.why);
+    if (postcopy !== undefined) return postcopy;
     live = move;
   }
   // For a container that may not be moved at all, nothing else is tried.

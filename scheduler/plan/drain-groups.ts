@@ -6,7 +6,7 @@ import { byName, nameOf } from "../state/cluster.ts";
 import { type Companion, companionsOf } from "../state/group-move.ts";
 import { sharersOf } from "../state/sharing.ts";
 import { groupDisruptionCheck } from "./disruption.ts";
-import { type Course, courseOf, type CourseOptions, idleness } from "./drain-course.ts";
+import { type Course, courseOf, type CourseOptions, idleness, modeOf } from "./drain-course.ts";
 
 /** The one that decides for its group can move live, or else runs, or else is about to. */
 function rankOf(container: Container): number {
@@ -32,9 +32,6 @@ function leadersCourse(options: CourseOptions, leader: Container, sharers: reado
   const refused = groupDisruptionCheck(cluster, disruptions, leader, modeOf(course));
   return refused === undefined ? course : { kind: "wait", why: refused.message, patient: true };
 }
-
-const modeOf = ({ kind }: Course): MigrationMode =>
-  kind === "live" ? MigrationMode.PRECOPY : MigrationMode.COLD;
 
 function companionsCourse(
   options: CourseOptions,

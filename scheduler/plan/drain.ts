@@ -4,6 +4,7 @@
  */
 
 import type { DrainItem } from "../../proto/gen/godwit/v1/api.ts";
+import type { Leaving } from "../../proto/gen/godwit/v1/leaving.ts";
 import {
   DesiredState,
   MigrationState,
@@ -18,9 +19,10 @@ import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { isAsleep } from "../state/sleep.ts";
 import { command } from "./command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
-import type { Course } from "./drain-course.ts";
+import { type Course, modeOf } from "./drain-course.ts";
 import { courseDecider } from "./drain-groups.ts";
 import { type VolumeCourse, volumeCoursesOf } from "./drain-volumes.ts";
+import { bookCheckpoint } from "./leaving-rest.ts";
 import type { MoveLimits } from "./move-limits.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { PlannedUse } from "./placement/choose-node.ts";
@@ -29,6 +31,7 @@ import { balanceSettingsOf } from "../resources/balancing/commands.ts";
 import { isSavingPower } from "../state/power.ts";
 import { budgetOf } from "./balance/choose.ts";
 import { orWaitForHost } from "./power/reserve.ts";
+import { byImportance, Timetable } from "./timetable.ts";
 
 /**
  * Time after the deadline in which a drain still waits for obstacles that are worth it, such as a disruption
@@ -36,7 +39,7 @@ import { orWaitForHost } from "./power/reserve.ts";
  */
 export const OVERTIME_MS = 60_000;
 /** Time for which a drain waits for obstacles to a live move that may pass by themselves. */
-const PASSING_MS = 30_000;
+export const PASSING_MS = 30_000;
 /**
  * Time after the deadline in which running moves may end. Moves have time limits of their own, except when
  * the target is lost after the switch: such a move waits for an operator.
@@ -46,7 +49,7 @@ export const WORK_OVERTIME_MS = 900_000;
 export interface Departure {
   readonly container: Container;
   readonly to: string;
-  readonly mode: typeof MigrationMode.AUTO | typeof MigrationMode.COLD;
+  readonly mode: typeof MigrationMode.AUTO | typeof MigrationMode.COLD | typeof MigrationMode.POSTCOPY;
   /**
    * Why the container is moved cold although its policy allows a live move; empty when the move follows the
    * policy.
@@ -80,10 +83,16 @@ export interface DrainView {
   readonly courses: { readonly container: Container; readonly course: Course }[];
   /** Decision about each unused volume. Those that cannot begin to move now are in the lists above, too. */
   readonly volumes: readonly VolumeCourse[];
+  /** Present for a node that has been given notice. */
+  readonly timetable: Timetable | undefined;
+  /** Containers of such a node that cannot move, and get a checkpoint on other nodes instead. */
+  readonly checkpoints: Container[];
 }
 
 export interface DrainContext {
   readonly drain?: Drain | undefined;
+  /** Present if the node is drained because its host goes down. */
+  readonly leaving?: Leaving | undefined;
   readonly nowMs: number;
   /** Shared by all planners of a round. */
   readonly disruptions?: PlannedDisruptions | undefined;
@@ -143,8 +152,11 @@ const viewAt = (
   terms: DrainContext,
 ): DrainView => {
   const { state, index } = cluster;
-  const { drain } = terms;
+  const { drain, leaving, nowMs } = terms;
+  const timetable = leaving?.notice && new Timetable(cluster, seen, node, leaving, nowMs);
+  const passingMs = Math.min(PASSING_MS, leaving ? (leaving.goneAtMs - leaving.startedAtMs) / 4 : Infinity);
   const view: DrainView = {
+    ...{ timetable, checkpoints: [] },
     ...{ moved: [], failed: [], moving: [], departures: [], stops: [], waiting: [], patient: 0 },
     ...{ deferred: [], staying: [], courses: [], volumes: volumeCoursesOf(cluster, node, drain) },
   };
@@ -173,15 +185,15 @@ const viewAt = (
   const preferred = new Map(drain?.plan?.moves.map(({ containerId, to }) => [containerId, to]));
   const here = [...(index.onNode.get(node) ?? [])].flatMap((id) => state.containers[id] ?? []);
   const decide = courseDecider(({ id }) => ({
-    ...{ cluster, seen, planned, disruptions, isLate, force: drain?.force === true },
+    ...{ cluster, seen, planned, disruptions, isLate, timetable, force: drain?.force === true },
     all: drain?.all !== undefined,
     hasDeadline: (drain?.deadlineMs ?? 0) > 0,
     hasLadder: drain !== undefined && (drain.deadlineMs > 0 || drain.force),
-    isYoung: drain === undefined || terms.nowMs < drain.startedAtMs + PASSING_MS,
+    isYoung: drain === undefined || nowMs < drain.startedAtMs + passingMs,
     attempts: aborted.get(id) ?? [],
     preferred: preferred.get(id),
   }));
-  for (const container of here.sort(byName)) {
+  for (const container of here.sort(leaving ? byImportance : byName)) {
     const name = nameOf(container);
     const migration = state.migrations[container.migrationId];
     if (migration !== undefined) {
@@ -201,10 +213,13 @@ const viewAt = (
     const course = isLate ? decided : orWaitForHost({ cluster, seen, planned }, container, decided);
     const along = goesAlong && { goesAlong };
     view.courses.push({ container, course });
+    if ("to" in course) timetable?.bookMove(container, modeOf(course));
+    else if (course.kind === "failed" && timetable && bookCheckpoint(cluster, seen, timetable, container))
+      view.checkpoints.push(container);
     switch (course.kind) {
       case "live":
         planned.add(course.to, container);
-        view.departures.push({ container, to: course.to, mode: MigrationMode.AUTO, why: "", ...along });
+        view.departures.push({ container, to: course.to, mode: course.postcopy ? MigrationMode.POSTCOPY : MigrationMode.AUTO, why: "", ...along });
         break;
       case "cold":
         planned.add(course.to, container);
@@ -279,8 +294,9 @@ export const viewDrain = (
   node: string,
   terms: DrainContext,
 ): DrainView => {
-  const { drain, nowMs } = terms;
-  const isLate = drain !== undefined && drain.deadlineMs > 0 && nowMs >= drain.deadlineMs;
+  const { drain, leaving, nowMs } = terms;
+  // After a notice there is no later: what cannot move live moves cold at once.
+  const isLate = leaving?.notice !== undefined || (drain !== undefined && drain.deadlineMs > 0 && nowMs >= drain.deadlineMs);
   const view = viewAt(cluster, seen, node, isLate, terms);
   // Without a deadline, cold moves and stops come when there is nothing else left to do.
   const isDownTo = drain?.deadlineMs === 0 && drain.force && !isOpen(view);
@@ -319,7 +335,7 @@ const ending = (view: DrainView, drain: Drain, nowMs: number): string | undefine
 };
 
 /** Whether the drain of an empty node waits for traffic that still goes through it. */
-const lingers = (
+export const lingers = (
   cluster: Cluster,
   seen: ObservedMoves,
   node: string,
@@ -341,15 +357,8 @@ export interface DrainRound {
   readonly limits: MoveLimits;
 }
 
-/** The next step of every running drain. */
-export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRound): Command[] =>
-  [...cluster.index.draining].flatMap((node) => {
-    const drain = cluster.state.nodes[node]?.drain;
-    if (drain === undefined) return [];
-    const view = viewDrain(cluster, seen, node, { drain, ...round });
-    const outcome = ending(view, drain, round.nowMs);
-    if (outcome === "drained" && lingers(cluster, seen, node, view, drain, round.nowMs)) return [];
-    if (outcome !== undefined) return command("drainEnded", { node, drainId: drain.id, outcome });
+/** Begins as many of the drain's moves and stops as its limits allow. */
+export const planDepartures = (node: string, drain: Drain, view: DrainView, round: DrainRound): Command[] => {
     const commands = view.stops.map(({ id, restartGeneration }) =>
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
     );
@@ -382,4 +391,16 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
     for (const { name, to } of leavingVolumes(view).slice(0, Math.max(0, free)))
       commands.push(command("volumeMoveBegun", { name, id: round.newId(), node: to, drainId: drain.id }));
     return commands;
+};
+
+/** The next step of every running drain, except those of leaving nodes. */
+export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRound): Command[] =>
+  [...cluster.index.draining].flatMap((node) => {
+    const { drain, leaving } = cluster.state.nodes[node] ?? {};
+    if (drain === undefined || leaving !== undefined) return [];
+    const view = viewDrain(cluster, seen, node, { drain, ...round });
+    const outcome = ending(view, drain, round.nowMs);
+    if (outcome === "drained" && lingers(cluster, seen, node, view, drain, round.nowMs)) return [];
+    if (outcome !== undefined) return command("drainEnded", { node, drainId: drain.id, outcome });
+    return planDepartures(node, drain, view, round);
   });

@@ -3,10 +3,14 @@
  * frozen.
  */
 
+import { BOOT_GRACE_MS } from "../../proto/contract/leaving.ts";
+import { ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { votersOf } from "../resources/failover/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
+import { isGivenUp } from "../state/failover.ts";
+import { isStolen } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 
@@ -27,6 +31,25 @@ const planFence = (cluster: Cluster, observed: ObservedCluster, name: string): C
   return [command("nodeFenceSet", { node: name, fenceMs, fault })];
 };
 
+/** Whether most of the hosts that report have just booted after a shutdown. Those that are missing are then on their way. */
+const isClusterBooting = ({ nodes }: ObservedCluster): boolean =>
+  nodes.values().reduce((sum, { report }) => sum + (report.hasJustBooted === true ? 1 : -1), 0) > 0;
+
+/**
+ * Returns until when a lost node is given time to boot; -Infinity if it is not expected back. Its saved containers would
+ * otherwise be replaced by copies without their memory.
+ */
+export const expectedUntilMs = (cluster: Cluster, observed: ObservedCluster, name: string): number => {
+  const { index, state } = cluster;
+  const isExpected =
+    state.nodes[name]?.leaving?.shutdown === ShutdownKind.REBOOT ||
+    (!observed.nodes.has(name) && isClusterBooting(observed));
+  if (!isExpected || isStolen(state, name)) return -Infinity;
+  // With `start --anew`, an operator has said that the node is not worth waiting for.
+  const isUrged = [...(index.onNode.get(name) ?? [])].some((id) => isGivenUp(state.containers[id] ?? {}));
+  return isUrged ? -Infinity : observed.leaseUntilMs(name) + BOOT_GRACE_MS;
+};
+
 /** @param names nodes to check for an ended lease */
 export const planFences = (
   cluster: Cluster,
@@ -38,6 +61,7 @@ export const planFences = (
   for (const name of names) {
     const node = cluster.state.nodes[name];
     if (node?.state !== NodeState.LOST || node.fenced || node.fenceMs === 0) continue;
+    if (nowMs < expectedUntilMs(cluster, observed, name)) continue;
     const fromMs = Math.max(
       observed.fencedFromMs(name, node.fenceMs),
       observed.withheldFromMs(name, node.fenceMs, votersOf(cluster)),

@@ -10,7 +10,7 @@ export interface NodeSeen {
     Report,
     "fenceClosed" | "fenceFault" | "fenceMs" | "load" | "networkFault" | "oldNatsRights" | "standstills"
   > &
-    Pick<Report, "certificateExpiresAtMs" | "entryId" | "translated"> & {
+    Pick<Report, "certificateExpiresAtMs" | "entryId" | "hasJustBooted" | "leaving" | "translated"> & {
       /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
       readonly isMuted?: true;
       readonly replicas?: Report["replicas"];
@@ -122,6 +122,8 @@ export class NodePicture implements NodeSeen {
         ? {}
         : { certificateExpiresAtMs: report.certificateExpiresAtMs }),
       ...(report.entryId === undefined ? {} : { entryId: report.entryId }),
+      ...(report.leaving === undefined ? {} : { leaving: report.leaving }),
+      ...(report.hasJustBooted === true && { hasJustBooted: true }),
       ...(report.translated === undefined ? {} : { translated: report.translated }),
       ...(report.replicas.length === 0 ? {} : { replicas: report.replicas }),
       ...(report.volumeMoves.length === 0 ? {} : { volumeMoves: report.volumeMoves }),

@@ -12,6 +12,7 @@ import { planCheckpoints } from "./checkpoints.ts";
 import { planEntry } from "./entry.ts";
 import { planFences, planStandstills } from "./failover.ts";
 import { planJobs } from "./jobs.ts";
+import { planLeavingDrains, planShutdowns } from "./leaving.ts";
 import { MoveLimits } from "./move-limits.ts";
 import { planMigrations } from "./migrations.ts";
 import { planLeases, planObserved } from "./observe.ts";
@@ -77,7 +78,7 @@ const planMaintenance = (
   const { draining, returning } = cluster.index;
   if (draining.size + returning.size === 0) return [];
   const round = { ...options, limits: new MoveLimits(cluster) };
-  return [...planReturns(cluster, observed, round), ...planDrains(cluster, observed, round)];
+  return [...planLeavingDrains(cluster, observed, round), ...planReturns(cluster, observed, round), ...planDrains(cluster, observed, round)];
 };
 
 /** Plans one round. Migrations come first: while one waits for its switch, a client waits. */
@@ -94,6 +95,7 @@ export const reconcile = (
     ...planLeases(cluster, observed, { leaseMs, names, nowMs }),
     ...planFences(cluster, observed, { names, nowMs }),
     ...planStolenHosts(cluster),
+    ...planShutdowns(cluster, observed, options),
     ...(options.voters === undefined
       ? []
       : [

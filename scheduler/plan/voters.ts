@@ -19,6 +19,10 @@ import { isDown, isSavingPower } from "../state/power.ts";
 export const voterCount = (hosts: number): number =>
   Math.min(MAX_VOTERS, hosts <= 2 || hosts % 2 === 1 ? hosts : hosts - 1);
 
+/** Whether the host still reports, and will not for long. The others may need a quorum without it and without a leader. */
+const isAboutToGo = ({ index, state }: Cluster, observed: ObservedNodes, name: string): boolean =>
+  index.goingDown.has(name) && state.nodes[name]?.state === NodeState.READY && observed.nodes.has(name);
+
 /**
  * Returns the voters that the cluster should have: present ones that can stay, then other reporting hosts in
  * the order in which they joined.
@@ -26,9 +30,10 @@ export const voterCount = (hosts: number): number =>
 const wishedVoters = (cluster: Cluster, observed: ObservedNodes): readonly string[] => {
   const { nodes } = cluster.state;
   const present = votersOf(cluster).nodes;
+  const goes = (name: string): boolean => isAboutToGo(cluster, observed, name);
   const kept = present.filter((name) => {
     const node = nodes[name];
-    return node !== undefined && canVouch(node) && !isFenced(node) && !isSavingPower(node);
+    return node !== undefined && canVouch(node) && !isFenced(node) && !isSavingPower(node) && !goes(name);
   });
   // This runs after every change of the log, so a large cluster's other hosts are looked at only if one is needed.
   if (kept.length === MAX_VOTERS) return kept;
@@ -36,13 +41,15 @@ const wishedVoters = (cluster: Cluster, observed: ObservedNodes): readonly strin
     (name) => nodes[name]?.state === NodeState.READY && !isSavingPower(nodes[name]),
   );
   const others = ready
-    .filter((name) => !kept.includes(name) && observed.nodes.has(name))
+    .filter((name) => !kept.includes(name) && observed.nodes.has(name) && !goes(name))
     .flatMap((name) => {
       const node = nodes[name];
       return node !== undefined && canVouch(node) ? { name, index: node.index } : [];
     })
     .toSorted((a, b) => a.index - b.index);
   const all = [...kept, ...others.map(({ name }) => name)];
+  // If all hosts go down, the voters stay as they are.
+  if (all.length === 0 && cluster.index.goingDown.size > 0) return present;
   // While a cluster is being upgraded, the few hosts that can vote would decide for all. Until enough can,
   // there are no voters and only leases count.
   if (present.length === 0 && all.length < voterCount(ready.length)) return [];
@@ -57,7 +64,7 @@ export const ADD_AFTER_MS = 2_000;
 
 /**
  * Adds voters soon, but drops one only when the same other set has been preferable for a whole lease, because
- * hosts often go and come back together.
+ * hosts often go and come back together. A voter that has said that it goes down is replaced soon.
  */
 export class VoterPlanner {
   #wished = "";
@@ -78,7 +85,7 @@ export class VoterPlanner {
       this.#wished = text;
       this.#sinceMs = nowMs;
     }
-    const onlyAdds = present.every((name) => wished.includes(name));
+    const onlyAdds = present.every((name) => wished.includes(name) || isAboutToGo(cluster, observed, name));
     const waitMs = onlyAdds ? Math.min(ADD_AFTER_MS, leaseMs) : leaseMs;
     if (text === "" || nowMs - this.#sinceMs < waitMs) return [];
     return [command("votersSet", { version: version + 1, nodes: [...wished] })];

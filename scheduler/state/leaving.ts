@@ -1,6 +1,8 @@
 /** Describes nodes whose hosts are about to go down. Pure. */
 
 import { type Leaving, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
+import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
+import type { Cluster } from "./cluster.ts";
 
 export const isShuttingDown = ({ shutdown }: Pick<Leaving, "shutdown">): boolean =>
   shutdown !== ShutdownKind.UNSPECIFIED;
@@ -17,3 +19,7 @@ export const describeLeaving = (name: string, leaving: Leaving): string =>
   `node ${name} is ${leavingWord(leaving)}: that ends when its host has booted again${
     isShuttingDown(leaving) ? "" : `, or with "godwit node leaving --cancel ${name}"`
   }`;
+
+/** Whether some node is up and is not about to go down. */
+export const someNodeStays = ({ state }: Pick<Cluster, "state">): boolean =>
+  Object.values(state.nodes).some((node) => node.state === NodeState.READY && node.leaving === undefined);

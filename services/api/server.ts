@@ -52,6 +52,7 @@ import { ImageService, imageHandlers } from "./service/images.ts";
 import { jobHandlers } from "./service/jobs.ts";
 import { OutputKeeper, outputStore } from "./job-output/keeper.ts";
 import { KeptService, keptHandlers } from "./service/kept.ts";
+import { leavingHandlers, LeavingService } from "./service/leaving.ts";
 import { limitsHandlers } from "./service/limits.ts";
 import { loginService } from "./service/login.ts";
 import { MaintenanceService, maintenanceHandlers } from "./service/maintenance.ts";
@@ -171,6 +172,8 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       .catch((err: unknown) => logger.warn({ err }, "could not fetch forecasts for the balancer"));
   stack.use(setInterval(fetchForecasts, FORECASTS_MS));
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
+  const leaving = new LeavingService(scheduler, connection);
+  stack.use(leaving.serveHosts(logger));
   const copying = { connection, scheduler, settings, imports, volumes, layers: options.layers };
   const repository = options.backup && new Repository(options.backup, `${options.dataDir}/backup-cache`);
   const backups = new BackupService(copying, repository, sealKey);
@@ -221,6 +224,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...imageHandlers(calls, images),
     ...jobHandlers(calls, jobOutput),
     ...keptHandlers(calls, kept),
+    ...leavingHandlers(calls, leaving, scheduler),
     ...limitsHandlers(calls, scheduler),
     ...maintenanceHandlers(calls, new MaintenanceService(scheduler, connection)),
     ...migrationHandlers(calls, new MigrationService(scheduler, connection)),

@@ -22,6 +22,7 @@ import { formatSeconds } from "../../model/quantity.ts";
 import { boundReport } from "../../model/report-bounds.ts";
 import { reportFault } from "../../model/report-check.ts";
 import { command } from "../../plan/command.ts";
+import { leavingTermsOf } from "../../plan/leaving.ts";
 import { fatesOf } from "../../plan/volume-health.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { stolenHostCheck } from "../../state/removed-hosts.ts";
@@ -285,6 +286,8 @@ export class ReportService implements Disposable {
       reportEveryMs: reportIntervalMs(reports.nodes.size, leaseMs),
       keepSeconds: keepSeconds(cluster),
       hasDirectory: true,
+      leaving: leavingTermsOf(cluster, reports, name, nowMs()),
+      shutdownDeadlineSeconds: cluster.state.shutdownDeadlineSeconds,
       volumeFates:
         report.expiredVolumes.length === 0 ? undefined : fatesOf(cluster, reports, report.expiredVolumes),
       ...this.#lease(name, report.lease, report),

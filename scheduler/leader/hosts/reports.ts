@@ -157,6 +157,7 @@ export class Reports implements ObservedCluster {
       fenceFault !== report.fenceFault ||
       fenceClosed !== report.fenceClosed ||
       report.imagesChanged ||
+      report.leaving !== undefined ||
       report.standstills.length > 0 ||
       report.migrations.length + report.checkpoints.length + report.removedCheckpoints.length > 0
     );

@@ -6,9 +6,10 @@
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { formatBytes, formatSeconds } from "../../model/quantity.ts";
-import { describeLostNode, type VotersAwaited } from "../../plan/failover.ts";
+import { describeLostNode, expectedUntilMs, type VotersAwaited } from "../../plan/failover.ts";
 import { votersOf } from "../../resources/failover/voters.ts";
 import type { Cluster } from "../../state/cluster.ts";
+import { describeLeaving } from "../../state/leaving.ts";
 import type { Reports } from "../hosts/reports.ts";
 import { isDown } from "../../state/power.ts";
 
@@ -39,6 +40,9 @@ const ofLost = (cluster: Cluster, watch: Watch | undefined, name: string, node: 
   const { failoverOff } = cluster.state;
   if (watch === undefined) return describeLostNode(name, node, { failoverOff });
   const { nowMs, reports } = watch;
+  const bootMs = failoverOff || node.fenced ? 0 : expectedUntilMs(cluster, reports, name) - nowMs();
+  if (bootMs > 0)
+    return `node ${name} is expected back after a boot: its containers wait for it, and none starts elsewhere for another ${formatSeconds(bootMs)}`;
   const awaited = awaitedVoters(cluster, reports, name);
   const fromMs = Math.max(
     reports.fencedFromMs(name, node.fenceMs),
@@ -67,6 +71,8 @@ export const nodeWarnings = (cluster: Cluster, watch: Watch | undefined): string
     const node = nodes[name];
     if (node === undefined || isDown(node)) return [];
     if (node.state === NodeState.LOST) return ofLost(cluster, watch, name, node);
+    if (node.leaving !== undefined && watch !== undefined && watch.nowMs() > node.leaving.goneAtMs)
+      return `${describeLeaving(name, node.leaving)}; it should be off by now, and runs no containers`;
     const mutedMs = watch?.reports.mutedForMs(name, watch.nowMs()) ?? 0;
     if (mutedMs > 0)
       return `the agent of ${name} is alive but has not reported for ${formatSeconds(mutedMs)}: its containers keep running, but it follows no orders; check its log`;

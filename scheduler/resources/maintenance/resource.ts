@@ -4,6 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { NodeState, type PlannedMove } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { MOVES_PER_LINK } from "../../plan/move-limits.ts";
+import { describeLeaving } from "../../state/leaving.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
@@ -120,7 +121,8 @@ export class MaintenanceOperations extends Operations {
   async cancelDrain(node: string): Promise<void> {
     this.#checkNode(node);
     if (this.isRequestDone) return;
-    const drain = this.cluster.state.nodes[node]?.drain;
+    const { drain, leaving } = this.cluster.state.nodes[node] ?? {};
+    if (leaving !== undefined) throw new GodwitError("refused", describeLeaving(node, leaving));
     if (drain?.outcome !== "") throw new GodwitError("refused", `node ${node} is not being drained`);
     await this.propose(command("drainEnded", { node, drainId: drain.id, outcome: "cancelled" }));
   }

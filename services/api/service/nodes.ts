@@ -114,6 +114,7 @@ export class NodeService {
       failoverOff: state.failoverOff,
       verifyMoves: state.verifyMoves,
       directMoves: state.directMoves,
+      shutdownDeadlineSeconds: state.shutdownDeadlineSeconds,
       logStuckMs: Math.round(status.logStuckMs),
     };
   }

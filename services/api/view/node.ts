@@ -4,7 +4,7 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
-import { type DeepReadonlyState, isDown, type NodeRuntime, powerFaultOf } from "../../../scheduler/mod.ts";
+import { type DeepReadonlyState, isDown, leavingWord, type NodeRuntime, powerFaultOf } from "../../../scheduler/mod.ts";
 
 export type NodeRecord = DeepReadonlyState["nodes"][string];
 export type NodeStateName = "ready" | "lost" | "draining" | "drained" | "stopping" | "off" | "waking";
@@ -60,6 +60,7 @@ export function nodeSummary(
     schedulable: isSchedulable(node),
     exempt: node.power?.exempt || undefined,
     powerFault: powerFaultOf(node),
+    leaving: node.leaving && !isDown(node) ? leavingWord(node.leaving) : undefined,
     containers,
     cpuMillis: node.info?.cpuMillis ?? 0,
     memoryBytes: node.info?.memoryBytes ?? 0,
