@@ -7,6 +7,11 @@ import type { ExecService } from "./sessions/exec/exec-service.ts";
 import { pruneImages } from "./runtime/image/pruner.ts";
 import { describeNode } from "./supervisor/node/host-info.ts";
 import { connectToNats } from "./nats/connection.ts";
+import { HostLeaving } from "./leaving/host-leaving.ts";
+import { memoFile } from "./leaving/memo-file.ts";
+import { LeavingQuestions } from "./leaving/questions.ts";
+import { serveSocket } from "./leaving/socket.ts";
+import { GoingDown } from "./supervisor/node/going-down.ts";
 import { Node } from "./supervisor/node/node.ts";
 import { returnMemoryAfterMoves } from "./supervisor/memory-return.ts";
 import { Reporter } from "./supervisor/node/reporter.ts";
@@ -58,7 +63,13 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   stack.use(
     pruneImages(host.images, () => [...node.containers].flatMap(({ record }) => record?.image ?? []), logger),
   );
-  reporter.start(node);
+  const containers = new GoingDown(host, node);
+  const memo = memoFile(config.stateDir, logger);
+  const leaving = stack.use(new HostLeaving({ incarnation, containers, memo, changed: reporter.wake, logger }));
+  const items = () => containers.items();
+  const questions = stack.use(new LeavingQuestions({ node: config.node, connection, leaving, items }));
+  stack.use(await serveSocket(config.stateDir, questions.answer));
+  reporter.start(node, leaving);
   stack.use(reporter);
   if (config.metricsListen !== undefined)
     stack.use((await import("./supervisor/metrics.ts")).serveMetrics(host, node, config.metricsListen));

@@ -10,6 +10,7 @@ import { formatSeconds } from "../model/quantity.ts";
 import { votersOf } from "../resources/failover/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isGivenUp } from "../state/failover.ts";
+import { someNodeStays } from "../state/leaving.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
@@ -37,12 +38,14 @@ const isClusterBooting = ({ nodes }: ObservedCluster): boolean =>
 
 /**
  * Returns until when a lost node is given time to boot; -Infinity if it is not expected back. Its saved containers would
- * otherwise be replaced by copies without their memory.
+ * otherwise be replaced by copies without their memory. That also holds when the whole cluster goes down or boots.
  */
 export const expectedUntilMs = (cluster: Cluster, observed: ObservedCluster, name: string): number => {
   const { index, state } = cluster;
+  const { leaving } = state.nodes[name] ?? {};
   const isExpected =
-    state.nodes[name]?.leaving?.shutdown === ShutdownKind.REBOOT ||
+    leaving?.shutdown === ShutdownKind.REBOOT ||
+    (leaving !== undefined && !someNodeStays(cluster)) ||
     (!observed.nodes.has(name) && isClusterBooting(observed));
   if (!isExpected || isStolen(state, name)) return -Infinity;
   // With `start --anew`, an operator has said that the node is not worth waiting for.

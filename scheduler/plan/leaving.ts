@@ -39,14 +39,14 @@ function planAnnouncement({ state }: Cluster, seen: ObservedNodes, name: string,
   return [command("leavingStarted", { node: name, id: newId(), goneAtMs: nowMs + leftMs, shutdown: said.shutdown })];
 }
 
-function planComeback({ state }: Cluster, seen: ObservedNodes, name: string): Command[] {
-  const node = state.nodes[name];
+/** Whether the host has been down since the announcement, and reports again. */
+function isBack({ state }: Cluster, seen: ObservedNodes, name: string): boolean {
+  const { incarnation, leaving, state: nodeState } = state.nodes[name] ?? {};
   const report = seen.nodes.get(name)?.report;
-  if (node?.leaving === undefined || node.state !== NodeState.READY || report === undefined) return [];
-  const { id, incarnation } = node.leaving;
-  // The incarnation does not change when only systemd has started anew.
-  const isOver = isShuttingDown(node.leaving) && !(report.leaving && isShuttingDown(report.leaving));
-  return isOver || incarnation !== node.incarnation ? [command("leavingEnded", { node: name, id, cancelled: false })] : [];
+  if (leaving === undefined || nodeState !== NodeState.READY || report === undefined) return false;
+  // The incarnation stays the same when only systemd has started anew.
+  const isOver = isShuttingDown(leaving) && !(report.leaving && isShuttingDown(report.leaving));
+  return isOver || incarnation !== leaving.incarnation;
 }
 
 /** A container that goes on must not be set back to such a checkpoint by some later failover. */
@@ -71,7 +71,7 @@ export const planShutdowns = (
   options: Pick<DrainRound, "newId" | "nowMs"> & { readonly isTick?: boolean },
 ): Command[] => [
   ...[...observed.fresh].flatMap((name) => planAnnouncement(cluster, observed, name, options)),
-  ...[...cluster.index.goingDown].flatMap((name) => planComeback(cluster, observed, name)),
+  ...[...cluster.index.goingDown].filter((node) => isBack(cluster, observed, node)).map((node) => command("leavingEnded", { node, id: cluster.state.nodes[node]?.leaving?.id ?? "", cancelled: false })),
   ...(options.isTick === false ? [] : planOutdatedCheckpoints(cluster)),
 ];
 
@@ -103,7 +103,7 @@ function planLastCheckpoints(
 
 function planDrainOf(cluster: Cluster, seen: ObservedMoves, name: string, round: DrainRound & CheckpointOptions): Command[] {
   const { drain, leaving, state } = cluster.state.nodes[name] ?? {};
-  if (leaving === undefined || drain?.outcome !== "") return [];
+  if (leaving === undefined || drain?.outcome !== "" || isBack(cluster, seen, name)) return [];
   const { nowMs } = round;
   const view = viewDrain(cluster, seen, name, { ...round, drain, leaving });
   const ended = command("drainEnded", { node: name, drainId: drain.id, outcome: outcomeOf(view) });
@@ -142,11 +142,10 @@ const isNeededByOthers = (cluster: Cluster, seen: ObservedNodes, name: string): 
 
 /** Returns what the host of a leaving node is told with each answer; undefined for other nodes. */
 export function leavingTermsOf(cluster: Cluster, seen: ObservedNodes, name: string, nowMs: number): LeavingTerms | undefined {
-  const { drain, incarnation, leaving } = cluster.state.nodes[name] ?? {};
+  const { drain, leaving } = cluster.state.nodes[name] ?? {};
   const { open, report } = seen.nodes.get(name) ?? {};
   // A host that is back must not save its containers again before the log says that it is back.
-  if (leaving === undefined || leaving.incarnation !== incarnation) return undefined;
-  if (isShuttingDown(leaving) && !(report?.leaving && isShuttingDown(report.leaving))) return undefined;
+  if (leaving === undefined || isBack(cluster, seen, name)) return undefined;
   const isDrained = drain?.outcome !== "";
   const { nodes, previous } = votersOf(cluster);
   const isVoter = nodes.includes(name) || previous.includes(name);

@@ -6,6 +6,7 @@ import { commandWords } from "./command-words.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseCount, parseDurationMs } from "./quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import type { LeavingOptions } from "./verb/leaving.ts";
 
 interface Common {
   readonly api?: string;
@@ -103,6 +104,23 @@ export function addMaintenanceVerbs(program: Command, node: Command): void {
       const { cancelMoves, moveMany, returnOf } = await import("./verb/drain.ts");
       if (flags.cancel) await cancelMoves(name, "return", flags);
       else await moveMany(name, returnOf(name, flags), flags);
+    });
+  node
+    .command("leaving")
+    .description(
+      "give notice that a host will be switched off: its containers move by priority, and the rest is checkpointed or saved. Without --in, show how that goes.",
+    )
+    .argument("[node]", "default: the host on which this runs")
+    .option("--in <duration>", "the time until the host is switched off, such as 2m", parseDurationMs)
+    .option("--dry-run", "only show what would make it", false)
+    .option("--cancel", "cancel the notice: saved containers wake, and moved ones return", false)
+    .option("--agent-config <file>", "the configuration of this host's agent (default /etc/godwit/agent.json)")
+    .addOption(detachOption())
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (name: string | undefined, _: unknown, self: Command) => {
+      const { leaving } = await import("./verb/leaving.ts");
+      await leaving(name, self.optsWithGlobals<LeavingOptions>());
     });
   addMaintenanceRun(program.command("maintenance").description("maintain nodes one after the other: run"));
 }

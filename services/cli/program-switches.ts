@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
+import { parseDurationMs } from "./quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 const parseSwitch = (text: string): boolean => {
@@ -21,6 +22,17 @@ export function addSwitchVerbs(program: Command): void {
     .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
       const { failover } = await import("./verb/failover.ts");
       await failover(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
+    });
+  program
+    .command("drain-on-shutdown")
+    .description("show or set whether a host that reboots or powers off first moves or saves its containers")
+    .argument("[on|off]", "if left out, show the present setting", parseSwitch)
+    .option("--deadline <duration>", "how long that may hold a shutdown up, from 10s to 25m (default 5m)", parseDurationMs)
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
+      const { drainOnShutdown } = await import("./verb/leaving.ts");
+      await drainOnShutdown(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat; deadline?: number }>());
     });
   program
     .command("verify-moves")

@@ -133,6 +133,8 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
   if (!isAlone) await hasLeft();
   await systemctl("disable", "--now", "godwit-agent", "godwit-renew.timer", "godwit-machine.socket");
   await systemctl("stop", "godwit-machine");
+  // A checkout whose units were installed by an earlier version lacks this one.
+  await runCommand("systemctl", ["stop", "godwit-shutdown"]);
   if (!isAlone)
     await patiently(
       `the cluster still has ${node}`,

@@ -20,6 +20,7 @@ import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { measureLoad } from "./host-info.ts";
+import type { HostLeaving } from "../../leaving/host-leaving.ts";
 import { NatsRights } from "../../nats/rights.ts";
 import type { Node } from "./node.ts";
 import { OwnLimits } from "../own-limits.ts";
@@ -67,6 +68,7 @@ export class Reporter implements AsyncDisposable {
   readonly #rights: NatsRights;
   /** Labels in the configuration that are ignored, and why. */
   readonly #labelFaults: readonly string[];
+  #leaving: HostLeaving | undefined;
   #previousCpu: { atMs: number; usageUsec: number } | undefined;
 
   constructor(host: AgentContext, info: NodeInfo, incarnation: string) {
@@ -80,7 +82,8 @@ export class Reporter implements AsyncDisposable {
     this.#book = new ReportBook(Number(bootTimeNs() / 1_000n));
   }
 
-  start(node: Node): void {
+  start(node: Node, leaving?: HostLeaving): void {
+    this.#leaving = leaving;
     this.#loop = this.#run(node);
   }
 
@@ -161,6 +164,7 @@ export class Reporter implements AsyncDisposable {
       networkFault: [this.#host.network.fault, ...this.#labelFaults].filter(Boolean).join("; "),
       ...this.#host.network.report(this.#host.blackouts.shouldChoresWait()),
       ...this.#host.volumes.report(),
+      ...this.#leaving?.report(),
       silentStorages: node.silentStorages(),
       oldNatsRights: this.#rights.areOld(),
       certificateExpiresAtMs: Object.values(expiriesOf(this.#host.config.natsTls)).sort((a, b) => a - b)[0],
@@ -168,6 +172,7 @@ export class Reporter implements AsyncDisposable {
     // The lease begins when the report is sent. If it began with the answer, it would end later than the
     // scheduler expects.
     const sentAtNs = bootTimeNs();
+    const sentAtMs = performance.now();
     this.#intervalMs = INTERVAL_MS;
     try {
       const message = await this.#connection.request(
@@ -195,7 +200,9 @@ export class Reporter implements AsyncDisposable {
       this.#book.acknowledge(reply.acknowledged);
       this.#knownStages = stagesOf(report.migrations);
       this.#tell(true, "");
-      this.#intervalMs = Math.max(
+      this.#leaving?.hear(reply, sentAtMs);
+      // A host that goes down waits for the leader's word, so it keeps the short interval.
+      if (report.leaving === undefined) this.#intervalMs = Math.max(
         INTERVAL_MS,
         Math.min(reply.reportEveryMs, reply.leaseMs / REPORTS_PER_LEASE),
       );

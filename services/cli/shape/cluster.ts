@@ -33,6 +33,7 @@ export function statusDocument(status: ClusterStatus): Record<string, unknown> {
     failover: !status.failoverOff,
     verifyMoves: status.verifyMoves ?? false,
     directMoves: status.directMoves ?? false,
+    drainOnShutdown: Boolean(status.shutdownDeadlineSeconds),
     warnings: status.warnings,
   };
 }

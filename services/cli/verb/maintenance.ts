@@ -87,14 +87,14 @@ function chosen(nodes: readonly NodeSummary[], wanted: string): string[] {
     throw new GodwitError("invalid", `--nodes names a node twice: ${wanted}`);
   for (const name of names) {
     const node = lookUp(
-      nodes.map(({ name, state }) => ({ name, state })),
+      nodes.map(({ leaving, name, state }) => ({ leaving, name, state })),
       name,
       "node",
       "'godwit node ls' lists them",
     );
     // Check all nodes before anything is done to the first.
-    if (["lost", "draining", "stopping", "off", "waking"].includes(node.state))
-      throw new ExitWith(EXIT.refused, `node ${name} is ${node.state}; nothing was started`);
+    if (["lost", "draining", "stopping", "off", "waking"].includes(node.state) || node.leaving !== undefined)
+      throw new ExitWith(EXIT.refused, `node ${name} is ${node.leaving ?? node.state}; nothing was started`);
   }
   return names;
 }
@@ -196,7 +196,9 @@ async function ready(
       const { nodes } = await api.call("listNodes", {});
       const summary = nodes.find(({ name }) => name === node);
       if (summary === undefined) throw new ExitWith(EXIT.failed, "it was removed from the cluster");
-      if (watch.see({ lost: summary.state === "lost", leaseMs: summary.leaseMs, atMs: performance.now() }))
+      // A host that shuts down keeps reporting until its last moment.
+      const lost = summary.state === "lost" || summary.leaving !== undefined;
+      if (watch.see({ lost, leaseMs: summary.leaseMs, atMs: performance.now() }))
         return;
       last = watch.words;
     } catch (error) {

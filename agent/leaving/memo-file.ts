@@ -1,0 +1,31 @@
+/** Keeps the memo of a host that goes down in the agent's state folder. */
+
+import { readFileSync, rmSync } from "node:fs";
+
+import type { Logger } from "pino";
+
+import { replaceFileSync } from "../../shared/files/replace-file.ts";
+import type { LeavingMemo, LeavingSurroundings } from "./host-leaving.ts";
+
+export function memoFile(stateDir: string, logger: Pick<Logger, "warn">): LeavingSurroundings["memo"] {
+  const path = `${stateDir}/leaving.json`;
+  return {
+    read() {
+      try {
+        return JSON.parse(readFileSync(path, "utf8")) as LeavingMemo;
+      } catch {
+        return undefined;
+      }
+    },
+    write(memo) {
+      try {
+        if (memo === undefined) rmSync(path, { force: true });
+        else replaceFileSync(path, JSON.stringify(memo), "synced");
+      } catch (error) {
+        // Containers can be moved off a full disk all the same. No memo is better than an outdated one.
+        logger.warn({ err: error }, "could not record that this host goes down");
+        if (memo !== undefined) this.write(undefined);
+      }
+    },
+  };
+}

@@ -1,0 +1,15 @@
+/** Lets the command ask the agent of this machine about its leaving. */
+
+import { readAgentConfig } from "../../agent/config.ts";
+import { askOwnAgent, type Question } from "../../agent/leaving/socket.ts";
+import type { LeavingStatus } from "../../proto/gen/godwit/v1/leaving.ts";
+import { FILES } from "./files.ts";
+import { checkRoot } from "./units.ts";
+
+export const AGENT_CONFIG = FILES.agent;
+
+export function askOwnHost(configPath: string): (question: Question) => Promise<LeavingStatus> {
+  checkRoot();
+  const { stateDir } = readAgentConfig(configPath);
+  return (question) => askOwnAgent(stateDir, question);
+}
