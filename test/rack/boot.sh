@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# boot.sh ROOT NAME: becomes the systemd of a machine. It runs as process 1 of new namespaces, in cgroups of its own.
+# boot.sh ROOT NAME [BOOT_ID]: becomes the systemd of a machine. It runs as process 1 of new namespaces, in cgroups of its own.
 set -euo pipefail
 root=$1
 hostname "$2"
@@ -19,6 +19,10 @@ for device in null zero full random urandom tty fuse userfaultfd loop-control bt
 # Volumes are mounted through loop devices, and no udev makes their nodes here.
 for number in $(seq 0 63); do mknod "$root/dev/loop$number" b 7 "$number"; done
 cp -a /dev/null "$root/dev/console"
+if [ -n "${3:-}" ]; then
+  echo "$3" >"$root/dev/.boot_id"
+  mount --bind -o ro "$root/dev/.boot_id" "$root/proc/sys/kernel/random/boot_id"
+fi
 mkdir "$root/dev/pts"
 mount -t devpts -o newinstance,ptmxmode=666 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"

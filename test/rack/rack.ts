@@ -4,7 +4,8 @@
  */
 
 import { spawn } from "node:child_process";
-import { randomBytes } from "node:crypto";
+import { randomBytes, randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 
 import { type CommandResult, mustRun, runCommand } from "../../shared/programs/command.ts";
@@ -54,6 +55,10 @@ export class Rack implements AsyncDisposable {
   readonly #hierarchies = readHierarchies();
   readonly #namespaces = new Set<string>();
   readonly #running = new Map<number, Machine>();
+  /** Resolves when the machine's first process has ended, by its number. */
+  readonly #ended = new Map<number, Promise<unknown>>();
+  /** The machines that were shut down. Each of their later boots gets an id of its own. */
+  readonly #wereShutDown = new Set<number>();
   #switch: Promise<string> | undefined;
 
   async #namespace(name: string, ...commands: string[]): Promise<string> {
@@ -85,13 +90,16 @@ export class Rack implements AsyncDisposable {
     });
     const script = `for group in ${groups.join(" ")}; do echo 0 >$group/cgroup.procs; done
       exec nsenter --net=/run/netns/${namespace} unshare --mount --uts --ipc --cgroup --pid --kill-child "$@"`;
-    const { pid } = spawn(
+    const bootId = this.#wereShutDown.has(number) ? randomUUID() : "";
+    const child = spawn(
       "setpriv",
-      ["--pdeathsig", "KILL", "sh", "-ec", script, "-", `${import.meta.dirname}/boot.sh`, root, name],
+      ["--pdeathsig", "KILL", "sh", "-ec", script, "-", `${import.meta.dirname}/boot.sh`, root, name, bootId],
       {
         stdio: ["ignore", "ignore", "inherit"],
       },
     );
+    const { pid } = child;
+    this.#ended.set(number, once(child, "exit"));
     return await until(`${name} to boot`, async () => {
       const first = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim();
       // Until then, its commands would see this machine's files.
@@ -100,6 +108,16 @@ export class Rack implements AsyncDisposable {
       this.#running.set(number, machine);
       return /running|degraded/.test((await machine.try("systemctl is-system-running")).stdout) && machine;
     });
+  }
+
+  /** Has the machine's own systemd shut it down, and resolves when it is off. After a reboot too, `boot` starts it. */
+  async shutDown(number: number, verb: "reboot" | "poweroff"): Promise<void> {
+    const machine = this.#running.get(number);
+    if (machine === undefined) throw new Error(`m${number} is not running`);
+    await machine.sh(`systemctl --no-block ${verb}`);
+    await this.#ended.get(number);
+    this.#wereShutDown.add(number);
+    await this.switchOff(number);
   }
 
   /** Cuts the machine's power: nothing is shut down, and nobody is told. */

@@ -80,6 +80,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.olderDumps]: true,
     [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
+    [Feature.leaving]: true,
     [Feature.signals]: true,
     [Feature.sleep]: true,
     [Feature.subpaths]: true,

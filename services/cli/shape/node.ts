@@ -22,6 +22,7 @@ export function nodeRow(node: NodeSummary): Record<string, unknown> {
     cpusReserved: node.cpuReservedMillis / 1000,
     memoryReservedBytes: node.memoryReservedBytes,
     fence: node.fence,
+    leaving: node.leaving ?? null,
     address: node.address,
     kernel: node.kernel,
     criu: node.criuVersion,
@@ -56,6 +57,7 @@ export const NODE_COLUMNS: readonly Column<NodeSummary>[] = [
   {
     title: "STATE",
     cell: (node) =>
+      node.leaving !== undefined ? `${node.state},${node.leaving.replace(" ", "-")}` :
       node.schedulable || node.state === "draining" || node.state === "drained"
         ? node.state
         : `${node.state},cordoned`,
