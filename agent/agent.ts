@@ -65,7 +65,9 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   );
   const containers = new GoingDown(host, node);
   const memo = memoFile(config.stateDir, logger);
-  const leaving = stack.use(new HostLeaving({ incarnation, containers, memo, changed: reporter.wake, logger }));
+  const leaving = stack.use(
+    new HostLeaving({ incarnation, containers, memo, changed: reporter.wake, logger }),
+  );
   const items = () => containers.items();
   const questions = stack.use(new LeavingQuestions({ node: config.node, connection, leaving, items }));
   stack.use(await serveSocket(config.stateDir, questions.answer));

@@ -50,13 +50,16 @@ test.each([
   [true, 2e9, 76],
   [true, 1e12, 50],
   [false, 0, 12],
-])("with a leader (%s) and %d bytes, a shutdown of 100 s begins to save after %d s", (hasLeader, bytes, seconds) => {
-  const host = new Host();
-  host.memoryBytes = bytes;
-  host.hear();
-  host.leaving.shutDown(REBOOT);
-  expect(host.secondsUntilSaving(hasLeader)).toBe(seconds);
-});
+])(
+  "with a leader (%s) and %d bytes, a shutdown of 100 s begins to save after %d s",
+  (hasLeader, bytes, seconds) => {
+    const host = new Host();
+    host.memoryBytes = bytes;
+    host.hear();
+    host.leaving.shutDown(REBOOT);
+    expect(host.secondsUntilSaving(hasLeader)).toBe(seconds);
+  },
+);
 
 test("a shutdown goes on when all is saved and the leader agrees or is gone, and at the deadline in any case", () => {
   const host = new Host();
@@ -85,7 +88,10 @@ test("the next agent continues a shutdown after a crash, and not after a stop", 
   host.leaving.shutDown(REBOOT);
   host.hear({ isDrained: true });
   vi.clearAllTimers();
-  expect(host.startAgent().report().leaving).toMatchObject({ stage: LeavingStage.SAVING, shutdown: REBOOT.kind });
+  expect(host.startAgent().report().leaving).toMatchObject({
+    stage: LeavingStage.SAVING,
+    shutdown: REBOOT.kind,
+  });
   expect(host.isGoingDown).toBe(true);
   host.leaving[Symbol.dispose]();
   expect(host.startAgent().report()).toEqual({ hasJustBooted: true });

@@ -148,7 +148,9 @@ export class HostLeaving implements Disposable {
     const { isControl = false, kind: shutdown = ShutdownKind.UNSPECIFIED } = this.#shutdown ?? {};
     const stage = this.#stage;
     return {
-      ...(stage !== LeavingStage.UNSPECIFIED && { leaving: { stage, shutdown, isControl, leftMs: this.leftMs } }),
+      ...(stage !== LeavingStage.UNSPECIFIED && {
+        leaving: { stage, shutdown, isControl, leftMs: this.leftMs },
+      }),
       ...(performance.now() - this.#bootedAtMs < BOOT_GRACE_MS && { hasJustBooted: true }),
     };
   }
@@ -161,7 +163,8 @@ export class HostLeaving implements Disposable {
     const nowMs = performance.now();
     if (this.#terms?.isDrained === true) return true;
     // Nobody moves containers if the leader is gone, or if the setting was turned off meanwhile.
-    const isUnaided = nowMs - this.#heardAtMs >= LEADER_PATIENCE_MS || (this.#shutdownMs === 0 && !this.#terms);
+    const isUnaided =
+      nowMs - this.#heardAtMs >= LEADER_PATIENCE_MS || (this.#shutdownMs === 0 && !this.#terms);
     if (this.#shutdown !== undefined && isUnaided) return true;
     return nowMs >= goneAtMs - savingReserveMs(this.#around.containers.running(), totalMs);
   }
@@ -180,7 +183,10 @@ export class HostLeaving implements Disposable {
       else this.#stage = containers.goDown(deadline) ? LeavingStage.SAVED : LeavingStage.SAVING;
     }
     if (this.#stage === before) return;
-    logger.info({ stage: this.#stage, leftMs: this.leftMs }, deadline ? "this host goes down" : "this host stays up");
+    logger.info(
+      { stage: this.#stage, leftMs: this.leftMs },
+      deadline ? "this host goes down" : "this host stays up",
+    );
     if (this.#isSaving !== wasSaving) this.#remember();
     changed();
   }
@@ -188,7 +194,11 @@ export class HostLeaving implements Disposable {
   #remember(): void {
     const { incarnation, memo } = this.#around;
     const shutdown = this.#shutdown;
-    memo.write(shutdown || this.#isSaving ? { incarnation, isSaving: this.#isSaving, ...(shutdown && { shutdown }) } : undefined);
+    memo.write(
+      shutdown || this.#isSaving
+        ? { incarnation, isSaving: this.#isSaving, ...(shutdown && { shutdown }) }
+        : undefined,
+    );
   }
 
   /** systemd stops the agent after the shutdown's work. The next agent must not continue it, even with the same boot id. */

@@ -106,7 +106,12 @@ export class LeavingQuestions implements Disposable {
 
   #ownStatus(state: string): LeavingStatus {
     const { items, leaving, node } = this.#around;
-    return LeavingStatus.create({ node, state, leftMs: leaving.leftMs, items: state === "staying" ? [] : items() });
+    return LeavingStatus.create({
+      node,
+      state,
+      leftMs: leaving.leftMs,
+      items: state === "staying" ? [] : items(),
+    });
   }
 
   [Symbol.dispose](): void {

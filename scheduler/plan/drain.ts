@@ -219,7 +219,13 @@ const viewAt = (
     switch (course.kind) {
       case "live":
         planned.add(course.to, container);
-        view.departures.push({ container, to: course.to, mode: course.postcopy ? MigrationMode.POSTCOPY : MigrationMode.AUTO, why: "", ...along });
+        view.departures.push({
+          container,
+          to: course.to,
+          mode: course.postcopy ? MigrationMode.POSTCOPY : MigrationMode.AUTO,
+          why: "",
+          ...along,
+        });
         break;
       case "cold":
         planned.add(course.to, container);
@@ -296,7 +302,9 @@ export const viewDrain = (
 ): DrainView => {
   const { drain, leaving, nowMs } = terms;
   // After a notice there is no later: what cannot move live moves cold at once.
-  const isLate = leaving?.notice !== undefined || (drain !== undefined && drain.deadlineMs > 0 && nowMs >= drain.deadlineMs);
+  const isLate =
+    leaving?.notice !== undefined ||
+    (drain !== undefined && drain.deadlineMs > 0 && nowMs >= drain.deadlineMs);
   const view = viewAt(cluster, seen, node, isLate, terms);
   // Without a deadline, cold moves and stops come when there is nothing else left to do.
   const isDownTo = drain?.deadlineMs === 0 && drain.force && !isOpen(view);
@@ -358,39 +366,37 @@ export interface DrainRound {
 }
 
 /** Begins as many of the drain's moves and stops as its limits allow. */
-export const planDepartures = (node: string, drain: Drain, view: DrainView, round: DrainRound): Command[] => {
-    const commands = view.stops.map(({ id, restartGeneration }) =>
-      command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
+export const planDepartures = (cluster: Cluster, node: string, drain: Drain, view: DrainView, round: DrainRound): Command[] => {
+  const savesPower = isSavingPower(cluster.state.nodes[node]);
+  const commands = view.stops.map(({ id, restartGeneration }) =>
+    command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
+  );
+  let free = drain.parallel - view.moving.length;
+  for (const { container, to, mode, stopped } of view.departures.filter(({ goesAlong }) => !goesAlong)) {
+    if (free <= 0) break;
+    if (!round.limits.allows(node, to, drain.perLink ?? 0)) continue;
+    round.limits.add(node, to);
+    free -= 1;
+    commands.push(
+      command("migrationStarted", {
+        id: round.newId(),
+        containerId: container.id,
+        from: node,
+        to,
+        epoch: (container.allocation?.epoch ?? 0) + 1,
+        mode,
+blackoutBudgetMs: savesPower ? budgetOf(container, balanceSettingsOf(cluster.state)) : (container.spec?.blackoutBudgetMs ?? 0),
+        drainId: drain.id,
+        bandwidthBytesPerSecond: 0,
+        reason: savesPower ? "power" : "drain",
+        ...(stopped && { stopped }),
+        ...(isAsleep(container) && { asleep: true }),
+      }),
     );
-    const savesPower = isSavingPower(cluster.state.nodes[node]);
-    let free = drain.parallel - view.moving.length;
-    for (const { container, to, mode, stopped } of view.departures.filter(({ goesAlong }) => !goesAlong)) {
-      if (free <= 0) break;
-      if (!round.limits.allows(node, to, drain.perLink ?? 0)) continue;
-      round.limits.add(node, to);
-      free -= 1;
-      commands.push(
-        command("migrationStarted", {
-          id: round.newId(),
-          containerId: container.id,
-          from: node,
-          to,
-          epoch: (container.allocation?.epoch ?? 0) + 1,
-          mode,
-          blackoutBudgetMs: savesPower
-            ? budgetOf(container, balanceSettingsOf(cluster.state))
-            : (container.spec?.blackoutBudgetMs ?? 0),
-          drainId: drain.id,
-          bandwidthBytesPerSecond: 0,
-          reason: savesPower ? "power" : "drain",
-          ...(stopped && { stopped }),
-          ...(isAsleep(container) && { asleep: true }),
-        }),
-      );
-    }
-    for (const { name, to } of leavingVolumes(view).slice(0, Math.max(0, free)))
-      commands.push(command("volumeMoveBegun", { name, id: round.newId(), node: to, drainId: drain.id }));
-    return commands;
+  }
+  for (const { name, to } of leavingVolumes(view).slice(0, Math.max(0, free)))
+    commands.push(command("volumeMoveBegun", { name, id: round.newId(), node: to, drainId: drain.id }));
+  return commands;
 };
 
 /** The next step of every running drain, except those of leaving nodes. */
@@ -402,5 +408,5 @@ export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRo
     const outcome = ending(view, drain, round.nowMs);
     if (outcome === "drained" && lingers(cluster, seen, node, view, drain, round.nowMs)) return [];
     if (outcome !== undefined) return command("drainEnded", { node, drainId: drain.id, outcome });
-    return planDepartures(node, drain, view, round);
+    return planDepartures(cluster, node, drain, view, round);
   });

@@ -13,7 +13,10 @@ import type { ObservedMoves } from "./observed-cluster.ts";
 import type { Timetable } from "./timetable.ts";
 
 /** Returns the checkpoint that was begun because the container's node is leaving. */
-export const leavingCheckpointOf = ({ index, state }: Cluster, { allocation, id }: Container): Checkpoint | undefined =>
+export const leavingCheckpointOf = (
+  { index, state }: Cluster,
+  { allocation, id }: Container,
+): Checkpoint | undefined =>
   [...(index.checkpointsOf.get(id) ?? [])]
     .flatMap((one) => state.checkpoints[one] ?? [])
     .find(
@@ -52,9 +55,14 @@ export const savesContainers = ({ state }: Cluster, node: string): boolean =>
   state.nodes[node]?.info?.features.includes(Feature.leaving) === true;
 
 /** Predicts what the host does with a container that is still running there at the end. */
-export function lastWayOf(cluster: Cluster, seen: ObservedMoves, container: Container): "save" | "stop" | "lost" {
+export function lastWayOf(
+  cluster: Cluster,
+  seen: ObservedMoves,
+  container: Container,
+): "save" | "stop" | "lost" {
   if (!savesContainers(cluster, container.allocation?.node ?? "")) return "lost";
   const isSaved =
-    container.migrationId !== "" || (canBeDumped(seen, container) && sharersOf(cluster, container).length === 0);
+    container.migrationId !== "" ||
+    (canBeDumped(seen, container) && sharersOf(cluster, container).length === 0);
   return isSaved ? "save" : "stop";
 }

@@ -3,10 +3,16 @@
 import { describe, expect, test } from "vitest";
 import { BOOT_GRACE_MS } from "../../proto/contract/leaving.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import { LeavingReport, LeavingStage, type MoveTimes, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
+import {
+  LeavingReport,
+  LeavingStage,
+  type MoveTimes,
+  ShutdownKind,
+} from "../../proto/gen/godwit/v1/leaving.ts";
 import { AllocationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { leavingStatusOf } from "../resources/leaving/progress.ts";
+import { whyItWaits } from "../state/failover.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { memoryLimit, sampleVoter } from "../testing/sample.ts";
@@ -44,7 +50,12 @@ class World {
     this.seen.report(name, [], true, { leaving: LeavingReport.create({ ...usual, ...rest }) });
   }
   /** Runs a container on n1, and returns a forecast for it. */
-  run(number: number, name: string, seconds: readonly number[] = [], spec: Partial<ContainerSpec> = {}): MoveTimes {
+  run(
+    number: number,
+    name: string,
+    seconds: readonly number[] = [],
+    spec: Partial<ContainerSpec> = {},
+  ): MoveTimes {
     this.drive.run(number, name, "n1", spec);
     const [precopyMs = 0, onePassMs = 0, coldMs = 0] = seconds.map((one) => one * 1_000);
     return { containerId: idOf(number), precopyMs, onePassMs, coldMs };
@@ -62,7 +73,9 @@ class World {
       ...{ newId: () => idOf((this.#next += 1)), newKey: () => Buffer.alloc(32), nowMs: this.nowMs },
       ...{ disruptions: new PlannedDisruptions(cluster), limits: new MoveLimits(cluster) },
     };
-    const commands = [planShutdowns, planLeavingDrains, planReturns, planDrains].flatMap((plan) => plan(cluster, seen, round));
+    const commands = [planShutdowns, planLeavingDrains, planReturns, planDrains].flatMap((plan) =>
+      plan(cluster, seen, round),
+    );
     seen.fresh.clear();
     for (const one of commands) drive.must(one);
     return commands.map((one) => one.command?.$case ?? "");
@@ -151,7 +164,11 @@ describe("a shutdown", () => {
     world.says("n1");
     world.step();
     world.says("n2", { isControl: true });
-    expect([...world.step(SETTLE_MS / 2), ...world.step(SETTLE_MS)]).toEqual(["leavingStarted", "drainEnded", "drainEnded"]);
+    expect([...world.step(SETTLE_MS / 2), ...world.step(SETTLE_MS)]).toEqual([
+      "leavingStarted",
+      "drainEnded",
+      "drainEnded",
+    ]);
     world.says("n2", { isControl: true, stage: LeavingStage.SAVED });
     expect(world.terms("n2")?.mayGo).toBe(false);
     world.says("n1", { stage: LeavingStage.SAVED });
@@ -176,7 +193,8 @@ describe("a shutdown", () => {
     world.step();
     const planner = new VoterPlanner();
     const plan = (ms: number): void => {
-      for (const one of planner.plan(world.cluster, world.seen, { leaseMs: 15_000, nowMs: ms })) world.drive.must(one);
+      for (const one of planner.plan(world.cluster, world.seen, { leaseMs: 15_000, nowMs: ms }))
+        world.drive.must(one);
     };
     [0, ADD_AFTER_MS].forEach(plan);
     expect([world.cluster.state.voters?.nodes, world.terms()?.mayGo]).toEqual([["n2"], false]);
@@ -195,7 +213,10 @@ describe("a lost host", () => {
     const world = new World("n1", "n2");
     for (const name of names) world.says(name, { shutdown });
     world.step();
-    expect([world.isFencedAfter("n1", 20_000), world.isFencedAfter("n1", BOOT_GRACE_MS)]).toEqual([isAtOnce, true]);
+    expect([world.isFencedAfter("n1", 20_000), world.isFencedAfter("n1", BOOT_GRACE_MS)]).toEqual([
+      isAtOnce,
+      true,
+    ]);
   });
 
   test("that went down without a leader is waited for while the cluster boots", () => {
@@ -221,7 +242,11 @@ describe("a notice", () => {
     world.notice(60_000, [world.run(1, "db", seconds)]);
     expect(world.ways()).toEqual([`db ${way}`]);
     world.step();
-    const mode = { precopy: MigrationMode.PRECOPY, postcopy: MigrationMode.POSTCOPY, cold: MigrationMode.COLD }[way];
+    const mode = {
+      precopy: MigrationMode.PRECOPY,
+      postcopy: MigrationMode.POSTCOPY,
+      cold: MigrationMode.COLD,
+    }[way];
     expect(world.moves[0]?.mode).toBe(mode);
   });
 
@@ -253,8 +278,14 @@ describe("a notice", () => {
     const figures = { sizeBytes: 1, memoryBytes: 1, blackoutMs: 1, baseId: "", wholeBytes: 1 };
     world.drive.must(command("checkpointStored", { id, ...figures }));
     expect([world.step(), world.step(), world.ways()]).toEqual([["drainEnded"], [], ["db checkpoint"]]);
+    // The host saves it too, but may never come back.
+    world.drive.observe(1, AllocationState.ASLEEP);
+    expect(whyItWaits(world.drive.container(1))).toBeUndefined();
     world.drive.must(command("leavingEnded", { node: "n1", id: "l-n1", cancelled: true }));
+    world.drive.observe(1, AllocationState.RUNNING);
     expect(world.step()).toContain("checkpointRemoved");
+    world.drive.observe(1, AllocationState.ASLEEP);
+    expect(whyItWaits(world.drive.container(1))).toMatch(/asleep/);
   });
 
   test("for all hosts lets their containers work until the hosts save them", () => {
@@ -272,6 +303,8 @@ describe("a notice", () => {
     world.says("n1");
     world.step();
     expect(world.node("n1")?.leaving).toMatchObject({ goneAtMs: 70_000, shutdown: ShutdownKind.REBOOT });
-    expect(world.drive.try(command("leavingEnded", { node: "n1", id: "l-n1", cancelled: true }))?.code).toBe("refused");
+    expect(world.drive.try(command("leavingEnded", { node: "n1", id: "l-n1", cancelled: true }))?.code).toBe(
+      "refused",
+    );
   });
 });

@@ -6,7 +6,13 @@
 import { LEAVING_CHECKPOINT, USUAL_DEADLINE_SECONDS } from "../../proto/contract/leaving.ts";
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { type Leaving, LeavingStage, type LeavingTerms } from "../../proto/gen/godwit/v1/leaving.ts";
-import { AllocationState, type Command, MigrationState, type Migration, NodeState } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  AllocationState,
+  type Command,
+  MigrationState,
+  type Migration,
+  NodeState,
+} from "../../proto/gen/godwit/v1/log.ts";
 import { someOf } from "../model/quantity.ts";
 import { votersOf } from "../resources/failover/voters.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
@@ -27,16 +33,25 @@ export const stageOf = (seen: ObservedNodes, node: string): LeavingStage =>
 
 /** Returns the moves that need the node: those that take containers off it, and those that have just brought one. */
 export const movesOf = ({ index, state }: Cluster, node: string): Migration[] =>
-  [...index.moving].flatMap((id) => state.migrations[id] ?? []).filter(({ from, to }) => from === node || to === node);
+  [...index.moving]
+    .flatMap((id) => state.migrations[id] ?? [])
+    .filter(({ from, to }) => from === node || to === node);
 
-function planAnnouncement({ state }: Cluster, seen: ObservedNodes, name: string, { newId, nowMs }: Pick<DrainRound, "newId" | "nowMs">): Command[] {
+function planAnnouncement(
+  { state }: Cluster,
+  seen: ObservedNodes,
+  name: string,
+  { newId, nowMs }: Pick<DrainRound, "newId" | "nowMs">,
+): Command[] {
   const said = seen.nodes.get(name)?.report.leaving;
   const node = state.nodes[name];
   if (said === undefined || !isShuttingDown(said) || node?.state !== NodeState.READY) return [];
   // The setting can be on only once all schedulers know this command.
   if (node.leaving === undefined ? !state.shutdownDeadlineSeconds : isShuttingDown(node.leaving)) return [];
   const leftMs = Math.min(said.leftMs, (state.shutdownDeadlineSeconds || USUAL_DEADLINE_SECONDS) * 1_000);
-  return [command("leavingStarted", { node: name, id: newId(), goneAtMs: nowMs + leftMs, shutdown: said.shutdown })];
+  return [
+    command("leavingStarted", { node: name, id: newId(), goneAtMs: nowMs + leftMs, shutdown: said.shutdown }),
+  ];
 }
 
 /** Whether the host has been down since the announcement, and reports again. */
@@ -71,16 +86,21 @@ export const planShutdowns = (
   options: Pick<DrainRound, "newId" | "nowMs"> & { readonly isTick?: boolean },
 ): Command[] => [
   ...[...observed.fresh].flatMap((name) => planAnnouncement(cluster, observed, name, options)),
-  ...[...cluster.index.goingDown].filter((node) => isBack(cluster, observed, node)).map((node) => command("leavingEnded", { node, id: cluster.state.nodes[node]?.leaving?.id ?? "", cancelled: false })),
+  ...[...cluster.index.goingDown]
+    .filter((node) => isBack(cluster, observed, node))
+    .map((node) =>
+      command("leavingEnded", { node, id: cluster.state.nodes[node]?.leaving?.id ?? "", cancelled: false }),
+    ),
   ...(options.isTick === false ? [] : planOutdatedCheckpoints(cluster)),
 ];
 
 function outcomeOf({ departures, failed, moving, waiting }: DrainView): string {
   const left = [
     ...[...failed, ...waiting].map(({ container, reason }) => `${container} (${reason})`),
-    ...[...moving.map(({ container }) => container), ...departures.map(({ container }) => nameOf(container))].map(
-      (name) => `${name} (the time is up)`,
-    ),
+    ...[
+      ...moving.map(({ container }) => container),
+      ...departures.map(({ container }) => nameOf(container)),
+    ].map((name) => `${name} (the time is up)`),
   ];
   return left.length === 0 ? "drained" : `failed: not moved: ${someOf(left)}`.slice(0, LONGEST_REASON);
 }
@@ -93,15 +113,25 @@ function planLastCheckpoints(
   leaving: Leaving,
   options: CheckpointOptions,
 ): Command[] | undefined {
-  const open = checkpoints.filter((one) => leavingCheckpointOf(cluster, one)?.state !== CheckpointState.STORED);
+  const open = checkpoints.filter(
+    (one) => leavingCheckpointOf(cluster, one)?.state !== CheckpointState.STORED,
+  );
   if (open.length === 0) return undefined;
   if (!isShuttingDown(leaving) && timetable?.areCheckpointsDue !== true) return [];
   return open
-    .filter(({ id }) => ![...(cluster.index.checkpointsOf.get(id) ?? [])].some((one) => cluster.index.taking.has(one)))
+    .filter(
+      ({ id }) =>
+        ![...(cluster.index.checkpointsOf.get(id) ?? [])].some((one) => cluster.index.taking.has(one)),
+    )
     .flatMap((container) => startCheckpoint(cluster, seen, container, LEAVING_CHECKPOINT, options) ?? []);
 }
 
-function planDrainOf(cluster: Cluster, seen: ObservedMoves, name: string, round: DrainRound & CheckpointOptions): Command[] {
+function planDrainOf(
+  cluster: Cluster,
+  seen: ObservedMoves,
+  name: string,
+  round: DrainRound & CheckpointOptions,
+): Command[] {
   const { drain, leaving, state } = cluster.state.nodes[name] ?? {};
   if (leaving === undefined || drain?.outcome !== "" || isBack(cluster, seen, name)) return [];
   const { nowMs } = round;
@@ -109,13 +139,15 @@ function planDrainOf(cluster: Cluster, seen: ObservedMoves, name: string, round:
   const ended = command("drainEnded", { node: name, drainId: drain.id, outcome: outcomeOf(view) });
   const isSaving = stageOf(seen, name) === LeavingStage.SAVING || stageOf(seen, name) === LeavingStage.SAVED;
   if (isSaving || state === NodeState.LOST || nowMs >= leaving.goneAtMs) {
-    const unfinished = movesOf(cluster, name).filter((one) => one.state === MigrationState.RUNNING && !one.cancelRequested);
+    const unfinished = movesOf(cluster, name).filter(
+      (one) => one.state === MigrationState.RUNNING && !one.cancelRequested,
+    );
     return [...unfinished.map(({ id }) => command("migrationCancelRequested", { id })), ended];
   }
   const checkpoints = planLastCheckpoints(cluster, seen, view, leaving, round);
   if (view.moving.length + view.departures.length > 0) {
     const isSettled = leaving.notice !== undefined || nowMs >= leaving.startedAtMs + SETTLE_MS;
-    return isSettled ? [...planDepartures(name, drain, view, round), ...(checkpoints ?? [])] : [];
+    return isSettled ? [...planDepartures(cluster, name, drain, view, round), ...(checkpoints ?? [])] : [];
   }
   if (checkpoints !== undefined) return checkpoints;
   // Once a container has its checkpoint, it is saved at once, so that it does little that the checkpoint lacks.
@@ -128,20 +160,29 @@ function planDrainOf(cluster: Cluster, seen: ObservedMoves, name: string, round:
 }
 
 /** Plans the next step of the drain of every leaving node. */
-export const planLeavingDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRound & CheckpointOptions): Command[] =>
-  [...cluster.index.goingDown].flatMap((name) => planDrainOf(cluster, seen, name, round));
+export const planLeavingDrains = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  round: DrainRound & CheckpointOptions,
+): Command[] => [...cluster.index.goingDown].flatMap((name) => planDrainOf(cluster, seen, name, round));
 
 /** Whether another host still needs the control plane and the voters, to finish its moves or to save its containers. */
 const isNeededByOthers = (cluster: Cluster, seen: ObservedNodes, name: string): boolean =>
   [...cluster.index.goingDown].some((other) => {
     const { leaving, state } = cluster.state.nodes[other] ?? {};
     if (other === name || leaving === undefined || state !== NodeState.READY) return false;
-    const isSaving = isShuttingDown(leaving) && seen.nodes.has(other) && stageOf(seen, other) !== LeavingStage.SAVED;
+    const isSaving =
+      isShuttingDown(leaving) && seen.nodes.has(other) && stageOf(seen, other) !== LeavingStage.SAVED;
     return isSaving || movesOf(cluster, other).length > 0;
   });
 
 /** Returns what the host of a leaving node is told with each answer; undefined for other nodes. */
-export function leavingTermsOf(cluster: Cluster, seen: ObservedNodes, name: string, nowMs: number): LeavingTerms | undefined {
+export function leavingTermsOf(
+  cluster: Cluster,
+  seen: ObservedNodes,
+  name: string,
+  nowMs: number,
+): LeavingTerms | undefined {
   const { drain, leaving } = cluster.state.nodes[name] ?? {};
   const { open, report } = seen.nodes.get(name) ?? {};
   // A host that is back must not save its containers again before the log says that it is back.
@@ -150,7 +191,8 @@ export function leavingTermsOf(cluster: Cluster, seen: ObservedNodes, name: stri
   const { nodes, previous } = votersOf(cluster);
   const isVoter = nodes.includes(name) || previous.includes(name);
   const handsOver = isVoter && someNodeStays(cluster) && nowMs < (drain?.endedAtMs ?? 0) + HANDOVER_MS;
-  const isRecorded = stageOf(seen, name) === LeavingStage.SAVED && open?.size === 0 && movesOf(cluster, name).length === 0;
+  const isRecorded =
+    stageOf(seen, name) === LeavingStage.SAVED && open?.size === 0 && movesOf(cluster, name).length === 0;
   const isNeeded = (isVoter || report?.leaving?.isControl === true) && isNeededByOthers(cluster, seen, name);
   return {
     leftMs: Math.max(0, leaving.goneAtMs - nowMs),

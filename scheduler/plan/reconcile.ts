@@ -78,7 +78,11 @@ const planMaintenance = (
   const { draining, returning } = cluster.index;
   if (draining.size + returning.size === 0) return [];
   const round = { ...options, limits: new MoveLimits(cluster) };
-  return [...planLeavingDrains(cluster, observed, round), ...planReturns(cluster, observed, round), ...planDrains(cluster, observed, round)];
+  return [
+    ...planLeavingDrains(cluster, observed, round),
+    ...planReturns(cluster, observed, round),
+    ...planDrains(cluster, observed, round),
+  ];
 };
 
 /** Plans one round. Migrations come first: while one waits for its switch, a client waits. */

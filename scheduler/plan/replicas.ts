@@ -58,7 +58,8 @@ const isMisplaced = (
 ): boolean => {
   const node = state.nodes[replicaNode];
   if (node === undefined) return true;
-  const isGone = node.state === NodeState.LOST && nowMs - observed.leaseUntilMs(replicaNode) > REPLACE_AFTER_MS;
+  const isGone =
+    node.state === NodeState.LOST && nowMs - observed.leaseUntilMs(replicaNode) > REPLACE_AFTER_MS;
   // A host that goes down needs its link for moves, and is likely to come back.
   if (node.leaving?.staysCordoned === false) return isGone;
   // A node that was drained takes no failover, and is about to be switched off.

@@ -100,7 +100,8 @@ export class Timetable {
     if (mode === MigrationMode.PRECOPY && this.#forecasts.get(container.id)?.precopyMs === 0)
       return "a pre-copy move would exceed its blackout budget";
     const group = [container, ...sharersOf(this.#cluster, container)];
-    const neededMs = group.reduce((sum, one) => sum + this.#msOf(one, mode), 0) * (MARGINS[mode] ?? USUAL_MARGIN);
+    const neededMs =
+      group.reduce((sum, one) => sum + this.#msOf(one, mode), 0) * (MARGINS[mode] ?? USUAL_MARGIN);
     const freeMs = Math.max(0, this.#freeMs);
     return neededMs <= freeMs
       ? undefined

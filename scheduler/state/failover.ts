@@ -36,14 +36,18 @@ export const isGivenUp = (container: {
 interface Waiter {
   readonly desired: Container["desired"];
   readonly service: string;
-  readonly allocation?: Pick<Allocation, "asleep" | "epoch" | "state" | "exitCode" | "paused"> | undefined;
+  readonly allocation?:
+    Pick<Allocation, "asleep" | "epoch" | "state" | "exitCode" | "paused" | "hasLastCheckpoint"> | undefined;
   readonly spec?: Pick<ContainerSpec, "failover" | "failoverSaid" | "restart"> | undefined;
   readonly givenUpEpoch?: number;
 }
 
-/** Whether the container sleeps, and neither its policy nor an operator lets it go on without that memory. */
+/** Whether the container sleeps, and no policy, operator or notice lets it go on without that memory. */
 export const needsItsMemory = (container: Waiter): boolean =>
-  container.allocation?.asleep !== undefined && !beginsAnew(container) && !isGivenUp(container);
+  container.allocation?.asleep !== undefined &&
+  container.allocation.hasLastCheckpoint !== true &&
+  !beginsAnew(container) &&
+  !isGivenUp(container);
 
 /** Returns why the container waits for its node; undefined means that it may be started elsewhere. */
 export const whyItWaits = (container: Waiter): string | undefined =>

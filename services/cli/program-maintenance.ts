@@ -114,7 +114,10 @@ export function addMaintenanceVerbs(program: Command, node: Command): void {
     .option("--in <duration>", "the time until the host is switched off, such as 2m", parseDurationMs)
     .option("--dry-run", "only show what would make it", false)
     .option("--cancel", "cancel the notice: saved containers wake, and moved ones return", false)
-    .option("--agent-config <file>", "the configuration of this host's agent (default /etc/godwit/agent.json)")
+    .option(
+      "--agent-config <file>",
+      "the configuration of this host's agent (default /etc/godwit/agent.json)",
+    )
     .addOption(detachOption())
     .addOption(outputOption())
     .addOption(apiOption())

@@ -27,12 +27,19 @@ export function addSwitchVerbs(program: Command): void {
     .command("drain-on-shutdown")
     .description("show or set whether a host that reboots or powers off first moves or saves its containers")
     .argument("[on|off]", "if left out, show the present setting", parseSwitch)
-    .option("--deadline <duration>", "how long that may hold a shutdown up, from 10s to 25m (default 5m)", parseDurationMs)
+    .option(
+      "--deadline <duration>",
+      "how long that may hold a shutdown up, from 10s to 25m (default 5m)",
+      parseDurationMs,
+    )
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
       const { drainOnShutdown } = await import("./verb/leaving.ts");
-      await drainOnShutdown(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat; deadline?: number }>());
+      await drainOnShutdown(
+        enabled,
+        self.optsWithGlobals<{ api?: string; output: OutputFormat; deadline?: number }>(),
+      );
     });
   program
     .command("verify-moves")

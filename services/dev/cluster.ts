@@ -34,6 +34,7 @@ interface DevNode {
   readonly cgroupDirs: readonly string[];
   readonly stateDir: string;
   readonly dataDir: string;
+  readonly configPath: string;
   readonly logPath: string;
   /** Resolves with the pid of the host's agent, also when the shim is just starting another one. */
   readonly agentPid: () => Promise<number>;
@@ -54,7 +55,7 @@ export class DevCluster implements AsyncDisposable {
     this.dataDir = plan.dataDir;
     this.api = plan.api;
     const groups = clusterGroups(record);
-    this.nodes = plan.nodes.map(({ name, netns, underlayAddress, stateDir, dataDir }) => ({
+    this.nodes = plan.nodes.map(({ name, netns, underlayAddress, stateDir, dataDir, configPath }) => ({
       name,
       netns,
       underlayAddress,
@@ -62,6 +63,7 @@ export class DevCluster implements AsyncDisposable {
       dataDir,
       shimPid: () => this.#record().processes[name]?.pid ?? 0,
       cgroupDirs: groups.map((group) => join(group, name)),
+      configPath,
       logPath: join(plan.logsDir, `${name}.log`),
       agentPid: () => agentPid(name, stateDir),
     }));

@@ -8,7 +8,11 @@ import { parseArgs } from "node:util";
 
 import { readAgentConfig } from "../../agent/config.ts";
 import { askOwnAgent } from "../../agent/leaving/socket.ts";
-import { type LeavingStatus, ShutdownKind, type ShutdownQuestion } from "../../proto/gen/godwit/v1/leaving.ts";
+import {
+  type LeavingStatus,
+  ShutdownKind,
+  type ShutdownQuestion,
+} from "../../proto/gen/godwit/v1/leaving.ts";
 import { messageOf } from "../../shared/error.ts";
 import { runCommand } from "../../shared/programs/command.ts";
 import { FILES } from "./files.ts";
@@ -37,7 +41,10 @@ async function untilReady(stateDir: string, shutdown: ShutdownQuestion): Promise
     try {
       const status = await askOwnAgent(stateDir, { $case: "shutdown", value: shutdown });
       if (status.state !== "leaving") return status;
-      if (isFirst) say(`moving or saving the containers of this host, for ${Math.ceil(status.leftMs / 1_000)} s at most`);
+      if (isFirst)
+        say(
+          `moving or saving the containers of this host, for ${Math.ceil(status.leftMs / 1_000)} s at most`,
+        );
       [answeredAtMs, isFirst] = [performance.now(), false];
     } catch (error) {
       if (performance.now() - answeredAtMs > AGENT_PATIENCE_MS) throw error;
@@ -45,7 +52,11 @@ async function untilReady(stateDir: string, shutdown: ShutdownQuestion): Promise
   }
 }
 
-const FATES: Readonly<Record<string, string>> = { save: "is saved", stop: "was stopped", stay: "does not run" };
+const FATES: Readonly<Record<string, string>> = {
+  save: "is saved",
+  stop: "was stopped",
+  stay: "does not run",
+};
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { config: { type: "string", default: FILES.agent } } });
@@ -54,7 +65,9 @@ async function main(): Promise<void> {
   const { items, state } = await untilReady(readAgentConfig(values.config).stateDir, shutdown);
   if (state === "staying") return say("the containers end with this host: 'godwit drain-on-shutdown' is off");
   for (const { container, isDone, reason, way } of items)
-    say(`${container} ${isDone ? FATES[way] : "ends with this host: the time is up"}${reason && `: ${reason}`}`);
+    say(
+      `${container} ${isDone ? FATES[way] : "ends with this host: the time is up"}${reason && `: ${reason}`}`,
+    );
   if (items.length === 0) say("no container is left on this host");
 }
 

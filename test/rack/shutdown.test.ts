@@ -27,12 +27,17 @@ test("a reboot costs PostgreSQL no transaction, and a counter in memory survives
     copyFileSync(REDIS_IMAGE.replace("redis.tar", `${image}.tar`), `${m1.root}/root/image.tar`);
     await m1.sh(`godwit image import ${image} /root/image.tar`);
   }
-  const inside = (name: string, script: string): Promise<string> => m1.sh(`godwit exec ${name} -- sh -c '${script}'`);
+  const inside = (name: string, script: string): Promise<string> =>
+    m1.sh(`godwit exec ${name} -- sh -c '${script}'`);
   const untilOn = (name: string, node: string): Promise<unknown> =>
-    until(`${name} to run on ${node}`, async () => {
-      const now = await json<{ node: string; state: string }>(m1, `inspect ${name}`);
-      return now.node === node && now.state === "running";
-    }, 180_000);
+    until(
+      `${name} to run on ${node}`,
+      async () => {
+        const now = await json<{ node: string; state: string }>(m1, `inspect ${name}`);
+        return now.node === node && now.state === "running";
+      },
+      180_000,
+    );
   const committed = async (): Promise<number> => Number(await inside("client", "wc -l </tmp/committed"));
 
   await m1.sh(`godwit run --node m2 -u postgres -e PGDATA=/var/lib/postgresql/data db postgres -- sh -c '${POSTGRES}'

@@ -126,6 +126,8 @@ export class ContainerCgroup {
   readonly #mode: CgroupMode;
   readonly #folders: ReadonlyMap<string, string>;
   #io: { readonly rates: Rates; readonly disk: string } | undefined;
+  /** While this is set, `thaw` does nothing, because this cgroup stands in for the host's closed fence. */
+  isHeld = false;
 
   constructor(mode: CgroupMode, folders: ReadonlyMap<string, string>) {
     this.#mode = mode;
@@ -197,8 +199,9 @@ export class ContainerCgroup {
   }
 
   /** Freezes each child cgroup individually, so that it stays frozen when this one is thawed. */
-  holdEach(): void {
+  holdEach(except: readonly string[] = []): void {
     for (const entry of list(this.freezerPath)) {
+      if (except.includes(entry)) continue;
       const folder = `${this.freezerPath}/${entry}`;
       const { control, frozen } = this.freezer;
       try {
@@ -268,6 +271,10 @@ export class ContainerCgroup {
   }
 
   thaw(): void {
+    if (!this.isHeld) this.#thaw();
+  }
+
+  #thaw(): void {
     if (!this.exists()) return;
     if (this.#v2) writeFileSync(`${this.freezerPath}/cgroup.freeze`, "0");
     else writeFileSync(`${this.freezerPath}/freezer.state`, "THAWED");
@@ -291,7 +298,7 @@ export class ContainerCgroup {
       }
       // On v1, a frozen task handles SIGKILL only when it is thawed, and then dies before its next
       // instruction.
-      if (this.isFrozen() || !this.#v2) this.thaw();
+      if (this.isFrozen() || !this.#v2) this.#thaw();
       if (performance.now() > deadlineMs) {
         throw new GodwitError(
           "internal",

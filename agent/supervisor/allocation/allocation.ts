@@ -43,6 +43,7 @@ import { OutgoingMigration } from "./outgoing-migration.ts";
 import { Errands } from "./errands.ts";
 import { FenceRecovery } from "./fence-recovery.ts";
 import { GroupArrival } from "./group-arrival.ts";
+import { LastSteps } from "./last-steps.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { KillWatch } from "./memory-kills.ts";
 import { MigrationAccount } from "./migration-account.ts";
@@ -75,6 +76,8 @@ export class Allocation {
   readonly #errands: Errands;
   readonly #sleeping: Sleeping;
   readonly #idle: IdleWatch;
+  readonly lastSteps: LastSteps;
+  readonly #isGoingDown: () => boolean;
   readonly #briefFreeze: BriefFreeze;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
@@ -95,6 +98,7 @@ export class Allocation {
       readonly changed: () => void;
       readonly leaves: (reason: "moved" | "removed") => Promise<void>;
       readonly lackToWake: () => string | undefined;
+      readonly isGoingDown: () => boolean;
     },
   ) {
     this.#leaves = listeners.leaves;
@@ -120,6 +124,13 @@ export class Allocation {
       arrival: this.#arrival,
       changed: () => this.#wakeUp(),
       lackToWake: listeners.lackToWake,
+    });
+    this.#isGoingDown = listeners.isGoingDown;
+    this.lastSteps = new LastSteps(this.#container, {
+      currentStep: this.#currentStep,
+      sleeping: this.#sleeping,
+      desired: () => this.#desired,
+      changed: () => this.#wakeUp(),
     });
     this.#account = new MigrationAccount(this.#container);
     const isOurs = (): boolean => belongsHere(this.#desired, this.#container.record);
@@ -284,6 +295,7 @@ export class Allocation {
       this.#container.status?.kind === "running" &&
       this.#ordered &&
       !this.#closed &&
+      !this.#isGoingDown() &&
       !this.#container.host.fence.isClosed &&
       this.runtime.storage.silent === undefined &&
       isLeftAlone(this.#desired, this.#observed())
@@ -405,12 +417,17 @@ export class Allocation {
 
   /** Call this when the host's fence has been lifted. Returns whether the container runs again. */
   resume(): boolean {
+    this.runtime.cgroup.isHeld = false;
     const isRunning = this.#fenceRecovery.resume();
     this.#wakeUp();
     return isRunning;
   }
 
   #nextStep(): Step {
+    return this.#isGoingDown() ? this.lastSteps.insteadOf(this.#usualStep()) : this.#usualStep();
+  }
+
+  #usualStep(): Step {
     if (this.#container.host.fence.isClosed) return { kind: "none" };
     if (!this.#ordered) {
       const status = this.#container.record?.status;
@@ -453,6 +470,8 @@ export class Allocation {
         await this.#lifecycle.start(this.#wanted(), this.#currentStep.signal);
         return this.#account.startedAfterSwitch(this.#desired);
       case "stop":
+        if (this.lastSteps.stopsBecause !== undefined && this.#container.status?.kind === "running")
+          return await this.#lifecycle.stopForShutdown(this.lastSteps.stopsBecause, this.#currentStep.signal);
         return await this.#lifecycle.stop(
           this.#currentStep.signal,
           isKilled(this.#desired),

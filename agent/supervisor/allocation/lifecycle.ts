@@ -4,8 +4,10 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
+import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { STOPPED_FOR_SHUTDOWN } from "../../../proto/contract/leaving.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
-import { hasRecovered, restartDelayMs } from "../../model/restart-policy.ts";
+import { hasRecovered, isRestarted, restartDelayMs } from "../../model/restart-policy.ts";
 import type { RecordedContainer } from "./container.ts";
 import { exitCodeFrom } from "./exit-code.ts";
 import type { KillWatch } from "./memory-kills.ts";
@@ -126,6 +128,26 @@ export class Lifecycle {
     }
     this.#container.recover();
     this.#container.found({ kind: "stopped", exitCode, failed: false, message: "stopped", startAtMs: 0 });
+  }
+
+  /** Stops a container that cannot be saved. It starts again after the boot, unless it must never be restarted. */
+  async stopForShutdown(why: string, signal: AbortSignal): Promise<void> {
+    const { host, logger, record, runtime } = this.#container;
+    if (record?.status.kind !== "running") return;
+    logger.warn({ why }, "stopping the container, because it cannot be saved");
+    // Behind a closed fence it must not run, not even for its stop signal.
+    if (host.fence.isClosed) await runtime.cgroup.killAll();
+    if (this.#container.isPaused) this.#container.setPaused(false);
+    const exitCode = (await this.#end(record, record.status.init, signal)) ?? KILLED;
+    const failed = record.spec.restart !== RestartPolicy.NEVER && !isRestarted(record.spec, exitCode);
+    this.#container.recover();
+    this.#container.found({
+      kind: "stopped",
+      exitCode,
+      failed,
+      message: STOPPED_FOR_SHUTDOWN + why,
+      startAtMs: 0,
+    });
   }
 
   /** Stops an unhealthy container, so that it is restarted as if it had failed by itself. */

@@ -33,6 +33,8 @@ export class Node implements AsyncDisposable {
   readonly #changed: () => void;
   /** Called before a container and all its data are removed from this host. */
   onLeave: (containerId: string, reason: "moved" | "removed") => Promise<void> = () => Promise.resolve();
+  /** While this is set, containers are saved or stopped, and none starts; see GoingDown. */
+  isGoingDown = false;
   readonly #orders = new Orders();
   /** Whether a leader has answered this agent yet. Until then, published orders may be stale and are ignored. */
   #isIntroduced = false;
@@ -320,6 +322,7 @@ export class Node implements AsyncDisposable {
         changed: this.#changed,
         leaves: (reason) => this.onLeave(id, reason),
         lackToWake: () => this.#lackToWake(id),
+        isGoingDown: () => this.isGoingDown,
       });
       this.#allocations.set(id, allocation);
     }

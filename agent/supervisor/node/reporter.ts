@@ -202,10 +202,11 @@ export class Reporter implements AsyncDisposable {
       this.#tell(true, "");
       this.#leaving?.hear(reply, sentAtMs);
       // A host that goes down waits for the leader's word, so it keeps the short interval.
-      if (report.leaving === undefined) this.#intervalMs = Math.max(
-        INTERVAL_MS,
-        Math.min(reply.reportEveryMs, reply.leaseMs / REPORTS_PER_LEASE),
-      );
+      if (report.leaving === undefined)
+        this.#intervalMs = Math.max(
+          INTERVAL_MS,
+          Math.min(reply.reportEveryMs, reply.leaseMs / REPORTS_PER_LEASE),
+        );
       this.#host.kept.follow(reply.keepSeconds);
       this.#host.volumes.hear(reply);
       this.#host.network.expectDirectory(reply.hasDirectory);

@@ -12,5 +12,7 @@ export const initialSettings = (logVersion: number): Command[] =>
     : [
         command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } }),
         command("connectivitySet", { isolation: true, entry: undefined }),
-...(logVersion < SINCE.v0_3 ? [] : [command("shutdownDrainSet", { deadlineSeconds: USUAL_DEADLINE_SECONDS })]),
+        ...(logVersion < SINCE.v0_3
+          ? []
+          : [command("shutdownDrainSet", { deadlineSeconds: USUAL_DEADLINE_SECONDS })]),
       ];

@@ -1,6 +1,7 @@
 /** Commands of checkpoints: taking them, keeping them, and restoring containers from them. */
 
 import { isId } from "../../../proto/contract/ids.ts";
+import { LEAVING_CHECKPOINT } from "../../../proto/contract/leaving.ts";
 import {
   CheckpointState,
   type Checkpoint,
@@ -175,6 +176,14 @@ const taking = (cluster: Cluster, id: string): Checkpoint | undefined => {
   return checkpoint?.state === CheckpointState.TAKING ? checkpoint : undefined;
 };
 
+/** Notes whether a container that is saved on a leaving host may continue from this checkpoint. */
+const markLast = (cluster: Cluster, { containerId, epoch, reason }: Checkpoint, isThere: boolean): void => {
+  const container = cluster.state.containers[containerId];
+  const allocation = container?.allocation;
+  if (reason !== LEAVING_CHECKPOINT || container === undefined || allocation?.epoch !== epoch) return;
+  reindex(cluster, container, () => void (allocation.hasLastCheckpoint = isThere || undefined));
+};
+
 export const checkpointStored = (
   cluster: Cluster,
   { baseId, blackoutMs, id, memoryBytes, sizeBytes, wholeBytes }: CheckpointStored,
@@ -195,6 +204,7 @@ export const checkpointStored = (
     wholeBytes,
   });
   if (baseId === "") releaseUnwanted(cluster, orderedBaseId);
+  markLast(cluster, checkpoint, true);
   // If the container's node was lost meanwhile, the container can now be placed with this checkpoint.
   if (cluster.index.unplaced.has(containerId)) cluster.news.seeking.add(containerId);
   const used = cluster.state.containers[containerId]?.allocation?.restoreFrom;
@@ -231,6 +241,7 @@ export const checkpointRemoved = (cluster: Cluster, { id }: CheckpointRemoved): 
       "refused",
       `${checkpoint.containerName} is being restored from checkpoint ${id}: try again when it runs`,
     );
+  markLast(cluster, checkpoint, false);
   release(cluster, checkpoint);
   return undefined;
 };

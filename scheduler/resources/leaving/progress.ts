@@ -2,7 +2,12 @@
 
 import { STOPPED_FOR_SHUTDOWN } from "../../../proto/contract/leaving.ts";
 import { CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
-import { type Leaving, LeavingItem, LeavingStage, type LeavingStatus } from "../../../proto/gen/godwit/v1/leaving.ts";
+import {
+  type Leaving,
+  LeavingItem,
+  LeavingStage,
+  type LeavingStatus,
+} from "../../../proto/gen/godwit/v1/leaving.ts";
 import { type Container, type Drain, type Migration, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../../model/allocation-state.ts";
@@ -35,7 +40,13 @@ function moveItem({ state }: Cluster, move: Migration, rest: Partial<LeavingItem
 }
 
 /** Describes a container that does not move. */
-function restItem(cluster: Cluster, seen: ObservedMoves, view: DrainView, container: Container, course: Course): LeavingItem {
+function restItem(
+  cluster: Cluster,
+  seen: ObservedMoves,
+  view: DrainView,
+  container: Container,
+  course: Course,
+): LeavingItem {
   const { message = "", node = "", state } = container.allocation ?? {};
   const checkpoint = leavingCheckpointOf(cluster, container);
   const isDraining = cluster.index.draining.has(node) || !cluster.index.goingDown.has(node);
@@ -44,7 +55,11 @@ function restItem(cluster: Cluster, seen: ObservedMoves, view: DrainView, contai
   if (checkpoint?.state === CheckpointState.STORED)
     return itemOf(container, { way: "checkpoint", to: checkpoint.keepers, isDone: true, reason });
   if (isDraining && view.checkpoints.includes(container))
-    return itemOf(container, { way: "checkpoint", to: checkpoint?.keepers ?? chooseKeepers(cluster, seen, container), reason });
+    return itemOf(container, {
+      way: "checkpoint",
+      to: checkpoint?.keepers ?? chooseKeepers(cluster, seen, container),
+      reason,
+    });
   const failure = checkpoint?.error && `its checkpoint failed: ${checkpoint.error}`;
   if (isAsleep(container)) return itemOf(container, { way: "save", isDone: true, reason: failure || reason });
   if (state !== undefined && isOver(state))
@@ -69,7 +84,14 @@ export function leavingStatusOf(
   const moves = movesOf(cluster, node);
   const here = view.courses.map(({ container, course }) => {
     if (!("to" in course) || drain.outcome !== "") return restItem(cluster, seen, view, container, course);
-    const way = course.kind === "live" ? (course.postcopy ? "postcopy" : "precopy") : course.kind === "cold" ? "cold" : "copy";
+    const way =
+      course.kind === "live"
+        ? course.postcopy
+          ? "postcopy"
+          : "precopy"
+        : course.kind === "cold"
+          ? "cold"
+          : "copy";
     return itemOf(container, { way, to: [course.to], reason: course.why, ...expected(container.id) });
   });
   const isSaved = stageOf(seen, node) === LeavingStage.SAVED && seen.nodes.get(node)?.open.size === 0;
@@ -84,7 +106,9 @@ export function leavingStatusOf(
     leftMs: Math.max(0, leaving.goneAtMs - nowMs),
     items: [
       ...moved.flatMap((move) => moveItem(cluster, move, { isDone: true })),
-      ...moves.flatMap((move) => (move.from === node ? moveItem(cluster, move, expected(move.containerId)) : [])),
+      ...moves.flatMap((move) =>
+        move.from === node ? moveItem(cluster, move, expected(move.containerId)) : [],
+      ),
       ...here,
     ],
     notices: [

@@ -1,7 +1,12 @@
 /** Nodes whose hosts go down: notices, and the setting for shutdowns. */
 
 import { noticeFault, USUAL_DEADLINE_SECONDS } from "../../../proto/contract/leaving.ts";
-import { Leaving, LeavingStatus, type MoveTimes, ShutdownKind } from "../../../proto/gen/godwit/v1/leaving.ts";
+import {
+  Leaving,
+  LeavingStatus,
+  type MoveTimes,
+  ShutdownKind,
+} from "../../../proto/gen/godwit/v1/leaving.ts";
 import { AllocationState, type Node, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { command } from "../../plan/command.ts";
@@ -41,9 +46,12 @@ export class LeavingOperations extends Operations {
     const fault = noticeFault(inMs);
     if (fault !== undefined) throw new GodwitError("invalid", fault);
     this.requires(this.since);
-    if (node.state === NodeState.LOST) throw new GodwitError("refused", `node ${name} is lost: nothing can be moved off it`);
+    if (node.state === NodeState.LOST)
+      throw new GodwitError("refused", `node ${name} is lost: nothing can be moved off it`);
     if (node.leaving?.notice !== undefined) return;
-    const other = Object.keys(state.nodes).find((one) => one !== name && state.nodes[one]?.state === NodeState.READY);
+    const other = Object.keys(state.nodes).find(
+      (one) => one !== name && state.nodes[one]?.state === NodeState.READY,
+    );
     const here = [...(index.onNode.get(name) ?? [])].flatMap((id) => state.containers[id] ?? []);
     for (const container of here.sort(byImportance)) {
       if (container.allocation?.state !== AllocationState.RUNNING) continue;
@@ -62,7 +70,11 @@ export class LeavingOperations extends Operations {
       goneAtMs: Math.min(nowMs + inMs, before?.goneAtMs ?? Infinity),
       notice: before?.notice ?? { forecasts: [...forecasts] },
     });
-    return leavingStatusOf(this.cluster, this.seen, node, { drain: hypotheticalDrain(false, 0, nowMs), leaving, nowMs });
+    return leavingStatusOf(this.cluster, this.seen, node, {
+      drain: hypotheticalDrain(false, 0, nowMs),
+      leaving,
+      nowMs,
+    });
   }
 
   /** Gives notice. A repeated one changes nothing, unless it leaves less time. */
@@ -72,7 +84,13 @@ export class LeavingOperations extends Operations {
     if (this.isRequestDone || (before?.notice !== undefined && before.goneAtMs <= goneAtMs)) return;
     const notice = before?.notice ?? { forecasts: [...forecasts] };
     await this.propose(
-      command("leavingStarted", { node, id: this.context.newId(), goneAtMs, shutdown: ShutdownKind.UNSPECIFIED, notice }),
+      command("leavingStarted", {
+        node,
+        id: this.context.newId(),
+        goneAtMs,
+        shutdown: ShutdownKind.UNSPECIFIED,
+        notice,
+      }),
     );
   }
 

@@ -15,7 +15,10 @@ const itemDocument = (item: LeavingItem): Record<string, unknown> => ({
   reason: textOrNull(item.reason),
 });
 
-export const leavingDocument = (status: LeavingStatus, plan: readonly LeavingItem[]): Record<string, unknown> => ({
+export const leavingDocument = (
+  status: LeavingStatus,
+  plan: readonly LeavingItem[],
+): Record<string, unknown> => ({
   node: status.node,
   state: status.state,
   leftMs: status.leftMs,
@@ -43,7 +46,11 @@ export const LEAVING_COLUMNS: readonly Column<LeavingItem>[] = [
   { title: "PRIORITY", cell: ({ priority }) => String(priority), right: true },
   { title: "WAY", cell: ({ isDone, way }) => WAYS[way]?.[Number(isDone)] ?? way },
   { title: "TO", cell: ({ to }) => to.join(",") || "-" },
-  { title: "DONE IN", cell: ({ expectedMs }) => (expectedMs === 0 ? "-" : formatDuration(expectedMs)), right: true },
+  {
+    title: "DONE IN",
+    cell: ({ expectedMs }) => (expectedMs === 0 ? "-" : formatDuration(expectedMs)),
+    right: true,
+  },
   { title: "REASON", cell: ({ reason }) => reason },
 ];
 

@@ -57,10 +57,11 @@ export const NODE_COLUMNS: readonly Column<NodeSummary>[] = [
   {
     title: "STATE",
     cell: (node) =>
-      node.leaving !== undefined ? `${node.state},${node.leaving.replace(" ", "-")}` :
-      node.schedulable || node.state === "draining" || node.state === "drained"
-        ? node.state
-        : `${node.state},cordoned`,
+      node.leaving !== undefined
+        ? `${node.state},${node.leaving.replace(" ", "-")}`
+        : node.schedulable || node.state === "draining" || node.state === "drained"
+          ? node.state
+          : `${node.state},cordoned`,
   },
   { title: "CONTAINERS", cell: (node) => String(node.containers), right: true },
   { title: "CPUS", cell: (node) => formatCpus(node.cpuMillis), right: true },

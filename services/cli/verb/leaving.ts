@@ -50,7 +50,10 @@ async function lineToAgent(config: string | undefined): Promise<Line> {
   const { askOwnHost, AGENT_CONFIG } = await import("../../machine/own-host.ts");
   const path = config ?? AGENT_CONFIG;
   if (!existsSync(path))
-    throw new GodwitError("invalid", `this machine is no host, because it has no ${path}: name the node that is leaving`);
+    throw new GodwitError(
+      "invalid",
+      `this machine is no host, because it has no ${path}: name the node that is leaving`,
+    );
   const ask = askOwnHost(path);
   return {
     announce: (inMs, dryRun) => ask({ $case: "announce", value: { node: "", inMs, dryRun } }),
@@ -63,9 +66,13 @@ async function lineToAgent(config: string | undefined): Promise<Line> {
 function checkFlags(node: string | undefined, options: LeavingOptions): void {
   const { agentConfig, cancel, detach, dryRun, in: inMs } = options;
   const fault =
-    (node !== undefined && agentConfig !== undefined && "--agent-config is for this host, so give no node with it") ||
+    (node !== undefined &&
+      agentConfig !== undefined &&
+      "--agent-config is for this host, so give no node with it") ||
     (cancel && (inMs !== undefined || dryRun) && "--cancel goes with neither --in nor --dry-run") ||
-    (inMs === undefined ? (dryRun || detach) && "say with --in when the host is switched off" : noticeFault(inMs));
+    (inMs === undefined
+      ? (dryRun || detach) && "say with --in when the host is switched off"
+      : noticeFault(inMs));
   if (fault) throw new GodwitError("invalid", fault);
 }
 
@@ -83,7 +90,11 @@ export async function leaving(node: string | undefined, options: LeavingOptions)
   if (inMs === undefined) {
     const status = await (cancel ? line.cancel() : line.status());
     await show(status);
-    return conclude(status, [], cancel ? `${status.node} stays: its notice is cancelled` : stateWords(status));
+    return conclude(
+      status,
+      [],
+      cancel ? `${status.node} stays: its notice is cancelled` : stateWords(status),
+    );
   }
   const plan = await line.announce(Math.ceil(inMs), dryRun);
   await show(plan, dryRun || detach ? "" : "\n");
@@ -100,7 +111,8 @@ export async function leaving(node: string | undefined, options: LeavingOptions)
   const isSafe = last.state === "ready" && open.length === 0;
   if (isSafe || output === "json") conclude(last, plan.items, stateWords(last));
   if (last.state === "staying") throw new ExitWith(EXIT.failed, `the notice of ${last.node} was cancelled`);
-  if (!isSafe) throw new ExitWith(EXIT.failed, `not moved or saved in time: ${open.join(", ") || "some containers"}`);
+  if (!isSafe)
+    throw new ExitWith(EXIT.failed, `not moved or saved in time: ${open.join(", ") || "some containers"}`);
 }
 
 function stateWords({ items, leftMs, node, state }: LeavingStatus): string {
@@ -134,10 +146,12 @@ export async function drainOnShutdown(
     throw new GodwitError("invalid", "--deadline goes with 'on': godwit drain-on-shutdown on --deadline 10m");
   using api = await connectApi(options.api);
   // The API reads 0 as no wish, so that is sent as the smallest deadline, which is refused with the limits.
-  const deadlineSeconds = deadline === undefined ? 0 : Math.min(2 ** 31, Math.max(1, Math.ceil(deadline / 1_000)));
+  const deadlineSeconds =
+    deadline === undefined ? 0 : Math.min(2 ** 31, Math.max(1, Math.ceil(deadline / 1_000)));
   if (enabled !== undefined) await api.call("setShutdownDrain", { enabled, deadlineSeconds });
   const { shutdownDeadlineSeconds: seconds = 0 } = await api.call("status", {});
-  if (options.output === "json") printJson({ drainOnShutdown: seconds > 0, deadlineMs: seconds * 1_000 || null });
+  if (options.output === "json")
+    printJson({ drainOnShutdown: seconds > 0, deadlineMs: seconds * 1_000 || null });
   else
     say(
       seconds > 0

@@ -198,8 +198,7 @@ async function ready(
       if (summary === undefined) throw new ExitWith(EXIT.failed, "it was removed from the cluster");
       // A host that shuts down keeps reporting until its last moment.
       const lost = summary.state === "lost" || summary.leaving !== undefined;
-      if (watch.see({ lost, leaseMs: summary.leaseMs, atMs: performance.now() }))
-        return;
+      if (watch.see({ lost, leaseMs: summary.leaseMs, atMs: performance.now() })) return;
       last = watch.words;
     } catch (error) {
       if (!isUnreachable(error)) throw error;

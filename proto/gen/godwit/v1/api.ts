@@ -114,6 +114,7 @@ import {
   SetKeepRequest,
   SetKeepResponse,
 } from "./kept.ts";
+import { AnnounceLeavingRequest, LeavingStatus, SetShutdownDrainRequest, SetShutdownDrainResponse } from "./leaving.ts";
 import { Invitation, InviteRequest } from "./membership.ts";
 import {
   Addresses,
@@ -222,6 +223,10 @@ export interface ClusterStatus {
   /** See SetDirectMoves. Absent: off. */
   directMoves?:
     | boolean
+    | undefined;
+  /** See SetShutdownDrain. Absent or 0: off. */
+  shutdownDeadlineSeconds?:
+    | number
     | undefined;
   /** They are not among `containers_running`. Absent: none. */
   containersAsleep?: number | undefined;
@@ -715,12 +720,17 @@ export interface NodeSummary {
   restoresOlderDumps?:
     | boolean
     | undefined;
+<<<<<<< HEAD
   /** It is never switched off to save power. Absent: it may be. */
   exempt?:
     | boolean
     | undefined;
   /** Why it has not gone off, or has not come on. Absent: no power command has failed. */
   powerFault?: string | undefined;
+=======
+  /** rebooting|shut down|leaving: its host goes down, or has not come back yet. Absent: neither. */
+  leaving?: string | undefined;
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -1569,6 +1579,7 @@ function createBaseClusterStatus(): ClusterStatus {
     logStuckMs: undefined,
     verifyMoves: undefined,
     directMoves: undefined,
+    shutdownDeadlineSeconds: undefined,
     containersAsleep: undefined,
   };
 }
@@ -1637,6 +1648,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     }
     if (message.directMoves !== undefined) {
       writer.uint32(4960).bool(message.directMoves);
+    }
+    if (message.shutdownDeadlineSeconds !== undefined) {
+      writer.uint32(22400).uint32(message.shutdownDeadlineSeconds);
     }
     if (message.containersAsleep !== undefined) {
       writer.uint32(21600).uint32(message.containersAsleep);
@@ -1825,6 +1839,14 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
             message.directMoves = reader.bool();
             continue;
           }
+          case 2800: {
+            if (tag !== 22400) {
+              break;
+            }
+
+            message.shutdownDeadlineSeconds = reader.uint32();
+            continue;
+          }
           case 2700: {
             if (tag !== 21600) {
               break;
@@ -1934,6 +1956,11 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
         : isSet(object.direct_moves)
         ? globalThis.Boolean(object.direct_moves)
         : undefined,
+      shutdownDeadlineSeconds: isSet(object.shutdownDeadlineSeconds)
+        ? globalThis.Number(object.shutdownDeadlineSeconds)
+        : isSet(object.shutdown_deadline_seconds)
+        ? globalThis.Number(object.shutdown_deadline_seconds)
+        : undefined,
       containersAsleep: isSet(object.containersAsleep)
         ? globalThis.Number(object.containersAsleep)
         : isSet(object.containers_asleep)
@@ -2007,6 +2034,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     if (message.directMoves !== undefined) {
       obj.directMoves = message.directMoves;
     }
+    if (message.shutdownDeadlineSeconds !== undefined) {
+      obj.shutdownDeadlineSeconds = Math.round(message.shutdownDeadlineSeconds);
+    }
     if (message.containersAsleep !== undefined) {
       obj.containersAsleep = Math.round(message.containersAsleep);
     }
@@ -2039,6 +2069,7 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     message.logStuckMs = object.logStuckMs ?? undefined;
     message.verifyMoves = object.verifyMoves ?? undefined;
     message.directMoves = object.directMoves ?? undefined;
+    message.shutdownDeadlineSeconds = object.shutdownDeadlineSeconds ?? undefined;
     message.containersAsleep = object.containersAsleep ?? undefined;
     return message;
   },
@@ -7396,8 +7427,12 @@ function createBaseNodeSummary(): NodeSummary {
     cgroupMode: undefined,
     hostKey: undefined,
     restoresOlderDumps: undefined,
+<<<<<<< HEAD
     exempt: undefined,
     powerFault: undefined,
+=======
+    leaving: undefined,
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
   };
 }
 
@@ -7487,11 +7522,16 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.restoresOlderDumps !== undefined) {
       writer.uint32(12800).bool(message.restoresOlderDumps);
     }
+<<<<<<< HEAD
     if (message.exempt !== undefined) {
       writer.uint32(23200).bool(message.exempt);
     }
     if (message.powerFault !== undefined) {
       writer.uint32(23210).string(message.powerFault);
+=======
+    if (message.leaving !== undefined) {
+      writer.uint32(22402).string(message.leaving);
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     }
     return writer;
   },
@@ -7739,6 +7779,7 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.restoresOlderDumps = reader.bool();
             continue;
           }
+<<<<<<< HEAD
           case 2900: {
             if (tag !== 23200) {
               break;
@@ -7753,6 +7794,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             }
 
             message.powerFault = reader.string();
+=======
+          case 2800: {
+            if (tag !== 22402) {
+              break;
+            }
+
+            message.leaving = reader.string();
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
             continue;
           }
         }
@@ -7896,12 +7945,16 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.restores_older_dumps)
         ? globalThis.Boolean(object.restores_older_dumps)
         : undefined,
+<<<<<<< HEAD
       exempt: isSet(object.exempt) ? globalThis.Boolean(object.exempt) : undefined,
       powerFault: isSet(object.powerFault)
         ? globalThis.String(object.powerFault)
         : isSet(object.power_fault)
         ? globalThis.String(object.power_fault)
         : undefined,
+=======
+      leaving: isSet(object.leaving) ? globalThis.String(object.leaving) : undefined,
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     };
   },
 
@@ -8003,11 +8056,16 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.restoresOlderDumps !== undefined) {
       obj.restoresOlderDumps = message.restoresOlderDumps;
     }
+<<<<<<< HEAD
     if (message.exempt !== undefined) {
       obj.exempt = message.exempt;
     }
     if (message.powerFault !== undefined) {
       obj.powerFault = message.powerFault;
+=======
+    if (message.leaving !== undefined) {
+      obj.leaving = message.leaving;
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     }
     return obj;
   },
@@ -8063,8 +8121,12 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     message.cgroupMode = object.cgroupMode ?? undefined;
     message.hostKey = object.hostKey ?? undefined;
     message.restoresOlderDumps = object.restoresOlderDumps ?? undefined;
+<<<<<<< HEAD
     message.exempt = object.exempt ?? undefined;
     message.powerFault = object.powerFault ?? undefined;
+=======
+    message.leaving = object.leaving ?? undefined;
+>>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     return message;
   },
 };
@@ -18953,6 +19015,48 @@ export const GodwitService = {
     responseSerialize: (value: DrainStatus): Buffer => Buffer.from(DrainStatus.encode(value).finish()),
     responseDeserialize: (value: Buffer): DrainStatus => DrainStatus.decode(value),
   },
+  /** Gives notice that a node's host will be switched off, and returns the plan. InspectLeaving shows how it goes. */
+  announceLeaving: {
+    path: "/godwit.v1.Godwit/AnnounceLeaving" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AnnounceLeavingRequest): Buffer =>
+      Buffer.from(AnnounceLeavingRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AnnounceLeavingRequest => AnnounceLeavingRequest.decode(value),
+    responseSerialize: (value: LeavingStatus): Buffer => Buffer.from(LeavingStatus.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LeavingStatus => LeavingStatus.decode(value),
+  },
+  inspectLeaving: {
+    path: "/godwit.v1.Godwit/InspectLeaving" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NodeRef): Buffer => Buffer.from(NodeRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NodeRef => NodeRef.decode(value),
+    responseSerialize: (value: LeavingStatus): Buffer => Buffer.from(LeavingStatus.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LeavingStatus => LeavingStatus.decode(value),
+  },
+  /** Cancels a notice. Saved containers wake, and moved ones return. */
+  cancelLeaving: {
+    path: "/godwit.v1.Godwit/CancelLeaving" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NodeRef): Buffer => Buffer.from(NodeRef.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NodeRef => NodeRef.decode(value),
+    responseSerialize: (value: LeavingStatus): Buffer => Buffer.from(LeavingStatus.encode(value).finish()),
+    responseDeserialize: (value: Buffer): LeavingStatus => LeavingStatus.decode(value),
+  },
+  /** Sets whether a host that shuts down moves or saves its containers first, and how long it may take. */
+  setShutdownDrain: {
+    path: "/godwit.v1.Godwit/SetShutdownDrain" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetShutdownDrainRequest): Buffer =>
+      Buffer.from(SetShutdownDrainRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetShutdownDrainRequest => SetShutdownDrainRequest.decode(value),
+    responseSerialize: (value: SetShutdownDrainResponse): Buffer =>
+      Buffer.from(SetShutdownDrainResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetShutdownDrainResponse => SetShutdownDrainResponse.decode(value),
+  },
   events: {
     path: "/godwit.v1.Godwit/Events" as const,
     requestStream: false as const,
@@ -19554,6 +19658,13 @@ export interface GodwitServer extends UntypedServiceImplementation {
   /** Uncordons a node, moves back what was evacuated from it, and follows that like a drain. */
   returnNode: handleServerStreamingCall<ReturnRequest, DrainStatus>;
   cancelReturn: handleUnaryCall<NodeRef, DrainStatus>;
+  /** Gives notice that a node's host will be switched off, and returns the plan. InspectLeaving shows how it goes. */
+  announceLeaving: handleUnaryCall<AnnounceLeavingRequest, LeavingStatus>;
+  inspectLeaving: handleUnaryCall<NodeRef, LeavingStatus>;
+  /** Cancels a notice. Saved containers wake, and moved ones return. */
+  cancelLeaving: handleUnaryCall<NodeRef, LeavingStatus>;
+  /** Sets whether a host that shuts down moves or saves its containers first, and how long it may take. */
+  setShutdownDrain: handleUnaryCall<SetShutdownDrainRequest, SetShutdownDrainResponse>;
   events: handleServerStreamingCall<EventsRequest, Event>;
   /**
    * Applies all of the services or none. Each must still have its expected version. With dry_run, only says
@@ -20692,6 +20803,69 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: DrainStatus) => void,
+  ): ClientUnaryCall;
+  /** Gives notice that a node's host will be switched off, and returns the plan. InspectLeaving shows how it goes. */
+  announceLeaving(
+    request: AnnounceLeavingRequest,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  announceLeaving(
+    request: AnnounceLeavingRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  announceLeaving(
+    request: AnnounceLeavingRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  inspectLeaving(
+    request: NodeRef,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  inspectLeaving(
+    request: NodeRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  inspectLeaving(
+    request: NodeRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  /** Cancels a notice. Saved containers wake, and moved ones return. */
+  cancelLeaving(
+    request: NodeRef,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  cancelLeaving(
+    request: NodeRef,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  cancelLeaving(
+    request: NodeRef,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: LeavingStatus) => void,
+  ): ClientUnaryCall;
+  /** Sets whether a host that shuts down moves or saves its containers first, and how long it may take. */
+  setShutdownDrain(
+    request: SetShutdownDrainRequest,
+    callback: (error: ServiceError | null, response: SetShutdownDrainResponse) => void,
+  ): ClientUnaryCall;
+  setShutdownDrain(
+    request: SetShutdownDrainRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetShutdownDrainResponse) => void,
+  ): ClientUnaryCall;
+  setShutdownDrain(
+    request: SetShutdownDrainRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetShutdownDrainResponse) => void,
   ): ClientUnaryCall;
   events(request: EventsRequest, options?: Partial<CallOptions>): ClientReadableStream<Event>;
   events(request: EventsRequest, metadata?: Metadata, options?: Partial<CallOptions>): ClientReadableStream<Event>;

@@ -170,7 +170,7 @@ export interface Checkpoint {
    */
   key: Buffer;
   state: CheckpointState;
-  /** operator | periodic */
+  /** operator | periodic | leaving */
   reason: string;
   error: string;
   startedAtMs: number;

@@ -14,6 +14,7 @@ export const READING_CALLS = [
   "inspectApplication",
   "inspectContainer",
   "inspectJob",
+  "inspectLeaving",
   "inspectNetwork",
   "inspectService",
   "inspectVolume",
@@ -56,10 +57,12 @@ export const READING_CALLS = [
 
 /** Calls that change something once, however often one request is sent. */
 export const REPEATABLE_CALLS = [
+  "announceLeaving",
   "applyApplication",
   "applyJobs",
   "applyServices",
   "cancelDrain",
+  "cancelLeaving",
   "cancelMigration",
   "cancelReturn",
   "createCheckpoint",
@@ -101,6 +104,7 @@ export const REPEATABLE_CALLS = [
   "setProject",
   "setSchedulable",
   "setSecret",
+  "setShutdownDrain",
   "setVerifyMoves",
   "stopJob",
   "suspendJob",

@@ -164,9 +164,11 @@ export interface LeavingNotice {
 /** How long it takes to get a container off its host. */
 export interface MoveTimes {
   containerId: string;
-  /** A pre-copy move. 0: it would be refused. */
-  precopyMs: number;
-  /** One pass over its memory and files, as in a post-copy move or a checkpoint. */
+  /** A pre-copy move. 0: it would exceed the container's blackout budget. Absent: it is not known. */
+  precopyMs?:
+    | number
+    | undefined;
+  /** One pass over its memory and files, as in a post-copy move or a checkpoint. 0: it is not known. */
   onePassMs: number;
   /** A cold move, with the stop. */
   coldMs: number;
@@ -225,7 +227,10 @@ export interface AnnounceLeavingRequest {
 
 export interface LeavingStatus {
   node: string;
-  /** planned|leaving|ready|cancelled. "ready" means that nothing more will be done before the host goes down. */
+  /**
+   * planned|leaving|ready|staying. "ready": nothing more will be done before the host goes down. "staying": the node
+   * is not leaving, or not any more.
+   */
   state: string;
   /** Time until the host is switched off. */
   leftMs: number;
@@ -551,7 +556,7 @@ export const LeavingNotice: MessageFns<LeavingNotice> = {
 };
 
 function createBaseMoveTimes(): MoveTimes {
-  return { containerId: "", precopyMs: 0, onePassMs: 0, coldMs: 0 };
+  return { containerId: "", precopyMs: undefined, onePassMs: 0, coldMs: 0 };
 }
 
 export const MoveTimes: MessageFns<MoveTimes> = {
@@ -559,7 +564,7 @@ export const MoveTimes: MessageFns<MoveTimes> = {
     if (message.containerId !== "") {
       writer.uint32(10).string(message.containerId);
     }
-    if (message.precopyMs !== 0) {
+    if (message.precopyMs !== undefined) {
       writer.uint32(16).uint32(message.precopyMs);
     }
     if (message.onePassMs !== 0) {
@@ -639,7 +644,7 @@ export const MoveTimes: MessageFns<MoveTimes> = {
         ? globalThis.Number(object.precopyMs)
         : isSet(object.precopy_ms)
         ? globalThis.Number(object.precopy_ms)
-        : 0,
+        : undefined,
       onePassMs: isSet(object.onePassMs)
         ? globalThis.Number(object.onePassMs)
         : isSet(object.one_pass_ms)
@@ -658,7 +663,7 @@ export const MoveTimes: MessageFns<MoveTimes> = {
     if (message.containerId !== "") {
       obj.containerId = message.containerId;
     }
-    if (message.precopyMs !== 0) {
+    if (message.precopyMs !== undefined) {
       obj.precopyMs = Math.round(message.precopyMs);
     }
     if (message.onePassMs !== 0) {
@@ -676,7 +681,7 @@ export const MoveTimes: MessageFns<MoveTimes> = {
   fromPartial(object: DeepPartial<MoveTimes>): MoveTimes {
     const message = createBaseMoveTimes();
     message.containerId = object.containerId ?? "";
-    message.precopyMs = object.precopyMs ?? 0;
+    message.precopyMs = object.precopyMs ?? undefined;
     message.onePassMs = object.onePassMs ?? 0;
     message.coldMs = object.coldMs ?? 0;
     return message;

@@ -1831,7 +1831,14 @@ export interface Allocation {
     | Asleep
     | undefined;
   /** See SleepReport.failure. */
-  sleepFailure?: string | undefined;
+  sleepFailure?:
+    | string
+    | undefined;
+  /**
+   * A checkpoint was stored because its host has been given notice. It continues from that if the host does not come
+   * back, although it has been saved there since.
+   */
+  hasLastCheckpoint?: boolean | undefined;
 }
 
 export interface Service {
@@ -20314,6 +20321,7 @@ function createBaseAllocation(): Allocation {
     kill: undefined,
     asleep: undefined,
     sleepFailure: undefined,
+    hasLastCheckpoint: undefined,
   };
 }
 
@@ -20366,6 +20374,9 @@ export const Allocation: MessageFns<Allocation> = {
     }
     if (message.sleepFailure !== undefined) {
       writer.uint32(21610).string(message.sleepFailure);
+    }
+    if (message.hasLastCheckpoint !== undefined) {
+      writer.uint32(22400).bool(message.hasLastCheckpoint);
     }
     return writer;
   },
@@ -20511,6 +20522,14 @@ export const Allocation: MessageFns<Allocation> = {
             message.sleepFailure = reader.string();
             continue;
           }
+          case 2800: {
+            if (tag !== 22400) {
+              break;
+            }
+
+            message.hasLastCheckpoint = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20569,6 +20588,11 @@ export const Allocation: MessageFns<Allocation> = {
         : isSet(object.sleep_failure)
         ? globalThis.String(object.sleep_failure)
         : undefined,
+      hasLastCheckpoint: isSet(object.hasLastCheckpoint)
+        ? globalThis.Boolean(object.hasLastCheckpoint)
+        : isSet(object.has_last_checkpoint)
+        ? globalThis.Boolean(object.has_last_checkpoint)
+        : undefined,
     };
   },
 
@@ -20622,6 +20646,9 @@ export const Allocation: MessageFns<Allocation> = {
     if (message.sleepFailure !== undefined) {
       obj.sleepFailure = message.sleepFailure;
     }
+    if (message.hasLastCheckpoint !== undefined) {
+      obj.hasLastCheckpoint = message.hasLastCheckpoint;
+    }
     return obj;
   },
 
@@ -20648,6 +20675,7 @@ export const Allocation: MessageFns<Allocation> = {
       ? Asleep.fromPartial(object.asleep)
       : undefined;
     message.sleepFailure = object.sleepFailure ?? undefined;
+    message.hasLastCheckpoint = object.hasLastCheckpoint ?? undefined;
     return message;
   },
 };
