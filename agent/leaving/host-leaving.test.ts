@@ -26,7 +26,10 @@ class Host {
       logger: { info: () => undefined },
       containers: {
         running: () => ({ containers: 2, memoryBytes: this.memoryBytes }),
-        goDown: () => (this.isGoingDown = true) && this.isEmpty,
+        goDown: () => {
+          this.isGoingDown = true;
+          return this.isEmpty;
+        },
         stayUp: () => void (this.isGoingDown = false),
       },
     }));

@@ -134,7 +134,10 @@ describe("a shutdown", () => {
     world.boot("n1");
     expect(world.terms()).toBeUndefined();
     expect(world.step()).toEqual(["leavingEnded"]);
-    for (let round = 0; round < 3; round += 1) (world.step(), world.finishMoves());
+    for (let round = 0; round < 3; round += 1) {
+      world.step();
+      world.finishMoves();
+    }
     expect(world.node("n1")).toMatchObject({ schedulable: true, return: { outcome: "returned" } });
     expect(world.cluster.index.onNode.get("n1")?.size).toBe(4);
   });
@@ -273,7 +276,7 @@ describe("a notice", () => {
     world.step();
     expect(world.step(30_000)).toEqual([]);
     expect(world.step(12_000)).toEqual(["checkpointStarted"]);
-    const [{ id = "", keepers } = {}] = Object.values(world.cluster.state.checkpoints);
+    const { id = "", keepers } = Object.values(world.cluster.state.checkpoints)[0] ?? {};
     expect([keepers, world.step()]).toEqual([["n2"], []]);
     const figures = { sizeBytes: 1, memoryBytes: 1, blackoutMs: 1, baseId: "", wholeBytes: 1 };
     world.drive.must(command("checkpointStored", { id, ...figures }));

@@ -89,6 +89,10 @@ export const viewReturn = (
       put(view.waiting, "its node is lost");
       continue;
     }
+    if (container.allocation?.asleep?.wakesAfterBoot === true) {
+      put(view.waiting, "is saved on its node, and wakes there first");
+      continue;
+    }
     const attempts = aborted.get(container.id) ?? [];
     const last = attempts.at(-1);
     if (last !== undefined && (last.cancelRequested || attempts.length >= MOVE_ATTEMPTS)) {
