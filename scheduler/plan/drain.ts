@@ -366,7 +366,13 @@ export interface DrainRound {
 }
 
 /** Begins as many of the drain's moves and stops as its limits allow. */
-export const planDepartures = (cluster: Cluster, node: string, drain: Drain, view: DrainView, round: DrainRound): Command[] => {
+export const planDepartures = (
+  cluster: Cluster,
+  node: string,
+  drain: Drain,
+  view: DrainView,
+  round: DrainRound,
+): Command[] => {
   const savesPower = isSavingPower(cluster.state.nodes[node]);
   const commands = view.stops.map(({ id, restartGeneration }) =>
     command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
@@ -385,7 +391,9 @@ export const planDepartures = (cluster: Cluster, node: string, drain: Drain, vie
         to,
         epoch: (container.allocation?.epoch ?? 0) + 1,
         mode,
-blackoutBudgetMs: savesPower ? budgetOf(container, balanceSettingsOf(cluster.state)) : (container.spec?.blackoutBudgetMs ?? 0),
+        blackoutBudgetMs: savesPower
+          ? budgetOf(container, balanceSettingsOf(cluster.state))
+          : (container.spec?.blackoutBudgetMs ?? 0),
         drainId: drain.id,
         bandwidthBytesPerSecond: 0,
         reason: savesPower ? "power" : "drain",

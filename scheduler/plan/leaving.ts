@@ -154,7 +154,9 @@ function planDrainOf(
   if (view.checkpoints.length > 0) return [ended];
   // After a notice, the rest works for as long as it can: room may turn up, or the notice may be cancelled.
   if (!isShuttingDown(leaving) && view.failed.length + view.waiting.length > 0) return [];
-  if (view.patient > 0 || (view.waiting.length > 0 && nowMs < leaving.startedAtMs + PASSING_MS)) return [];
+  const awaitsHost = view.courses.some(({ course }) => course.kind === "wait" && course.needsHost);
+  if (awaitsHost || view.patient > 0 || (view.waiting.length > 0 && nowMs < leaving.startedAtMs + PASSING_MS))
+    return [];
   const mayLinger = !leaving.staysCordoned && someNodeStays(cluster);
   return mayLinger && lingers(cluster, seen, name, view, drain, nowMs) ? [] : [ended];
 }

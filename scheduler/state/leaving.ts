@@ -3,6 +3,7 @@
 import { type Leaving, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
 import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "./cluster.ts";
+import { isDown } from "./power.ts";
 
 export const isShuttingDown = ({ shutdown }: Pick<Leaving, "shutdown">): boolean =>
   shutdown !== ShutdownKind.UNSPECIFIED;
@@ -22,4 +23,6 @@ export const describeLeaving = (name: string, leaving: Leaving): string =>
 
 /** Whether some node is up and is not about to go down. */
 export const someNodeStays = ({ state }: Pick<Cluster, "state">): boolean =>
-  Object.values(state.nodes).some((node) => node.state === NodeState.READY && node.leaving === undefined);
+  Object.values(state.nodes).some(
+    (node) => node.state === NodeState.READY && node.leaving === undefined && !isDown(node),
+  );

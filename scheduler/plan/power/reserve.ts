@@ -4,6 +4,7 @@ import { type Container, type Node, NodeState } from "../../../proto/gen/godwit/
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../../state/cluster.ts";
+import { someNodeStays } from "../../state/leaving.ts";
 import { staysStopped } from "../../state/move-check.ts";
 import { isInReserve, isSavingPower, phaseOf } from "../../state/power.ts";
 import type { Course } from "../drain-course.ts";
@@ -60,8 +61,9 @@ export const targetOf = (
 export function orWaitForHost(search: Search, container: Container, course: Course): Course {
   if (course.kind !== "failed" && course.kind !== "later") return course;
   const { cluster, seen } = search;
-  // No host is switched on so that another can be switched off.
+  // No host is switched on so that another can be switched off, nor while the whole cluster goes down.
   if (isSavingPower(cluster.state.nodes[container.allocation?.node ?? ""])) return course;
+  if (cluster.index.goingDown.size > 0 && !someNodeStays(cluster)) return course;
   const reserve = reserveOf(cluster);
   if (reserve.length === 0 || targetOf(search, container) !== undefined) return course;
   if (!staysStopped(container) && stayCheck(cluster, seen, container, false) !== undefined) return course;

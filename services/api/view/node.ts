@@ -4,7 +4,13 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
-import { type DeepReadonlyState, isDown, leavingWord, type NodeRuntime, powerFaultOf } from "../../../scheduler/mod.ts";
+import {
+  type DeepReadonlyState,
+  isDown,
+  leavingWord,
+  type NodeRuntime,
+  powerFaultOf,
+} from "../../../scheduler/mod.ts";
 
 export type NodeRecord = DeepReadonlyState["nodes"][string];
 export type NodeStateName = "ready" | "lost" | "draining" | "drained" | "stopping" | "off" | "waking";

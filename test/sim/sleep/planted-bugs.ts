@@ -9,8 +9,8 @@ export const PLANTED_IN_SLEEP: readonly Planted[] = [
     rewrites: [
       {
         file: "scheduler/state/failover.ts",
-        line: "container.allocation?.asleep !== undefined && !beginsAnew(container)",
-        instead: "false && !beginsAnew(container)",
+        line: "container.allocation.hasLastCheckpoint !== true &&",
+        instead: "false &&",
       },
     ],
   },

@@ -720,17 +720,16 @@ export interface NodeSummary {
   restoresOlderDumps?:
     | boolean
     | undefined;
-<<<<<<< HEAD
   /** It is never switched off to save power. Absent: it may be. */
   exempt?:
     | boolean
     | undefined;
   /** Why it has not gone off, or has not come on. Absent: no power command has failed. */
-  powerFault?: string | undefined;
-=======
+  powerFault?:
+    | string
+    | undefined;
   /** rebooting|shut down|leaving: its host goes down, or has not come back yet. Absent: neither. */
   leaving?: string | undefined;
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
 }
 
 export interface NodeSummary_LabelsEntry {
@@ -7427,12 +7426,9 @@ function createBaseNodeSummary(): NodeSummary {
     cgroupMode: undefined,
     hostKey: undefined,
     restoresOlderDumps: undefined,
-<<<<<<< HEAD
     exempt: undefined,
     powerFault: undefined,
-=======
     leaving: undefined,
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
   };
 }
 
@@ -7522,16 +7518,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.restoresOlderDumps !== undefined) {
       writer.uint32(12800).bool(message.restoresOlderDumps);
     }
-<<<<<<< HEAD
     if (message.exempt !== undefined) {
       writer.uint32(23200).bool(message.exempt);
     }
     if (message.powerFault !== undefined) {
       writer.uint32(23210).string(message.powerFault);
-=======
+    }
     if (message.leaving !== undefined) {
       writer.uint32(22402).string(message.leaving);
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     }
     return writer;
   },
@@ -7779,7 +7773,6 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             message.restoresOlderDumps = reader.bool();
             continue;
           }
-<<<<<<< HEAD
           case 2900: {
             if (tag !== 23200) {
               break;
@@ -7794,14 +7787,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
             }
 
             message.powerFault = reader.string();
-=======
+            continue;
+          }
           case 2800: {
             if (tag !== 22402) {
               break;
             }
 
             message.leaving = reader.string();
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
             continue;
           }
         }
@@ -7945,16 +7938,13 @@ export const NodeSummary: MessageFns<NodeSummary> = {
         : isSet(object.restores_older_dumps)
         ? globalThis.Boolean(object.restores_older_dumps)
         : undefined,
-<<<<<<< HEAD
       exempt: isSet(object.exempt) ? globalThis.Boolean(object.exempt) : undefined,
       powerFault: isSet(object.powerFault)
         ? globalThis.String(object.powerFault)
         : isSet(object.power_fault)
         ? globalThis.String(object.power_fault)
         : undefined,
-=======
       leaving: isSet(object.leaving) ? globalThis.String(object.leaving) : undefined,
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     };
   },
 
@@ -8056,16 +8046,14 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     if (message.restoresOlderDumps !== undefined) {
       obj.restoresOlderDumps = message.restoresOlderDumps;
     }
-<<<<<<< HEAD
     if (message.exempt !== undefined) {
       obj.exempt = message.exempt;
     }
     if (message.powerFault !== undefined) {
       obj.powerFault = message.powerFault;
-=======
+    }
     if (message.leaving !== undefined) {
       obj.leaving = message.leaving;
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     }
     return obj;
   },
@@ -8121,12 +8109,9 @@ export const NodeSummary: MessageFns<NodeSummary> = {
     message.cgroupMode = object.cgroupMode ?? undefined;
     message.hostKey = object.hostKey ?? undefined;
     message.restoresOlderDumps = object.restoresOlderDumps ?? undefined;
-<<<<<<< HEAD
     message.exempt = object.exempt ?? undefined;
     message.powerFault = object.powerFault ?? undefined;
-=======
     message.leaving = object.leaving ?? undefined;
->>>>>>> ea91efb4 (Save or stop the containers that are left when a host goes down)
     return message;
   },
 };
