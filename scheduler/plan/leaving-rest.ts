@@ -2,11 +2,11 @@
 
 import { LEAVING_CHECKPOINT } from "../../proto/contract/leaving.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
+import { hasSharedVolume } from "../../proto/contract/volumes.ts";
 import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { sharersOf } from "../state/sharing.ts";
 import { chooseKeepers } from "./checkpoints.ts";
 import { blockersOf } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
@@ -62,7 +62,6 @@ export function lastWayOf(
 ): "save" | "stop" | "lost" {
   if (!savesContainers(cluster, container.allocation?.node ?? "")) return "lost";
   const isSaved =
-    container.migrationId !== "" ||
-    (canBeDumped(seen, container) && sharersOf(cluster, container).length === 0);
+    !hasSharedVolume(container.spec) && blockersOf(seen, container).every(({ passing }) => passing);
   return isSaved ? "save" : "stop";
 }

@@ -46,13 +46,15 @@ longTest(
     const { boot, cluster, count, run, shutDown, untilOn } = await start();
     await run("mover");
     await run("pinned", "--migration", "never");
-    await run("paused", "--restart", "on-failure");
-    await cluster.must("pause", "paused");
-    expect(waysOf((await shutDown("n1")).items).sort()).toEqual(["paused stop", "pinned save"]);
+    await run(
+      "sharer",
+      ..."--migration never --restart on-failure --volume data:/data:shared,size=100m".split(" "),
+    );
+    expect(waysOf((await shutDown("n1")).items).sort()).toEqual(["pinned save", "sharer stop"]);
     expect(await cluster.must("node", "ls")).toMatch(/n1 +\S*rebooting/);
     await untilOn("mover", "n2");
     await boot("n1");
-    for (const name of ["mover", "pinned", "paused"]) await untilOn(name, "n1");
+    for (const name of ["mover", "pinned", "sharer"]) await untilOn(name, "n1");
     expect([await count("mover"), await count("pinned")]).toEqual([2, 2]);
   },
 );

@@ -21,6 +21,8 @@ import { LeaseThread } from "./lease-thread.ts";
 import { keyOf, type Machine } from "./machine.ts";
 import { loggerOf } from "./logger.ts";
 import { sleep } from "./replaced/timers.ts";
+import { hasShutdowns } from "./seed-kind.ts";
+import { startLeaving } from "./shutdowns.ts";
 import { volumesPath } from "./storage/disks.ts";
 import { Process } from "./world.ts";
 
@@ -62,6 +64,8 @@ const done = async (): Promise<void> => {
 
 const noSuchCopy = (): Promise<void> => Promise.reject(new GodwitError("not-found", "there is no such copy"));
 
+const canLeave = ({ isOld }: Machine): boolean => !isOld && hasShutdowns(context().world.seed);
+
 export const infoOf = (machine: Machine): NodeInfo =>
   NodeInfo.fromPartial({
     name: machine.name,
@@ -71,7 +75,11 @@ export const infoOf = (machine: Machine): NodeInfo =>
     kernel: "6.1.0",
     criuVersion: "4.2",
     keepsCopies: true,
-    features: [Feature.stoppedMoves, ...(machine.canSleep ? [Feature.sleep] : [])],
+    features: [
+      Feature.stoppedMoves,
+      ...(machine.canSleep ? [Feature.sleep] : []),
+      ...(canLeave(machine) ? [Feature.leaving] : []),
+    ],
     streamKey: keyOf(machine),
     ...(context().data === undefined
       ? {}
@@ -196,7 +204,7 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     const node = new CheckedNode(host, infoOf(machine), reporter.wake);
     if (context().data !== undefined) serveStorage(host, node);
     node.start();
-    reporter.start(node);
+    reporter.start(node, canLeave(machine) ? startLeaving(machine, host, node, reporter.wake) : undefined);
     void askForErrands(node);
     machine.saveAll = () =>
       Promise.allSettled([...node.containers].map((one) => one.sleep(SleepCause.SHUTDOWN)));

@@ -110,6 +110,10 @@ export class SimFence {
       containerIds: [...containerIds],
     });
   }
+  /** A simulated container can be saved below a closed fence, so the agent need not hold each by itself. */
+  isFrozen(): boolean {
+    return false;
+  }
   children(): string[] {
     return [];
   }

@@ -382,6 +382,8 @@ export class Kernel {
     // In the first case, the agent died while it started the container, and nobody was told that it ran. In
     // the second case, the container was stopped in order to be moved.
     if (record?.status.kind === "starting" || record?.status.kind === "halted") return true;
+    // A host that goes down stops what it cannot save.
+    if (machine.leaving?.stops(containerId) === true) return true;
     return this.ruling.isExcused(containerId, record?.restartGeneration ?? 0);
   }
 

@@ -1,5 +1,6 @@
 /** A simulated host, with its disk and its kernel. */
 
+import type { HostLeaving, LeavingMemo } from "../../agent/leaving/host-leaving.ts";
 import type { ContainerRecord, InitProcess } from "../../agent/model/record.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
 import type { SimSleeperLink } from "./sleep/link.ts";
@@ -122,6 +123,15 @@ export class Machine {
   /** Called when a container's first process ends, while an agent listens. */
   onExit: ((containerId: string, initPid: number, code: number) => void) | undefined;
   agent: Process | undefined;
+  /** The part of the newest agent that knows of shutdowns, and its file. */
+  leaving:
+    | {
+        readonly leaving: HostLeaving;
+        readonly agent: Process | undefined;
+        readonly stops: (id: string) => boolean;
+      }
+    | undefined;
+  leavingMemo: LeavingMemo | undefined;
   /** The agent's thread that keeps the lease, which continues while the agent is busy. */
   leaseThread: Process | undefined;
   #nextPid = 100;

@@ -1,12 +1,12 @@
 /**
- * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep]`: runs many seeds, or those of one
+ * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep|--shutdowns]`: runs many seeds, or those of one
  * kind among them, and prints the first violation of each.
  * `npm run sim -- --seed S [--trace]`: runs one seed twice, and prints its trace.
  */
 
 import { parseArgs } from "node:util";
 import { runSeeds } from "./pool.ts";
-import { FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SHOWN_LINES = 60;
@@ -18,6 +18,7 @@ const { values } = parseArgs({
     from: { type: "string" },
     storage: { type: "boolean", default: false },
     sleep: { type: "boolean", default: false },
+    shutdowns: { type: "boolean", default: false },
     threads: { type: "string", default: "2" },
     seed: { type: "string" },
     trace: { type: "boolean", default: false },
@@ -92,7 +93,13 @@ const manySeeds = async (from: number, count: number): Promise<boolean> => {
   return failed.length === 0;
 };
 
-const firstSeed = values.sleep ? FIRST_SLEEP_SEED : values.storage ? FIRST_STORAGE_SEED : 1;
+const firstSeed = values.shutdowns
+  ? FIRST_SHUTDOWN_SEED
+  : values.sleep
+    ? FIRST_SLEEP_SEED
+    : values.storage
+      ? FIRST_STORAGE_SEED
+      : 1;
 const isFine =
   values.seed === undefined
     ? await manySeeds(Number(values.from ?? firstSeed), Number(values.seeds))

@@ -8,7 +8,8 @@ import { parseArgs } from "node:util";
 import type { Planted } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
-import { FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 
@@ -29,11 +30,13 @@ interface Found {
 }
 
 const firstSeedOf = (bug: Planted): number =>
-  PLANTED_IN_SLEEP.includes(bug)
-    ? FIRST_SLEEP_SEED
-    : PLANTED_IN_STORAGE.includes(bug)
-      ? FIRST_STORAGE_SEED
-      : 1;
+  PLANTED_IN_SHUTDOWNS.includes(bug)
+    ? FIRST_SHUTDOWN_SEED
+    : PLANTED_IN_SLEEP.includes(bug)
+      ? FIRST_SLEEP_SEED
+      : PLANTED_IN_STORAGE.includes(bug)
+        ? FIRST_STORAGE_SEED
+        : 1;
 
 const seedsOf = (bug: Planted): number[] =>
   Array.from({ length: SEEDS }, (_, at) => at + firstSeedOf(bug))

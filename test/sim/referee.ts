@@ -22,6 +22,7 @@ import type { StoredEntry } from "../../scheduler/log/log-store.ts";
 import { movesWith } from "../../scheduler/state/sharing.ts";
 import type { Kernel, Ruling } from "./kernel.ts";
 import { Refusals } from "./refusals.ts";
+import { rebootBreach } from "./shutdowns.ts";
 import { sleepBreach } from "./sleep/rules.ts";
 import { isClosed, neighbourFault, stateFault } from "./state-rules.ts";
 import type { World } from "./world.ts";
@@ -338,7 +339,7 @@ export class Referee implements Ruling {
         const machine = this.#kernel.machines.get(command.value.node);
         return machine?.isUp === true && machine.isLeased && !machine.isFenced
           ? `the containers of ${machine.name} are said to stand still, and it lets them run`
-          : undefined;
+          : rebootBreach(state, command.value.node);
       }
       case "checkpointStored":
         return this.#storedFault(command.value.id);

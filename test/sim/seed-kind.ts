@@ -26,3 +26,8 @@ export const FIRST_STORAGE_SEED = 1_000_001;
 
 /** From this one on, containers sleep instead, and have no volumes. */
 export const FIRST_SLEEP_SEED = 2_000_001;
+
+/** From this seed with sleep on, 100,000 have hosts that shut down or are given notice. */
+export const FIRST_SHUTDOWN_SEED = 2_500_001;
+export const hasShutdowns = (seed: number): boolean =>
+  seed >= FIRST_SHUTDOWN_SEED && seed < FIRST_SHUTDOWN_SEED + 100_000;

@@ -80,6 +80,7 @@ const nodeFault = (cluster: SimCluster): string | undefined => {
   for (const { name } of cluster.machines) {
     const node = nodes[name];
     if (node?.state !== NodeState.READY) return `${name} is not ready`;
+    if (node.leaving !== undefined) return `${name} is still leaving`;
     if (node.drain?.outcome === "") {
       const { failed = [], remaining = [] } = cluster.leader?.running?.maintenance.drainProgress(name) ?? {};
       const all = [...remaining, ...failed];

@@ -5,12 +5,13 @@ import { FATES, type Fate } from "./conditions.ts";
 import { plant } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
-import { FIRST_SLEEP_SEED, FIRST_STORAGE_SEED } from "./seed-kind.ts";
+import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SEEDS = 150;
 const WITH_STORAGE = 30;
 const WITH_SLEEP = 16;
+const WITH_SHUTDOWNS = 6;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
 const FIRST_SEED = 50_001;
 /** Only one seed in hundreds stops a restore. If a change of timing takes that from this one, look for another. */
@@ -122,6 +123,18 @@ describe("simulation", () => {
     expect(faultsOf(ran)).toEqual([]);
     const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
     expect(kinds).toEqual(expect.arrayContaining(["fell asleep", "woken by a packet", "sleeper received"]));
+  });
+
+  test(`${WITH_SHUTDOWNS} seeds with shutdowns break no rule`, { timeout: 300_000 }, async () => {
+    const ran = await run(
+      Array.from({ length: WITH_SHUTDOWNS }, (_, at) => FIRST_SHUTDOWN_SEED + at),
+      2,
+    );
+    expect(faultsOf(ran)).toEqual([]);
+    const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
+    expect(kinds).toEqual(
+      expect.arrayContaining(["leavingEnded", "saved for a shutdown", "shutdown was ready in time"]),
+    );
   });
 
   test.each(PLANTED)("the planted bug $name matches existing lines, and can be loaded", async (bug) => {

@@ -8,6 +8,8 @@ import { scheduleOutage } from "./outage.ts";
 import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
 import { scheduleSleep } from "./sleep/events.ts";
+import { hasShutdowns } from "./seed-kind.ts";
+import { scheduleShutdowns } from "./shutdowns.ts";
 import { scheduleSplits } from "./splits.ts";
 import { scheduleDeafLeaders } from "./deaf-leaders.ts";
 import { unsettled } from "./settling.ts";
@@ -62,6 +64,7 @@ export const simulate = async (
     scheduleTheft(cluster, operator, troubledMs);
   }
   if (cluster.hasSleep) scheduleSleep(cluster, troubledMs);
+  if (hasShutdowns(seed) && cluster.kind !== "outage") scheduleShutdowns(cluster, operator, troubledMs);
   await world.runUntil(troubledMs);
   cluster.heal();
   let open: string | undefined = "it has not begun";

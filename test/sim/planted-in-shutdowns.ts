@@ -1,0 +1,28 @@
+/** Bugs that seeds with shutdowns must find; see planted-bugs.ts. */
+
+import type { Planted } from "./plant.ts";
+
+export const PLANTED_IN_SHUTDOWNS: readonly Planted[] = [
+  {
+    name: "gone-unsaved",
+    what: "A host that shuts down does not wait until its containers are saved",
+    rewrites: [
+      {
+        file: "agent/supervisor/node/going-down.ts",
+        line: "return all.every(({ lastSteps }) => lastSteps.isAtRest);",
+        instead: "return true;",
+      },
+    ],
+  },
+  {
+    name: "reboot-fails-over",
+    what: "A host that has said that it reboots is failed over like any lost host",
+    rewrites: [
+      {
+        file: "scheduler/plan/failover.ts",
+        line: "if (nowMs < expectedUntilMs(cluster, observed, name)) continue;",
+        instead: "",
+      },
+    ],
+  },
+];
