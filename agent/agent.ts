@@ -25,7 +25,8 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const connection = await connectToNats(config, "agent", logger);
   // Drain first, so that the last messages of the services still go out.
-  stack.defer(() => (connection.isClosed() ? undefined : connection.drain()));
+  // That fails if the servers are gone, and the connection would then keep the agent alive.
+  stack.defer(() => (connection.isClosed() ? undefined : connection.drain().catch(() => connection.close())));
   void connection.closed().then((error) => {
     if (stop.signal.aborted) return;
     // The client reconnects by itself, so this should never happen. The shim starts another agent, which
