@@ -21,13 +21,6 @@ export async function saveContainer({
   const { init, startedAtMs } = record.status;
   await isFilled(runtime, signal);
   machine.writes();
-  await using undo = new AsyncDisposableStack();
-  let isKept = false;
-  undo.defer(async () => {
-    if (isKept) return;
-    kernel.dropImage(machine, runtime.id);
-    await runtime.dropSleep();
-  });
   await runtime.dropSleep();
   // This stands for the folder of the dump, from which no container could be restored.
   machine.images.set(runtime.id, { migrationId: "sleep", life: 0, lacking: 0, resumes: false });
@@ -44,7 +37,6 @@ export async function saveContainer({
   kernel.save(machine, copy);
   await sleep(random.between(1, 50), signal);
   const id = random.bytes(8).toString("hex");
-  const kept = undo.move();
   return {
     sleep: {
       id,
@@ -56,10 +48,7 @@ export async function saveContainer({
       description: "whole",
     },
     figures: { tookMs: 0, frozenMs: 0 },
-    keep: () => {
-      isKept = true;
-      count(cause === SleepCause.SHUTDOWN ? "saved for a shutdown" : "fell asleep");
-    },
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    keep: () => count(cause === SleepCause.SHUTDOWN ? "saved for a shutdown" : "fell asleep"),
+    [Symbol.dispose]: () => undefined,
   };
 }
