@@ -59,7 +59,8 @@ for (const [kind, flags] of Object.entries({
     await using client = await redis("whole", ...flags);
     await client.fill(56);
     const files = "/in-layer /dev/shm/in-memory /kept/file";
-    await cluster.sh("whole", `mkdir -p /kept; echo kept | tee ${files} /proc/1/fd/1`);
+    await cluster.sh("whole", `mkdir -p /kept; echo kept | tee ${files}`);
+    await client.say("debug log kept");
     for (const round of [1, 2]) {
       await cluster.must("sleep", "whole");
       expect(await cluster.must("logs", "whole")).toContain("kept\n");
@@ -70,9 +71,8 @@ for (const [kind, flags] of Object.entries({
       }
       if (round === 2) await reboot(cluster, client.container);
       expect(await client.say("incr wakes")).toBe(String(round));
-      expect(await cluster.sh("whole", `cat ${files}; echo round-${round} >/proc/1/fd/1`)).toBe(
-        "kept\n".repeat(3),
-      );
+      expect(await cluster.sh("whole", `cat ${files}`)).toBe("kept\n".repeat(3));
+      await client.say(`debug log round-${round}`);
       await until("its new output", async () =>
         (await cluster.must("logs", "whole")).includes(`round-${round}`),
       );

@@ -145,7 +145,8 @@ class Scene {
     const { dev } = this.#laboratory.cluster;
     const data = `${dev.node("n1").dataDir}/containers/${this.#client.container.id}`;
     await dev.run("n1", ["mount", "-t", "tmpfs", "-o", "size=8m", "full", data]);
-    const words = await sleep().finally(() => dev.run("n1", ["umount", "--lazy", data]));
+    const words = await sleep().catch(String);
+    await dev.run("n1", ["umount", "--lazy", data]);
     if (!words.includes("disk")) throw new Error(`nothing says that the disk is full: ${words}`);
     return words;
   }

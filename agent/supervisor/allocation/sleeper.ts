@@ -131,7 +131,10 @@ export class Sleeper {
   async wake(order: SleepOrder | undefined, signal: AbortSignal): Promise<number | undefined> {
     const container = this.#container;
     const { host, logger, runtime, status } = container;
-    if (status?.kind !== "asleep" || order === undefined) return void (await this.recover());
+    if (status?.kind !== "asleep" || order === undefined) {
+      await this.recover();
+      return undefined;
+    }
     const { sleep } = status;
     using place = this.#takePlace();
     try {
