@@ -132,10 +132,12 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   signal.throwIfAborted();
 
   const { description } = copy;
+  // The dump has a page once for each process that shares it.
+  const memoryBytes = Math.min(copy.wholeBytes, description.ownMemoryBytes || Infinity);
   const kept = undo.move();
   return {
     sleep: {
-      ...{ id, cause, sinceMs: Date.now(), memoryBytes: copy.wholeBytes, diskBytes: sink.sentBytes },
+      ...{ id, cause, sinceMs: Date.now(), memoryBytes, diskBytes: sink.sentBytes },
       ...{ needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
       description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
     },

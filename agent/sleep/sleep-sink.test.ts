@@ -14,7 +14,7 @@ import { RecordWriter } from "../stream/record-writer.ts";
 import { readRecords } from "../stream/records.ts";
 import { type SleepFiles, sleepFilesOf } from "./sleep-files.ts";
 import { SleepSink } from "./sleep-sink.ts";
-import { decodeSlotIndex } from "./slot-index.ts";
+import { decodeSlotIndex, SlotIndexWriter } from "./slot-index.ts";
 
 const KEY = Buffer.alloc(32, 7);
 const SPACE = "1-1";
@@ -131,6 +131,21 @@ test.each<[string, (files: SleepFiles, folder: string) => SleepFiles | void]>([
   const files = sleepFilesOf(folder.path, KEY, "one");
   await save(files, [LARGE]);
   await expect(pagesIn(spoil(files, folder.path) ?? files)).rejects.toMatchObject({ code: "corrupt" });
+});
+
+test("pages that a process inherits share the slots of the process before it", () => {
+  const index = new SlotIndexWriter();
+  const run = (first: number, pages: number) => ({ address: first * PAGE_BYTES, pages });
+  index.add("1-1", run(10, 2), 0);
+  index.add("1-1", run(12, 2), 7);
+  index.inherit("1-2", run(11, 2));
+  index.add("1-2", run(13, 1), 20);
+  index.inherit("1-3", run(12, 2));
+  expect(JSON.parse(String(index.encode()))).toEqual({
+    "1-1": [10, 2, 0, 12, 2, 7],
+    "1-2": [11, 1, 1, 12, 1, 7, 13, 1, 20],
+    "1-3": [12, 1, 7, 13, 1, 20],
+  });
 });
 
 test("a full disk fails the copy, which does not wait for ever", async () => {

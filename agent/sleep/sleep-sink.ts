@@ -22,7 +22,8 @@ export class SleepSink implements ImageSender {
   readonly takesSegments = false;
   readonly takesArchive = false;
   readonly takesCrowd = false;
-  readonly takesInherited = false;
+  /** A page that forked processes share is stored once. */
+  readonly takesInherited = true;
   rawBytes = 0;
   readonly #files: SleepFiles;
   readonly #pages: SealedPagesWriter;
@@ -105,6 +106,7 @@ export class SleepSink implements ImageSender {
     }
     const { address = 0, kind, pages = 0 } = decodePageRun(head, header.length - PAGE_RUN_HEAD_BYTES) ?? {};
     if (kind === "content") this.#index.add(header.name, { address, pages }, slot);
+    else if (kind === "inherited") this.#index.inherit(header.name, { address, pages });
     else if (kind === "gone") this.#index.remove(header.name, { address, pages });
     else throw new GodwitError("internal", "a sleep cannot store this record of pages");
   }

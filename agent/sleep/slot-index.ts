@@ -29,11 +29,31 @@ function append({ runs, slots }: SlottedPages, run: Pages, slot: number): void {
   }
 }
 
+function* slotsOf(index: PageIndex, run: Pages): Generator<Pages & { readonly slot: number }> {
+  let { address } = run;
+  for (const { offset, pages } of index.locateAll([run])) {
+    yield { address, pages, slot: offset / PAGE_BYTES };
+    address += pages * PAGE_BYTES;
+  }
+}
+
 export class SlotIndexWriter {
   /** A page in a later layer replaces the same page in earlier ones. */
   readonly #spaces = new Map<string, { readonly layers: SlottedPages[]; readonly gone: Pages[] }>();
   /** The address spaces that the present round has named. Only those of the last round still exist. */
   readonly #named = new Set<string>();
+
+  /** The index of the address space that the present one inherits pages from. */
+  #before: { readonly heir: string; readonly index: PageIndex } | undefined;
+
+  /** Gives pages the slots that they have in the address space that this round has named before this one. */
+  inherit(space: string, run: Pages): void {
+    if (this.#before?.heir !== space) {
+      const before = [...this.#named].findLast((name) => name !== space) ?? "";
+      this.#before = { heir: space, index: indexOfSlots(this.#spaces.get(before)?.layers ?? []) };
+    }
+    for (const { slot, ...part } of slotsOf(this.#before.index, run)) this.add(space, part, slot);
+  }
 
   add(space: string, run: Pages, slot: number): void {
     const { layers } = this.#of(space);
@@ -52,6 +72,7 @@ export class SlotIndexWriter {
   /** Call this after each round but the last. */
   endRound(): void {
     this.#named.clear();
+    this.#before = undefined;
   }
 
   #of(space: string): { readonly layers: SlottedPages[]; readonly gone: Pages[] } {
@@ -68,13 +89,9 @@ export class SlotIndexWriter {
       if (!this.#named.has(space)) continue;
       const index = indexOfSlots(layers);
       const flat: SlottedPages = { runs: [], slots: [] };
-      for (const run of without(joined(layers.flatMap(({ runs }) => runs)), joined(gone))) {
-        let { address } = run;
-        for (const { offset, pages } of index.locateAll([run])) {
-          append(flat, { address, pages }, offset / PAGE_BYTES);
-          address += pages * PAGE_BYTES;
-        }
-      }
+      const known = joined(layers.flatMap(({ runs }) => runs));
+      for (const run of without(known, joined(gone)))
+        for (const { slot, ...part } of slotsOf(index, run)) append(flat, part, slot);
       spaces[space] = flat.runs.flatMap(({ address, pages }, at) => [
         address / PAGE_BYTES,
         pages,

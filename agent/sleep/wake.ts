@@ -1,7 +1,6 @@
 /** Restores a sleeping container from its files, and prepares for that while it sleeps. */
 
 import { existsSync } from "node:fs";
-import { freemem } from "node:os";
 
 import { MigrationPhase, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { GodwitError } from "../../shared/error.ts";
@@ -31,6 +30,8 @@ import { listSavedPages } from "./saved-pages.ts";
 import { sleepFilesOf } from "./sleep-files.ts";
 import type { SleepHost } from "./sleep-host.ts";
 import { decodeSlotIndex } from "./slot-index.ts";
+import { memoryRoomBytes } from "../runtime/container/host-reserve.ts";
+import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
 
 /** This is enough for some ten million runs of pages. */
 const MAX_INDEX_BYTES = 256 * 1024 * 1024;
@@ -47,8 +48,11 @@ export interface WakePlace extends Disposable {
 }
 
 /** Returns what the host lacks for the memory that the container had, whatever the log has reserved. */
-export const memoryLackedFor = ({ memoryBytes }: Sleep): string | undefined =>
-  freemem() < memoryBytes ? `${Math.ceil(memoryBytes / 2 ** 20)} MiB of free memory` : undefined;
+export function memoryLackedFor({ memoryBytes }: Sleep, { cgroups, config }: SleepHost): string | undefined {
+  const usedBytes = cgroups.container(CONTAINERS_CGROUP).residentBytes() ?? 0;
+  const fits = usedBytes + memoryBytes <= memoryRoomBytes(config, usedBytes);
+  return fits ? undefined : `${Math.ceil(memoryBytes / 2 ** 20)} MiB of free memory`;
+}
 
 /** Whether the tmpfs of the last wake is still mounted. It tells whether CRIU has let the container run. */
 export const hasWakeFolder = ({ paths }: ContainerRuntime): boolean => hasOwnFileSystem(paths.images);

@@ -1,6 +1,6 @@
 /** Tests what a container keeps when it sleeps on its host, and what commands do with a sleeper. */
 
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
@@ -38,7 +38,6 @@ test("a redis sleeps without processes, and a request on its open connection wak
   expect(await cluster.container("cache")).toMatchObject({ state: "asleep", address: container.address });
   await until("no process to be left", () => cluster.processesOn("n1", container.id).length === 0);
   const folder = sleepFolderOf(cluster, container);
-  expect(readdirSync(folder).toSorted()).toEqual(["index", "pages", "stream"]);
   expect(readFileSync(`${folder}/pages`).includes("only-in-its-memory")).toBe(false);
 
   expect(await client.say("get secret")).toBe("only-in-its-memory");

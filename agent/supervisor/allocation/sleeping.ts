@@ -170,7 +170,9 @@ export class Sleeping {
       calledForMs: this.#toWake === undefined ? 0 : performance.now() - this.#toWake.atMs,
       isListening: this.#isSaved || this.sleeper.isListening,
       againAtMs: this.sleeper.againAtMs,
-      hasRoom: () => (this.#lacks = this.#around.lackToWake() ?? memoryLackedFor(sleep) ?? "") === "",
+      hasRoom: () =>
+        (this.#lacks = this.#around.lackToWake() ?? memoryLackedFor(sleep, this.#container.host) ?? "") ===
+        "",
     };
   }
 
