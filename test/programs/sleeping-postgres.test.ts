@@ -23,7 +23,7 @@ test("an idle connection to a sleeping PostgreSQL gets its answer after the host
   await importImages(cluster, "postgres");
   await cluster.must(
     ...["run", "--node", "n1", "--memory", "512m", "-u", "postgres", "--sleep-after", "3s"],
-    ...["--volume", "data:/var/lib/postgresql/data:size=1g", "-e", "PGDATA=/var/lib/postgresql/data/pg"],
+    ...["--volume", "data:/var/lib/postgresql:size=1g", "-e", "PGDATA=/var/lib/postgresql/data"],
     ...["--health-cmd", "pg_isready", "--health-interval", "2s", "--health-start-period", "2m"],
     ...["--stop-signal", "SIGINT", "db", "postgres", "--", "sh", "-c", POSTGRES],
   );
