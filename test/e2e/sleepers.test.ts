@@ -141,7 +141,6 @@ longTest(
     await until("asked to listen", async () =>
       (await client.open("asking", "asked", 7000, "udp")).startsWith("asked"),
     );
-    await cluster.must("wake", "asked");
     await Promise.all([untilIs("by-port", "asleep"), untilIs("by-command", "asleep")]);
     await untilProbed(client);
     const rows = await cluster.json<{ name: string }[]>("ps");

@@ -109,6 +109,8 @@ export class Allocation {
     this.#idle = new IdleWatch(this.#container, {
       isToStay: () => !this.#closed && isToStay(this.#desired, this.record),
       sleep: () => this.sleep(SleepCause.IDLE),
+      isSleepWanted: () => this.#sleeping.isWanted,
+      changed: () => this.#wakeUp(),
     });
     this.#health = new HealthMonitor(this.#container, this.#idle, () => this.#wakeUp());
     this.#kills = new KillWatch(id);
@@ -436,7 +438,8 @@ export class Allocation {
     }
     const step = nextStep(this.#desired, this.#observed());
     if (this.#errands.isAsked && (step.kind === "none" || step.kind === "wait")) return { kind: "errand" };
-    if (step.kind === "none" && this.#sleeping.isDue(this.#desired)) return { kind: "sleep" };
+    if (step.kind === "none" && this.#sleeping.isDue(this.#desired, this.#idle.isChecking))
+      return { kind: "sleep" };
     if (step.kind === "none" && this.#sleeping.needsPreparing(this.#desired)) return { kind: "prepare-wake" };
     const isRehearsed = step.kind === "none" && this.#rehearsing.isAsked && this.#mayRehearse;
     return isRehearsed ? { kind: "rehearse" } : step;

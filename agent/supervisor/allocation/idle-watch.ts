@@ -22,6 +22,10 @@ interface IdleSurroundings {
   readonly isToStay: () => boolean;
   /** Rejects with the reason why the container still runs. */
   readonly sleep: () => Promise<void>;
+  /** Whether a sleep, for any cause, has been asked for or is under way. */
+  readonly isSleepWanted: () => boolean;
+  /** Makes the allocation decide its next step again. */
+  readonly changed: () => void;
 }
 
 /** This lasts as long as the container's processes do. */
@@ -125,20 +129,32 @@ export class IdleWatch implements Disposable {
     }
   }
 
-  /** Runs a health check, whose CPU time and packets do not count. */
-  without<T>(check: () => Promise<T>): Promise<T> {
+  /** Whether a health check is under way. A sleep waits for its end. */
+  get isChecking(): boolean {
+    return this.#isChecking;
+  }
+
+  /**
+   * Runs a health check, whose CPU time and packets do not count. While the container is to fall asleep, this resolves
+   * with undefined instead, because the answers to the check's packets would call the sleep off.
+   */
+  without<T>(check: () => Promise<T>): Promise<T | undefined> {
     this.look();
+    if (this.#around.isSleepWanted()) return Promise.resolve(undefined);
     const watch = this.#watch;
-    if (watch === undefined) return check();
-    this.#isChecking = true;
-    return check().finally(() => {
+    const end = (): void => {
       this.#isChecking = false;
-      if (this.#watch !== watch) return;
+      if (this.#around.isSleepWanted()) this.#around.changed();
+      if (watch === undefined || this.#watch !== watch) return;
       this.#measure(() => {
         watch.cpuUsec = this.#container.runtime.cgroup.cpuUsageUsec();
         if (hasOthersTraffic(watch.traffic.take())) watch.wasUsed = true;
       });
-    });
+    };
+    this.#isChecking = true;
+    const done = check();
+    done.then(end, end);
+    return done;
   }
 
   [Symbol.dispose](): void {

@@ -123,10 +123,16 @@ export class Sleeping {
     );
   }
 
+  get isWanted(): boolean {
+    return this.#toSleep !== undefined;
+  }
+
   /** Whether the container is to fall asleep now, if it has no other step to take. */
-  isDue(desired: DesiredAllocation | undefined): boolean {
+  isDue(desired: DesiredAllocation | undefined, isChecking = false): boolean {
     const { record } = this.#container;
     if (this.#toSleep === undefined || desired === undefined || record === undefined) return false;
+    // The answers to a health check's packets would call the sleep off. Nothing calls a shutdown's off.
+    if (isChecking && this.#toSleep.cause !== SleepCause.SHUTDOWN) return false;
     return maySleepNow(desired, record, this.#toSleep.cause);
   }
 
