@@ -10,7 +10,7 @@ import { INSTALL, json, PACKAGE, rackForTest, tokenIn } from "./operator.ts";
 
 const POSTGRES = `initdb -A trust && echo "host all all all trust" >>$PGDATA/pg_hba.conf && exec postgres -h 0.0.0.0`;
 /** pgbench makes the load. Beside it, one connection writes down the number of each row that it has committed. */
-const CLIENT = `cd /tmp; export PGHOST=db PGUSER=postgres
+const CLIENT = `cd /tmp; export PGUSER=postgres
   until psql -c "create table ledger(n serial)"; do sleep 0.5; done; pgbench -iq
   pgbench -n -c 4 -R 40 -T 9999 >load 2>&1 &
   until [ -e end ]; do echo "insert into ledger default values returning n;"; sleep 0.05; done |
@@ -40,8 +40,11 @@ test("a reboot costs PostgreSQL no transaction, and a counter in memory survives
     );
   const committed = async (): Promise<number> => Number(await inside("client", "wc -l </tmp/committed"));
 
-  await m1.sh(`godwit run --node m2 -u postgres -e PGDATA=/var/lib/postgresql/data db postgres -- sh -c '${POSTGRES}'
-    godwit run --node m1 client postgres -- sh -c '${CLIENT}'
+  await m1.sh(
+    `godwit run --node m2 -u postgres -e PGDATA=/var/lib/postgresql/data db postgres -- sh -c '${POSTGRES}'`,
+  );
+  const { address } = await json<{ address: string }>(m1, "inspect db");
+  await m1.sh(`godwit run --node m1 -e PGHOST=${address} client postgres -- sh -c '${CLIENT}'
     godwit run --node m2 --migration never counter redis -- ${REDIS_COMMAND.map((word) => `'${word}'`).join(" ")}`);
   await until("the load", async () => (await committed()) > 20);
   expect(await inside("counter", "redis-cli incr n")).toBe("1\n");
