@@ -2,7 +2,10 @@
  * Simulates a large cluster through a day and a night, with the real balancer, its defaults and the real state machine.
  * Prints how long tasks wait for a CPU: without balancing, with it, and at least. The figures do not depend on the machine.
  *
- *   npm run bench:balance:day -- [--hosts 1000] [--hours 24] [--seed 1]
+ *   npm run bench:balance:day -- [--hosts 1000] [--hours 6] [--seed 1]
+ *
+ * `--hours` is the length of the day. A short one saves time, and asks more of the balancer: bursts, moves and rounds take
+ * as long as ever, but the loads of day and night change faster.
  */
 
 import { parseArgs } from "node:util";
@@ -15,12 +18,12 @@ import { Day } from "./balance/day.ts";
 const { values } = parseArgs({
   options: {
     hosts: { type: "string", default: "1000" },
-    hours: { type: "string", default: "24" },
+    hours: { type: "string", default: "6" },
     seed: { type: "string", default: "1" },
   },
 });
-const hours = parseCount(values.hours, "number of hours", 1);
-const day = new Day(parseCount(values.hosts, "number of hosts", 2), parseCount(values.seed, "seed"));
+const dayMs = parseCount(values.hours, "number of hours", 1) * 3_600_000;
+const day = new Day(parseCount(values.hosts, "number of hosts", 2), dayMs, parseCount(values.seed, "seed"));
 
 const head = ["until", "CPU wanted", "waiting: no balancing", "balancer", "lower bound", "moves"];
 const table = new Table({ head, style: { head: [], border: [], compact: true } });
@@ -34,10 +37,10 @@ const rowOf = (
   ...[unbalanced, balanced, least].map((waited) => `${((100 * waited) / wanted).toFixed(2)} %`),
   String(moves),
 ];
-for (let hour = 0; hour < hours; hour += 3) {
-  const sums = day.pass(Math.min(3, hours - hour) * 3_600_000);
+for (let hour = 6; hour <= 24; hour += 6) {
+  const sums = day.pass(dayMs / 4);
   for (const key of Object.keys(all) as (keyof typeof all)[]) all[key] += sums[key];
-  table.push(rowOf(`${Math.min(hours, hour + 3)}:00`, sums));
+  table.push(rowOf(`${hour}:00`, sums));
 }
 table.push(rowOf("all", all));
 console.log(

@@ -22,7 +22,8 @@ const STEP_MS = DEFAULT_BALANCE.roundMs;
 const STEPS_PER_REPORT = 2;
 /** The time of day changes the loads this often. */
 const TIDE_MS = 60_000;
-const DAY_MS = 86_400_000;
+/** Weight of one step in the kernel's average of a pressure. */
+const PSI_WEIGHT = averaged(0, 1, STEP_MS) / 100;
 const GB = 1e9;
 const CORES = 8;
 const CONTAINERS_PER_HOST = 6;
@@ -69,6 +70,7 @@ const NOTHING: never[] = [];
 
 export class Day {
   readonly #random: Random;
+  readonly #dayMs: number;
   readonly #drive = new Drive();
   readonly #book = new LoadBook();
   readonly #balancer = new Balancer(this.#book, 0);
@@ -80,7 +82,8 @@ export class Day {
   #misses = 0;
   #pausedAtMs: number | undefined;
 
-  constructor(hosts: number, seed: number) {
+  constructor(hosts: number, dayMs: number, seed: number) {
+    this.#dayMs = dayMs;
     this.#random = new Random(seed);
     this.#drive.must(command("balanceSet", { settings: { ...DEFAULT_BALANCE, policy: BalancePolicy.AUTO } }));
     for (let number = 1; number <= hosts; number += 1) this.#addHost(`n${number}`);
@@ -111,7 +114,7 @@ export class Day {
         number,
         meanCores: (CORES * MEAN_LOAD * size) / total,
         swing: kind < 0.7 ? this.#random.between(0.5, 1) : 0,
-        peakMs: ((kind < 0.5 ? 14 : 2) + this.#random.between(-3, 3)) * 3_600_000,
+        peakMs: ((kind < 0.5 ? 14 : 2) + this.#random.between(-3, 3)) * (this.#dayMs / 24),
         observed: ObservedAllocation.fromPartial({
           containerId: id,
           state: AllocationState.RUNNING,
@@ -164,7 +167,7 @@ export class Day {
     for (const guest of this.#guests.values()) {
       if (atMs % TIDE_MS === 0)
         guest.tideCores =
-          guest.meanCores * (1 + guest.swing * Math.cos((2 * Math.PI * (atMs - guest.peakMs)) / DAY_MS));
+          guest.meanCores * (1 + guest.swing * Math.cos((2 * Math.PI * (atMs - guest.peakMs)) / this.#dayMs));
       if (atMs >= guest.turnMs) {
         const begins = guest.burstCores === 0;
         guest.burstCores = begins ? this.#random.between(1, 5) : 0;
@@ -184,16 +187,15 @@ export class Day {
     const { info, load, name, used, wanted } = host;
     const waiting = waitingTasks(wanted, CORES);
     const served = Math.min(1, CORES / wanted);
-    const weight = averaged(0, 1, STEP_MS) / 100;
     for (const { burstCores, observed, tideCores } of host.guests) {
       const cores = tideCores + burstCores;
       observed.cpuUsageUsec += cores * served * STEP_MS * 1_000;
       const own = observed.pressure?.cpuSome;
       if (own !== undefined)
-        own.avg10 += weight * (100 * Math.min(1, (waiting * cores) / wanted) - own.avg10);
+        own.avg10 += PSI_WEIGHT * (100 * Math.min(1, (waiting * cores) / wanted) - own.avg10);
     }
     const all = load.pressure?.cpuSome;
-    if (all !== undefined) all.avg10 += weight * (100 * Math.min(1, waiting / CORES) - all.avg10);
+    if (all !== undefined) all.avg10 += PSI_WEIGHT * (100 * Math.min(1, waiting / CORES) - all.avg10);
     if (this.#steps % STEPS_PER_REPORT !== 0) return waiting;
     const { atMs, cluster } = this.#drive;
     load.measuredAtMs = atMs;
