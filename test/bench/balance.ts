@@ -30,7 +30,8 @@ const rows: (Result & { readonly scenario: string; readonly method: Method })[] 
 for (const [name, scenario] of Object.entries(SCENARIOS).filter(([one]) => names.includes(one))) {
   const { diskBytesPerSecond, hosts, what } = scenario;
   const disk = diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond };
-  await using cluster = await TestCluster.start(hosts, { ...CAPACITY, ...disk, verifyMoves: false });
+  // A rehearsal pauses each new container once, which would spoil the quiet value.
+  await using cluster = await TestCluster.start(hosts, { ...CAPACITY, ...disk, rehearsals: false, verifyMoves: false });
   for (const method of methods) {
     console.log(`\n${name} (${what}), ${method}`);
     rows.push({ scenario: name, method, ...(await runScenario(cluster, scenario, method, console.log)) });

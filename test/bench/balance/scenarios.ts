@@ -65,7 +65,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await stage.start({ large: "n1" });
       await stage.clients.fill("large", 160);
       await stage.start({ ...SERVERS, growing: "n1" });
-      await sendAll(stage, SERVERS, "compute", PER_SECOND);
+      await sendAll(stage, { ...SERVERS, large: "n1" }, "compute", PER_SECOND);
     },
     async at(second, { clients }) {
       if (second === 0 || second === GROWTH_SECONDS)
