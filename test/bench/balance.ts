@@ -26,12 +26,18 @@ function chosen<T extends string>(flag: "methods" | "scenarios", known: readonly
 }
 
 const [names, methods] = [chosen("scenarios", Object.keys(SCENARIOS)), chosen("methods", METHODS)];
+console.log("Loads in the traces are in percent: CPU / its pressure / memory / waiting for the disk.");
 const rows: (Result & { readonly scenario: string; readonly method: Method })[] = [];
 for (const [name, scenario] of Object.entries(SCENARIOS).filter(([one]) => names.includes(one))) {
   const { diskBytesPerSecond, hosts, what } = scenario;
   const disk = diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond };
   // A rehearsal pauses each new container once, which would spoil the quiet value.
-  await using cluster = await TestCluster.start(hosts, { ...CAPACITY, ...disk, rehearsals: false, verifyMoves: false });
+  await using cluster = await TestCluster.start(hosts, {
+    ...CAPACITY,
+    ...disk,
+    rehearsals: false,
+    verifyMoves: false,
+  });
   for (const method of methods) {
     console.log(`\n${name} (${what}), ${method}`);
     rows.push({ scenario: name, method, ...(await runScenario(cluster, scenario, method, console.log)) });

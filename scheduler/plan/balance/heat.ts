@@ -11,6 +11,8 @@ const COOL_PART = 0.5;
 const LONG_HOLDS = 6;
 /** Swings are looked for in at most this many rounds of a holding time. */
 const MAX_HOLD = 20;
+/** One sample of a disk's steady load may be off by this factor, because the kernel weighs pressure by CPUs. */
+const DISK_NOISE = 2;
 
 export interface HotNode {
   readonly rounds: number;
@@ -78,7 +80,7 @@ export class Heat {
   lasting(load: NodeLoad): NodeLoad {
     const glimpses = this.#glimpses.get(load.node) ?? [];
     const lasting = (kind: keyof Glimpse, smoothed: number): number => {
-      const values = glimpses.map((glimpse) => glimpse[kind]);
+      const values = glimpses.map((glimpse) => glimpse[kind] * (kind === "disk" ? DISK_NOISE : 1));
       const least = values.length < this.#hold ? 0 : Math.max(0, Math.min(...values.slice(-this.#hold)));
       if (least >= smoothed || values.length < this.#hold * LONG_HOLDS) return Math.min(smoothed, least);
       return Math.min(smoothed, Math.max(least, Float64Array.from(values).sort()[values.length >> 1] ?? 0));
@@ -97,7 +99,7 @@ export class Heat {
     let { cpu, disk } = load;
     for (const glimpse of this.#glimpses.get(load.node)?.slice(-this.#hold) ?? []) {
       cpu = Math.max(cpu, glimpse.cpu);
-      disk = Math.max(disk, glimpse.disk);
+      disk = Math.max(disk, glimpse.disk / DISK_NOISE);
     }
     return { ...load, cpu, disk };
   }

@@ -252,7 +252,10 @@ export class LoadBook {
     const table = this.#table;
     const before = this.#nodeOf(row);
     if (before === there) return;
-    if (before !== undefined) count(before, table, row, -1);
+    if (before !== undefined) {
+      easeDisk(before, table, row);
+      count(before, table, row, -1);
+    }
     for (const field of [Field.cpuWait, Field.diskWait, Field.recentDiskWait]) table.set(row, field, 0);
     count(there, table, row, 1);
     table.set(row, Field.node, there.number);
@@ -301,6 +304,19 @@ const count = (node: NodeEntry, table: LoadTable, row: number, sign: 1 | -1): vo
   else if (!node.containers.delete(row)) return;
   addTo(node, table, row, sign);
   for (const field of SUMMED) if (field !== "growthBytesPerSecond") node[field] = Math.max(0, node[field]);
+};
+
+/** Takes from the node's containers the waiting behind one that leaves, so that no further one is moved for it. */
+const easeDisk = (node: NodeEntry, table: LoadTable, leaving: number): void => {
+  const share = Math.min(
+    1,
+    table.get(leaving, Field.diskBytesPerSecond) / Math.max(1, node.diskBytesPerSecond),
+  );
+  if (share === 0) return;
+  for (const row of node.containers)
+    for (const field of [Field.diskWait, Field.recentDiskWait])
+      table.set(row, field, table.get(row, field) * (1 - share));
+  recount(node, table);
 };
 
 /** Adds the sums up again, because sums that are adjusted very often drift. */

@@ -16,10 +16,10 @@ import {
   type Resource,
 } from "./node-load.ts";
 import { hasSafeMemory } from "./rescue.ts";
-import { reliefOf, type Pair } from "./waiting.ts";
+import { DISK_EASY, reliefOf, type Pair } from "./waiting.ts";
 
 /** A target may be filled to these loads whatever the mean is, because hardly anybody waits below them. */
-const EASY: Readonly<Record<Resource, number>> = { cpu: 0.7, memory: 0.85, disk: 0.5 };
+const EASY: Readonly<Record<Resource, number>> = { cpu: 0.7, memory: 0.85, disk: DISK_EASY };
 /** Beyond that, a target may be this far above the mean, as a part of the threshold: it must not become hot itself. */
 const TARGET_PART = 0.75;
 /** With fewer busy cores, or less waiting for its disk, nobody on a node would notice a busy newcomer. */

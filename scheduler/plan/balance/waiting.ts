@@ -14,8 +14,12 @@ const KNEE = 0.8;
 const MEMORY_EASY = 0.7;
 /** A node whose memory is full counts as this much waiting even without pressure, because it has no room for surprises. */
 const FULL_MEMORY_WAITING = 0.1;
-/** Below this load of a disk, containers wait for the disk itself rather than for each other. */
-const DISK_EASY = 0.5;
+/**
+ * Below the first load of a disk, containers wait for the disk itself rather than for each other. From the second on, it is
+ * saturated. That is less than 1, because the kernel reports only a part of the waiting of a task that changes its CPU.
+ */
+export const DISK_EASY = 0.25;
+const DISK_FULL = 0.75;
 
 /** The loads of a move's two nodes. */
 export interface Pair {
@@ -66,7 +70,7 @@ const memoryRelief = (before: Pair, after: Pair): number => {
   return both(before) - both(after);
 };
 
-const contentionOf = ({ disk }: NodeLoad): number => clamped((disk - DISK_EASY) / (1 - DISK_EASY));
+const contentionOf = ({ disk }: NodeLoad): number => clamped((disk - DISK_EASY) / (DISK_FULL - DISK_EASY));
 
 const diskRelief = (load: ContainerLoad, { from, to }: Pair, after: Pair): number => {
   const added = contentionOf(after.to) * (after.to.disk - to.disk) * to.disk;

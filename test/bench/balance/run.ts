@@ -129,7 +129,12 @@ export async function runScenario(
     const lines = method === "auto" ? linesOf(status, sinceMs) : [];
     for (const line of lines) if (!told.includes(line)) trace(line);
     told = lines;
-    const loads = status.nodes.map(({ load, node }) => `${node} ${percent(load)}`).sort();
+    const loads = status.nodes
+      .map(
+        ({ cpu, cpuPressure = 0, diskWaiting = 0, memory, node }) =>
+          `${node} ${[cpu, cpuPressure, memory, diskWaiting].map((share) => (100 * share).toFixed(0)).join("/")}`,
+      )
+      .sort();
     if (second % 5 === 0)
       trace(`[99 % within ${lastMs.toFixed(1)} ms, quiet ${quietMs.toFixed(1)} ms; ${loads.join(", ")}]`);
 
