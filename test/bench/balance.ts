@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 
 import { TestCluster } from "../e2e/cluster.ts";
-import { METHODS, runScenario, type Method, type Result } from "./balance/run.ts";
+import { MAX_QUIET_MS, METHODS, runScenario, type Method, type Result } from "./balance/run.ts";
 import { CAPACITY, SCENARIOS } from "./balance/scenarios.ts";
 
 const { values } = parseArgs({
@@ -77,7 +77,7 @@ for (const {
     scenario,
     method,
     ...[quietMs, overallMs, lastMs].map((ms) => ms.toFixed(1)),
-    back,
+    quietMs > MAX_QUIET_MS ? "machine was busy" : back,
     moves,
     kills,
     failed,

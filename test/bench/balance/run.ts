@@ -18,6 +18,8 @@ export type Method = (typeof METHODS)[number];
 const WINDOW_MS = 8_000;
 /** Clients count as well served while their 99th percentile is within this factor of the quiet one. */
 const WELL = 1.5;
+/** A request takes 4 ms. With a quiet value above this, the machine has other work, and no comparison with it means anything. */
+export const MAX_QUIET_MS = 40;
 /** Evicting is given up when the goal of a minute is missed. */
 const EVICT_SECONDS = 60;
 
@@ -141,7 +143,8 @@ export async function runScenario(
     const own = status.moves.filter(({ startedAtMs }) => startedAtMs >= sinceMs);
     moves = own.length + evictor.count;
     if (fromMs < beganMs) continue;
-    const isWell = lastMs <= WELL * quietMs && failuresOf(window) === 0 && killed.size === 0;
+    const isWell =
+      quietMs <= MAX_QUIET_MS && lastMs <= WELL * quietMs && failuresOf(window) === 0 && killed.size === 0;
     backSeconds = isWell ? (backSeconds ?? Math.round((fromMs - beganMs) / 1_000)) : undefined;
     const isAtRest = !evictor.isBusy && own.every(({ endedAtMs }) => endedAtMs > 0);
     if (isWell && isAtRest && second >= scenario.leastSeconds) break;
