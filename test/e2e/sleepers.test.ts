@@ -176,8 +176,10 @@ longTest(
       expect(await cluster.container("app")).toMatchObject({ state: "asleep", node: "n1" });
     }
     expect(await cluster.json<MoveRow>("move", "app", "n2")).toMatchObject({ state: "finished" });
+    // runc's placeholder is in the container's cgroup for a moment, while the target prepares the wake.
+    await until("app to have no processes", () => cluster.runningOn(id).length === 0);
     expect(await cluster.container("app")).toMatchObject({ state: "asleep", node: "n2" });
-    expect([cluster.isKnownOn("n1", id), cluster.runningOn(id)]).toEqual([false, []]);
+    expect(cluster.isKnownOn("n1", id)).toBe(false);
     expect(await client.again("idle")).toBe(answer);
     expect(await cluster.sh("app", "cat /root/file /dev/shm/file")).toBe("layer\nmemory\n");
 
