@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { POINTS } from "./points.ts";
 import { POINT_FAULTS, pointName, rowName, ROWS, WHOLE_MOVE_FAULTS } from "./rows.ts";
 import type { RowResult } from "./run-row.ts";
+import { POWER_ROWS } from "./power-rows.ts";
 import { SLEEP_ROWS } from "./sleep-rows.ts";
 
 const file = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -58,7 +59,11 @@ function tables(results: Results): string {
         lines.push(`| ${point.side}: ${pointName(point)} | ${when} | ${cells.join(" | ")} |`);
     }
   }
-  const lists = { "during the whole move": WHOLE_MOVE_FAULTS, "sleep and wake": SLEEP_ROWS.map(rowName) };
+  const lists = {
+    "during the whole move": WHOLE_MOVE_FAULTS,
+    "sleep and wake": SLEEP_ROWS.map(rowName),
+    "saving power": POWER_ROWS.map(rowName),
+  };
   for (const [head, names] of Object.entries(lists)) {
     lines.push("", `| ${head} | outcome | in its words |`, "| --- | --- | --- |");
     for (const name of names) {

@@ -2,6 +2,7 @@
 
 import { type Point, POINTS, type When } from "./points.ts";
 import { DAMAGES } from "./stream-damage.ts";
+import { POWER_ROWS, type PowerRow, powerRowName } from "./power-rows.ts";
 import { SLEEP_ROWS, type SleepRow, sleepRowName } from "./sleep-rows.ts";
 
 /** Each fault is caused while the process on the point's side is stopped there. */
@@ -67,6 +68,7 @@ export type WholeMoveFault = (typeof WHOLE_MOVE_FAULTS)[number];
 
 export type Row =
   | SleepRow
+  | PowerRow
   | { readonly kind: "point"; readonly point: Point; readonly when: When; readonly fault: PointFault }
   | { readonly kind: "move"; readonly fault: WholeMoveFault };
 
@@ -113,10 +115,12 @@ export const ROWS: readonly Row[] = [
   ),
   ...WHOLE_MOVE_FAULTS.map((fault): Row => ({ kind: "move", fault })),
   ...SLEEP_ROWS,
+  ...POWER_ROWS,
 ];
 
 export function rowName(row: Row): string {
   if (row.kind === "sleep") return sleepRowName(row);
+  if (row.kind === "power") return powerRowName(row);
   return row.kind === "move"
     ? row.fault
     : `${row.point.side}, ${row.when} ${pointName(row.point)}: ${row.fault}`;

@@ -11,6 +11,7 @@ import { heldProcess, orderHold, withdrawHold } from "./hold.ts";
 import { endFrozen } from "./host-faults.ts";
 import type { Laboratory } from "./laboratory.ts";
 import { FROZEN, PHASES, type Point, type When } from "./points.ts";
+import { powerUnder } from "./power-faults.ts";
 import { killAgentAfter } from "./shared-memory.ts";
 import { orderSpoil, spoilRestore } from "./spoil.ts";
 import { type Row, rowName } from "./rows.ts";
@@ -33,6 +34,7 @@ export async function runRow(laboratory: Laboratory, row: Row): Promise<RowResul
   for (let attempt = 1; result === undefined; attempt += 1) {
     try {
       if (row.kind === "sleep") result = await sleepUnder(laboratory, row);
+      else if (row.kind === "power") result = await powerUnder(row);
       else
         result =
           row.kind === "move" ? await moveUnder(laboratory, row.fault) : await faultAt(laboratory, row);

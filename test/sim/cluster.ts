@@ -12,8 +12,16 @@ import { Machine } from "./machine.ts";
 import { mild } from "./outage.ts";
 import { LogServer } from "./log-server.ts";
 import { PageSessions } from "./page-sessions.ts";
+import { SimPower } from "./power/power.ts";
 import type { Random } from "./random.ts";
-import { drawKind, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindDraws, type SeedKind } from "./seed-kind.ts";
+import {
+  drawKind,
+  FIRST_SLEEP_SEED,
+  FIRST_STORAGE_SEED,
+  kindDraws,
+  savesPower,
+  type SeedKind,
+} from "./seed-kind.ts";
 import { Referee } from "./referee.ts";
 import { SimScheduler } from "./scheduler-process.ts";
 import { Storage } from "./storage/storage.ts";
@@ -46,6 +54,8 @@ export class SimCluster {
   readonly storage: Storage | undefined;
   /** True if nothing breaks. Only some seeds with volumes are so. */
   readonly isCalm: boolean;
+  /** Undefined in seeds in which no power is saved. */
+  readonly power: SimPower | undefined;
   /** True if containers sleep in this seed. */
   readonly hasSleep: boolean;
   readonly leaseMs: number;
@@ -103,7 +113,9 @@ export class SimCluster {
       leaseMs: this.leaseMs,
       count: (what) => this.count(what),
     });
-    const nodes = 2 + random.below(4);
+    this.power = savesPower(world.seed) ? new SimPower(this) : undefined;
+    // Three voters stay on in any case.
+    const nodes = (this.power === undefined ? 2 : 4) + random.below(4);
     const versions = world.random.fork("versions");
     this.#losesState = versions.chance(0.5);
     // In most seeds, all hosts run the present version; in some, the cluster is being upgraded.
@@ -154,6 +166,7 @@ export class SimCluster {
       confirmBy: this.#confirmBy,
       snapshotEvery: this.#snapshotEvery,
       skewMs: this.#skewMs(),
+      power: this.power,
       onApplied: (one, replica) => this.referee.applied(one.id, replica),
       onEnd: (one) => {
         if (this.schedulers.get(one.id) !== one) return;
@@ -207,7 +220,7 @@ export class SimCluster {
     if (this.#losesState) machine.leaseFile = undefined;
   }
   powerOn(machine: Machine, losesDisk: boolean): void {
-    if (machine.isUp || this.keptOff.has(machine)) return;
+    if (machine.isUp || this.keptOff.has(machine) || this.power?.switchedOff.has(machine)) return;
     this.world.trace(`${machine.name} has power again${losesDisk ? ", with another disk" : ""}`);
     if (losesDisk) this.kernel.loseDisk(machine, this.#newIncarnation());
     machine.isUp = true;

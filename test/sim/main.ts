@@ -1,12 +1,18 @@
 /**
- * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep|--shutdowns]`: runs many seeds, or those of one
+ * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep|--shutdowns] [--power]`: runs many seeds, or those of one
  * kind among them, and prints the first violation of each.
  * `npm run sim -- --seed S [--trace]`: runs one seed twice, and prints its trace.
  */
 
 import { parseArgs } from "node:util";
 import { runSeeds } from "./pool.ts";
-import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import {
+  FIRST_SHUTDOWN_SEED,
+  FIRST_SLEEP_SEED,
+  FIRST_STORAGE_SEED,
+  kindOf,
+  POWER_OFFSET,
+} from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SHOWN_LINES = 60;
@@ -19,6 +25,7 @@ const { values } = parseArgs({
     storage: { type: "boolean", default: false },
     sleep: { type: "boolean", default: false },
     shutdowns: { type: "boolean", default: false },
+    power: { type: "boolean", default: false },
     threads: { type: "string", default: "2" },
     seed: { type: "string" },
     trace: { type: "boolean", default: false },
@@ -93,6 +100,7 @@ const manySeeds = async (from: number, count: number): Promise<boolean> => {
   return failed.length === 0;
 };
 
+if (values.power && values.shutdowns) throw new Error("no seed has both --power and --shutdowns");
 const firstSeed = values.shutdowns
   ? FIRST_SHUTDOWN_SEED
   : values.sleep
@@ -102,6 +110,9 @@ const firstSeed = values.shutdowns
       : 1;
 const isFine =
   values.seed === undefined
-    ? await manySeeds(Number(values.from ?? firstSeed), Number(values.seeds))
+    ? await manySeeds(
+        Number(values.from ?? firstSeed + (values.power ? POWER_OFFSET : 0)),
+        Number(values.seeds),
+      )
     : await oneSeed(Number(values.seed));
 process.exitCode = isFine ? 0 : 1;

@@ -50,7 +50,9 @@ export class Operator {
         : weight * (this.random.chance(0.25) ? 0 : this.random.between(0.2, 2)),
       draw,
     ]);
-    this.#everyMs = this.random.pick(cluster.storage === undefined ? [200, 600, 2_000] : [600, 2_000]);
+    const usual = cluster.storage === undefined ? [200, 600, 2_000] : [600, 2_000];
+    // No host is emptied while operators drain others all the time.
+    this.#everyMs = this.random.pick(cluster.power === undefined ? usual : [2_000, 4_000]);
   }
 
   /** Sends requests at random intervals until the given time. */

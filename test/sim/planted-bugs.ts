@@ -7,6 +7,7 @@ import type { Planted } from "./plant.ts";
 import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
+import { PLANTED_IN_POWER } from "./power/planted-bugs.ts";
 
 export const PLANTED: readonly Planted[] = [
   {
@@ -556,4 +557,5 @@ export const PLANTED: readonly Planted[] = [
   ...PLANTED_IN_STORAGE,
   ...PLANTED_IN_SLEEP,
   ...PLANTED_IN_SHUTDOWNS,
+  ...PLANTED_IN_POWER,
 ];

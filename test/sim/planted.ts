@@ -7,8 +7,15 @@ import { readFile, writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import type { Planted } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
+import { PLANTED_IN_POWER } from "./power/planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
-import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, kindOf } from "./seed-kind.ts";
+import {
+  FIRST_SHUTDOWN_SEED,
+  FIRST_SLEEP_SEED,
+  FIRST_STORAGE_SEED,
+  kindOf,
+  POWER_OFFSET,
+} from "./seed-kind.ts";
 import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
@@ -39,7 +46,10 @@ const firstSeedOf = (bug: Planted): number =>
         : 1;
 
 const seedsOf = (bug: Planted): number[] =>
-  Array.from({ length: SEEDS }, (_, at) => at + firstSeedOf(bug))
+  Array.from(
+    { length: SEEDS },
+    (_, at) => at + firstSeedOf(bug) + (PLANTED_IN_POWER.includes(bug) ? POWER_OFFSET : 0),
+  )
     .filter((seed) => bug.seeds === undefined || kindOf(seed) === bug.seeds)
     .slice(0, TRIED);
 

@@ -30,6 +30,7 @@ const PLANNED = new Set<string>([
   "migrationSwitched",
   "nodeFenceSet",
   "nodeFenced",
+  "powerChanged",
   "serviceContainerAmended",
   "serviceContainerCreated",
   "serviceContainerRetired",

@@ -15,6 +15,7 @@ import type { Replica, ReplicaStart } from "../../scheduler/log/replica.ts";
 import { context } from "./context.ts";
 import { SimLog, type LogServer } from "./log-server.ts";
 import { loggerOf } from "./logger.ts";
+import { CONTROL_HOST, type SimPower } from "./power/power.ts";
 import { sleep } from "./replaced/timers.ts";
 import { Process } from "./world.ts";
 
@@ -44,6 +45,7 @@ export interface SchedulerSetup {
   readonly confirmBy: "read" | "append";
   readonly snapshotEvery: number;
   readonly skewMs: number;
+  readonly power: SimPower | undefined;
   /** Called after each entry that the scheduler's replica has applied. */
   readonly onApplied: (process: SimScheduler, replica: Replica) => void;
   /** Called when the scheduler has ended by itself. */
@@ -94,6 +96,8 @@ export class SimScheduler {
           addresses: [],
           disks: () => [],
           expiries: () => ({}),
+          power: this.setup.power,
+          controlHosts: [CONTROL_HOST],
           confirmBy,
           snapshotEvery,
           opened: {

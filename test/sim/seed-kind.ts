@@ -31,3 +31,7 @@ export const FIRST_SLEEP_SEED = 2_000_001;
 export const FIRST_SHUTDOWN_SEED = 2_500_001;
 export const hasShutdowns = (seed: number): boolean =>
   seed >= FIRST_SHUTDOWN_SEED && seed < FIRST_SHUTDOWN_SEED + 100_000;
+
+/** In the last tenth of each million, the cluster also saves power. So there are such seeds with volumes, and with sleep. */
+export const POWER_OFFSET = 900_000;
+export const savesPower = (seed: number): boolean => (seed - 1) % 1_000_000 >= POWER_OFFSET;

@@ -5,7 +5,7 @@ import { FATES, type Fate } from "./conditions.ts";
 import { plant } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
-import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED } from "./seed-kind.ts";
+import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, POWER_OFFSET } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SEEDS = 150;
@@ -13,6 +13,7 @@ const WITH_STORAGE = 30;
 const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */
 const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
+const WITH_POWER = 2;
 const WITH_SHUTDOWNS = 6;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
 const FIRST_SEED = 50_001;
@@ -137,6 +138,16 @@ describe("simulation", () => {
     expect(kinds).toEqual(
       expect.arrayContaining(["leavingEnded", "saved for a shutdown", "shutdown was ready in time"]),
     );
+  });
+
+  test(`${WITH_POWER} seeds that save power break no rule`, { timeout: 300_000 }, async () => {
+    const ran = await run(
+      Array.from({ length: WITH_POWER }, (_, at) => POWER_OFFSET + 1 + at),
+      2,
+    );
+    expect(faultsOf(ran)).toEqual([]);
+    const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
+    expect(kinds).toEqual(expect.arrayContaining(["host switched off", "host switched on"]));
   });
 
   test.each(PLANTED)("the planted bug $name matches existing lines, and can be loaded", async (bug) => {

@@ -49,7 +49,8 @@ export const simulate = async (
   const cluster = new SimCluster(world);
   const operator = new Operator(cluster);
   const length = world.random.fork("length");
-  const isLong = cluster.storage !== undefined || ["outage", "deaf leaders"].includes(cluster.kind);
+  const isLong =
+    (cluster.storage ?? cluster.power) !== undefined || ["outage", "deaf leaders"].includes(cluster.kind);
   const troubledMs = length.pick(isLong ? [80_000, 160_000] : [20_000, 40_000, 80_000]);
   cluster.start();
   operator.begin(troubledMs);
@@ -65,8 +66,10 @@ export const simulate = async (
   }
   if (cluster.hasSleep) scheduleSleep(cluster, troubledMs);
   if (hasShutdowns(seed) && cluster.kind !== "outage") scheduleShutdowns(cluster, operator, troubledMs);
+  cluster.power?.begin(operator, troubledMs);
   await world.runUntil(troubledMs);
   cluster.heal();
+  const checkNobodyWaited = await cluster.power?.end(operator);
   let open: string | undefined = "it has not begun";
   const untilMs = world.nowMs + SETTLES_WITHIN_MS;
   while (open !== undefined && world.violation === undefined && world.nowMs < untilMs) {
@@ -77,6 +80,7 @@ export const simulate = async (
   for (const { id, replica } of cluster.schedulers.values())
     if (open === undefined && replica !== undefined) cluster.referee.compare(id, replica);
   if (cluster.storage !== undefined && open === undefined) await checkNothingHidden(cluster);
+  if (open === undefined) checkNobodyWaited?.();
   const broken = operator.broken();
   if (broken !== undefined) world.violated(broken);
   process.off("unhandledRejection", thrown);

@@ -1,6 +1,7 @@
 /** Checks rules that must hold in every state of the cluster, computed from the state alone. */
 
 import { MigrationState, NodeState, type Container, type State } from "../../proto/gen/godwit/v1/log.ts";
+import { powerFault } from "./power/rules.ts";
 
 interface Sum {
   memoryBytes: number;
@@ -89,7 +90,7 @@ const drainFault = (state: State): string | undefined => {
 };
 
 export const stateFault = (state: State): string | undefined =>
-  capacityFault(state) ?? migrationFault(state) ?? nameFault(state) ?? drainFault(state);
+  capacityFault(state) ?? migrationFault(state) ?? nameFault(state) ?? drainFault(state) ?? powerFault(state);
 
 /** Returns true if the node takes no new containers. */
 export const isClosed = (state: State, node: string): boolean =>
