@@ -1,6 +1,7 @@
 /** Starts a scheduler: opens and replays the log, then leads or stands by. */
 
-import { hostname, networkInterfaces } from "node:os";
+import { readFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { GodwitError } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import type { Scheduler, SchedulerOptions } from "../public.ts";
@@ -14,9 +15,10 @@ const LEASE_MS = 15_000;
 const LEADER_LEASE_MS = 3_000;
 const SNAPSHOT_EVERY = 1_000;
 
+/** os.networkInterfaces needs a netlink socket, which godwit-api.service forbids, so this reads the local routes. */
 const ownNames = (): string[] => [
   hostname(),
-  ...Object.values(networkInterfaces()).flatMap((some = []) => some.map(({ address }) => address)),
+  ...new Set(readFileSync("/proc/net/fib_trie", "utf8").match(/[\d.]+(?=\n +\/32 host LOCAL)/g)),
 ];
 
 /** Resolves when this scheduler has replayed the log, and leads or stands by while another one does. */
