@@ -146,6 +146,12 @@ export function isUnfinished(imagesDir: string): boolean {
   return statSync(`${imagesDir}/${FILLING_FILE}`, { throwIfNoEntry: false }) !== undefined;
 }
 
+/** Tells whether the pager has ended before all pages were in place. Its "exit" event comes only later. */
+export function hasDied(pidFile: string, imagesDir: string): boolean {
+  const [pager] = recorded(pidFile);
+  return pager !== undefined && !isAlive(pager.pid, pager.startTicks) && isUnfinished(imagesDir);
+}
+
 /** Forgets an unfinished pager, because the container is restored again with all of its memory at once. */
 export function forgetFilling(imagesDir: string): void {
   rmSync(`${imagesDir}/${FILLING_FILE}`, { force: true });

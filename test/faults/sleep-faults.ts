@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { until } from "../e2e/cluster.ts";
 import { QuietRedis, reboot, sleepFolderOf } from "../e2e/sleepers.ts";
-import { signal, whole } from "./faults.ts";
+import { criuOf, signal, whole } from "./faults.ts";
 import { heldAt, type Outcome } from "./held-at.ts";
 import { leftovers, movers, PAGER_PROGRAM } from "./host-view.ts";
 import type { Laboratory } from "./laboratory.ts";
@@ -85,14 +85,14 @@ class Scene {
 
   async #sleepAndPrepare(): Promise<void> {
     await this.#laboratory.cluster.must("sleep", NAME);
-    await until("a spare pager", () => this.#processes(true).length > 0);
+    await until("a spare pager", () => this.#pagers().length > 0);
   }
 
-  /** Returns the pagers of the host, or its other helpers. */
-  #processes(arePagers: boolean): number[] {
+  /** The oldest comes first. The one after it holds its descriptors. */
+  #pagers(): number[] {
     return movers(this.#laboratory.cluster, "n1", this.#client.container.id)
-      .filter(({ command }) => (arePagers ? command.includes(PAGER_PROGRAM) : command.includes("swrk")))
-      .map(({ pid }) => pid);
+      .flatMap(({ command, pid }) => (command.includes(PAGER_PROGRAM) ? pid : []))
+      .toSorted((a, b) => a - b);
   }
 
   async #inflict(fault: SleepFault): Promise<void> {
@@ -107,11 +107,15 @@ class Scene {
         await reboot(cluster, this.#client.container);
         return laboratory.agentDied("n1");
       case "kill criu":
+        for (const { pid } of criuOf(laboratory, "n1", await cluster.dev.node("n1").agentPid()))
+          signal(pid, "SIGKILL");
+        return;
       case "kill pager": {
-        // The oldest comes first. The others are CRIU's forks, or hold the pager's descriptors.
-        const [pid] = this.#processes(fault === "kill pager").toSorted((a, b) => a - b);
-        if (pid === undefined) throw new Error(`there is nothing to ${fault}`);
-        return signal(pid, "SIGKILL");
+        const [pid] = this.#pagers();
+        if (pid === undefined) throw new Error("there is no pager");
+        signal(pid, "SIGKILL");
+        await until("the pager to be dead", () => !this.#pagers().includes(pid));
+        return;
       }
       case "kill scheduler":
         await cluster.dev.killApi();
@@ -168,16 +172,14 @@ class Scene {
 
   async expectRestart(why: RegExp): Promise<Outcome> {
     const { cluster } = this.#laboratory;
-    const { id } = this.#client.container;
     void this.#request();
     await until("it to be started from its files", async () => {
       const { restarts, state } = await cluster.container(NAME);
       return state === "running" && restarts === 1;
     });
-    const events = await cluster.json<unknown[]>("events");
-    const [words] = events
-      .map((event) => JSON.stringify(event))
-      .flatMap((text) => (text.includes(id) && why.exec(text)) || []);
+    const events = (await cluster.must("events")).split("\n");
+    const since = events.findLastIndex((line) => line.includes("container.asleep"));
+    const [words] = why.exec(events.slice(since).join("\n")) ?? [];
     if (words === undefined) throw new Error("no event says why it was restarted");
     return { outcome: "ended", words: words.replace(/\/\S+\//, "…/") };
   }
