@@ -285,7 +285,9 @@ chmod 755 /etc/service/tick/run; exec runsvdir /etc/service`,
   {
     name: "samba",
     start: "mkdir -p /run/samba; exec smbd --foreground --no-process-group </dev/null",
-    client: command('return run(f"smbclient -N -L //{HOST}").returncode == 0'),
+    client: command(
+      'done = run(f"smbclient -N -L //{HOST}"); assert done.returncode == 0, done.stdout + done.stderr',
+    ),
     memory: "256m",
   },
   {
