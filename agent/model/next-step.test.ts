@@ -360,7 +360,12 @@ describe("a sleeper that moves", () => {
   const stepOf = (
     status: RecordStatus,
     sleeper: Partial<SleeperObservation> = {},
-    { copy = true, hasFailed = false, switched = false, role = Role.SOURCE as Role } = {},
+    {
+      copy = true,
+      hasFailed = false,
+      switched = false,
+      role = Role.SOURCE,
+    }: Partial<Record<"copy" | "hasFailed" | "switched", boolean> & { role: Role }> = {},
   ): Step["kind"] =>
     nextStep(
       order(role, {

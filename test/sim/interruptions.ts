@@ -2,7 +2,7 @@
 
 import type { SimCluster } from "./cluster.ts";
 import type { Operator } from "./operator.ts";
-import { silent } from "./requests.ts";
+import { silent } from "./silent.ts";
 
 /** About the longest time that a restore takes when nothing is broken. */
 const RESTORE_MS = 200;

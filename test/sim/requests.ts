@@ -20,6 +20,7 @@ import {
 } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { MIB, type SimCluster } from "./cluster.ts";
+import { silent } from "./silent.ts";
 import type { Random } from "./random.ts";
 
 const DIGEST = `sha256:${"a".repeat(64)}`;
@@ -72,13 +73,6 @@ export interface Drawing {
 export type Call = (scheduler: Scheduler) => Promise<Promised | undefined>;
 /** Draws a request. Undefined means that there is nothing to request. */
 export type Draw = (scheduler: Scheduler, from: Drawing) => Call | undefined;
-
-export const silent =
-  (call: (scheduler: Scheduler) => Promise<unknown>): Call =>
-  async (scheduler) => {
-    await call(scheduler);
-    return undefined;
-  };
 
 const label = (random: Random) => ({ key: "kind", value: random.pick(KINDS) });
 

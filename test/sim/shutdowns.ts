@@ -9,7 +9,7 @@ import type { State } from "../../proto/gen/godwit/v1/log.ts";
 import type { SimCluster } from "./cluster.ts";
 import type { Machine } from "./machine.ts";
 import type { Operator } from "./operator.ts";
-import { silent } from "./requests.ts";
+import { silent } from "./silent.ts";
 
 const LOOK_MS = 250;
 /** systemd gives up on an agent that does not answer after this time. */

@@ -3,7 +3,7 @@
 import type { SimCluster } from "./cluster.ts";
 import { keyOf } from "./machine.ts";
 import type { Operator } from "./operator.ts";
-import { silent } from "./requests.ts";
+import { silent } from "./silent.ts";
 
 const LOOK_MS = 2_000;
 

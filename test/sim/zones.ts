@@ -2,7 +2,7 @@
 
 import type { SimCluster } from "./cluster.ts";
 import type { Operator } from "./operator.ts";
-import { silent } from "./requests.ts";
+import { silent } from "./silent.ts";
 
 /** In a tenth of the seeds, operators assign the hosts to trust zones, and change the assignment again. */
 export const scheduleZones = (cluster: SimCluster, operator: Operator, untilMs: number): void => {

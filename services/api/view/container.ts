@@ -2,12 +2,7 @@
 
 import { SILENT_STORAGE } from "../../../proto/contract/blockers.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import {
-  AllocationState,
-  DesiredState,
-  NodeState,
-  type Container,
-} from "../../../proto/gen/godwit/v1/log.ts";
+import { AllocationState, DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { ContainerSpec, FailoverPolicy, HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import {
@@ -107,7 +102,7 @@ const waitingMessage = ({ nominatedNode, placementFailure }: StateContainer): st
 function effectiveFailover(container: StateContainer): FailoverPolicy {
   const failover = container.spec?.failover ?? FailoverPolicy.UNSPECIFIED;
   if (failover === FailoverPolicy.NEVER) return failover;
-  return beginsAnew(container as Container) ? FailoverPolicy.AUTO : FailoverPolicy.UNSPECIFIED;
+  return beginsAnew(container) ? FailoverPolicy.AUTO : FailoverPolicy.UNSPECIFIED;
 }
 
 /** Returns a copy, because the state is changed in place. */

@@ -10,7 +10,7 @@ import type { SimCluster } from "../cluster.ts";
 import type { Machine } from "../machine.ts";
 import type { Operator } from "../operator.ts";
 import type { Random } from "../random.ts";
-import { silent } from "../requests.ts";
+import { silent } from "../silent.ts";
 import { isOff, whatNeeds } from "./rules.ts";
 
 /** The simulated schedulers count as running on this host. */

@@ -11,7 +11,8 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
   const { host, runtime, record, order, progress, signal } = inputs;
   const running = record.status.kind === "running" ? record.status : undefined;
   const saved = order.asleep === true && record.status.kind === "asleep" ? record.status.sleep : undefined;
-  if (order.asleep === true && saved === undefined) throw new GodwitError("cancelled", "the container has woken");
+  if (order.asleep === true && saved === undefined)
+    throw new GodwitError("cancelled", "the container has woken");
   if (running === undefined && saved === undefined && order.stoppedWith === undefined)
     throw new GodwitError("refused", `the container is ${record.status.kind}, not running`);
   const { hub, random } = context();

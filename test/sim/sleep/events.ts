@@ -4,7 +4,8 @@ import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { SimCluster } from "../cluster.ts";
 import type { Machine } from "../machine.ts";
-import { type Draw, silent } from "../requests.ts";
+import type { Draw } from "../requests.ts";
+import { silent } from "../silent.ts";
 
 const requestOf =
   (wake: boolean): Draw =>

@@ -16,7 +16,8 @@ import { KeptService } from "../../../services/api/service/kept.ts";
 import { VolumeService } from "../../../services/api/service/volumes.ts";
 import { context, dataReferee } from "../context.ts";
 import type { Random } from "../random.ts";
-import { type Call, type Draw, type Drawing, DRAWS, silent } from "../requests.ts";
+import { type Call, type Draw, type Drawing, DRAWS } from "../requests.ts";
+import { silent } from "../silent.ts";
 
 const MIB = 2 ** 20;
 /** There are few names, so that things are often created again under an old one. */
