@@ -132,6 +132,7 @@ const NAMES_THE_ROOT = new Set([
   "agent/migration/preflight/inspect.ts", // stat
   "agent/criu/watches.ts", // folderInside
   "agent/volumes/other-names.ts", // mountedInside
+  "agent/sleep/remap-links.ts", // mountedInside
 ]);
 
 test("a container's root path is used only by the source files listed here", () => {

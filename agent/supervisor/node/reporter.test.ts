@@ -16,7 +16,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
   ({
     config: { node: "n1", dataDir: "/" },
     blackouts: new Blackouts(),
-    cgroups: { v2Root: undefined },
+    cgroups: { v2Root: undefined, container: () => ({ residentBytes: () => 0 }) },
     connection: {
       request: async (subject: string) => {
         if (subject !== reportSubject("n1")) throw new Error("no responders");
@@ -25,7 +25,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     },
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
-    volumes: { report: () => ({}) },
+    volumes: { report: () => ({}), kept: { count: 0 } },
     network: { fault: "", report: () => ({}), expectDirectory: () => undefined },
     fence: {
       armedMs: undefined,
