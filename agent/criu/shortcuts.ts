@@ -28,6 +28,7 @@ export const SHORTCUTS = [
   ...TRACKING_SHORTCUTS,
   ...CROWD_KINDS,
   "inherited",
+  "one-core",
 ] as const;
 export type Shortcut = (typeof SHORTCUTS)[number];
 

@@ -79,4 +79,25 @@ describe("a process tree", () => {
     expect(await cluster.sh("user", "id -un; readlink /proc/1/cwd")).toBe("redis\n/tmp\n");
     await cluster.must("rm", "-f", "users", "user");
   });
+
+  test("has its CPUs again after a dump that ran on one of them, here and on the target", async () => {
+    const script =
+      "for n in 1 2 3 4 5 6; do sleep 1000 & done; taskset 1 sleep 1000 & taskset 2 sleep 1000 & wait";
+    await cluster.must("run", "--node", "n1", "bound", "redis", "--", "sh", "-c", script);
+    const cpus = (): Promise<string> =>
+      cluster.sh(
+        "bound",
+        "for pid in 1 $(pidof sleep); do grep Cpus_allowed_list /proc/$pid/status; done | sort",
+      );
+    await until("its processes", async () => {
+      const lines = (await cpus()).trim().split("\n");
+      return lines.length === 9 && new Set(lines).size === 3;
+    });
+    const before = await cpus();
+    await cluster.must("checkpoint", "create", "bound");
+    expect(await cpus()).toBe(before);
+    await cluster.must("move", "bound", "n2");
+    expect(await cpus()).toBe(before);
+    await cluster.must("rm", "-f", "bound");
+  });
 });

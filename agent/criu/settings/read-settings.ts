@@ -14,7 +14,7 @@ const MAX_THREADS = 20_000;
 const DEFAULT_SLACK_NS = 50_000;
 
 /**
- * Saves the settings of frozen processes, while CRIU dumps them.
+ * Saves the settings of frozen processes while CRIU dumps them, and returns them.
  *
  * @param pids Processes that have not ended, as the host numbers them.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
@@ -27,10 +27,11 @@ export async function keepSettings(
   exitCodes: ReadonlyMap<string, number>,
   cpuset: string | undefined,
   makers: ReadonlyMap<number, number> = new Map(),
-): Promise<void> {
+): Promise<readonly ProcessSettings[]> {
   const ended = Array.from(exitCodes, ([pid, exitCode]) => ({ pid: Number(pid), exitCode, threads: [] }));
   const settings = [...(await readSettings(pids, cpuset, makers)), ...ended];
   if (settings.length > 0) writeFileSync(settingsFile(imagesDir), JSON.stringify(settings), { mode: 0o600 });
+  return settings;
 }
 
 async function readSettings(

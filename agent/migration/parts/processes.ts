@@ -16,6 +16,7 @@ import type { Copy } from "../source/copy-job.ts";
 import { providedIn } from "../source/dump-options.ts";
 import { endExecSessions } from "../source/exec-sessions.ts";
 import type { Freeze } from "../source/freeze.ts";
+import { ONE_CORE_FROM_PROCESSES, shareOneCore } from "../source/one-core.ts";
 import type { Described, Part, Subject } from "./part.ts";
 
 export class Processes implements Part {
@@ -63,9 +64,17 @@ export class Processes implements Part {
     const makers = new Map(crowd?.tasks.map(({ maker, tid }) => [tid, maker]));
     const [rememberedFiles] = await Promise.all([
       seized.then(() => this.#findRemembered()),
-      begun.then(() =>
-        keepSettings(runtime.paths.images, pids, atRest.exitCodes, spec.limits?.cpuset, makers),
-      ),
+      begun.then(async () => {
+        const settings = await keepSettings(
+          runtime.paths.images,
+          pids,
+          atRest.exitCodes,
+          spec.limits?.cpuset,
+          makers,
+        );
+        // A crowd works on all cores.
+        if (crowd === undefined && pids.length >= ONE_CORE_FROM_PROCESSES) shareOneCore(this.#copy, settings);
+      }),
     ]);
     if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     await dumped;

@@ -41,6 +41,7 @@ export async function thawAfterDump(runtime: ContainerRuntime, record: Container
 function resume(runtime: ContainerRuntime, record: ContainerRecord, plug: NetworkPlug): void {
   plug.plugIn();
   runtime.cgroup.limitCpu(record.spec.limits?.cpuMillis ?? 0);
+  if (runtime.cgroup.canPin) runtime.cgroup.pinTo(record.spec.limits?.cpuset);
   if (record.paused !== true) runtime.cgroup.thaw();
 }
 

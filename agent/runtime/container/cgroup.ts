@@ -479,6 +479,11 @@ export class ContainerCgroup {
     this.#set(weightSetting(weight, this.#v2));
   }
 
+  get canPin(): boolean {
+    const folder = this.#folders.get(this.#v2 ? "" : "cpuset");
+    return folder !== undefined && exists(`${folder}/cpuset.cpus`);
+  }
+
   /** Without a list, the container may run on all CPUs. */
   pinTo(cpus: string | undefined): void {
     const all = this.#v2 ? "\n" : read(`${this.#folder("cpuset")}/../cpuset.cpus`);

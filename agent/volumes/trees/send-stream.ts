@@ -6,8 +6,8 @@
  */
 
 import { closeSync, lstatSync, openSync } from "node:fs";
-import { release } from "node:os";
 
+import { isLinuxFrom } from "../../../shared/linux/kernel-release.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { type Output, outputOf, type OutputRun } from "../../../shared/programs/piped-command.ts";
 import { nextData } from "../../native/files.ts";
@@ -35,8 +35,7 @@ const ZEROS = Buffer.alloc(2 ** 16);
 /** A longer gap is sent in parts, because the receiver times out on an idle stream. */
 const LONGEST_GAP_BYTES = 2 ** 30;
 
-const [MAJOR = 0, MINOR = 0] = release().split(".").map(Number);
-export const SENDS_HOLES = MAJOR > 6 || (MAJOR === 6 && MINOR >= 17);
+export const SENDS_HOLES = isLinuxFrom(6, 17);
 
 /**
  * @param parent without it, a full stream is sent, which has no zeros for holes
