@@ -198,6 +198,15 @@ static int lacks_guards(int pagemap)
 	return is_file_of_proc(pagemap, name);
 }
 
+/* Most mappings are the code and constants of libraries, and the kernel would look at each of their pages in vain. */
+static int has_no_own_pages(const struct scan *scan)
+{
+	static __typeof__(is_unwritten_file) *is_unwritten;
+	if (is_unwritten == NULL)
+		is_unwritten = dlsym(RTLD_DEFAULT, "is_unwritten_file");
+	return is_unwritten != NULL && is_unwritten(scan->start, scan->end);
+}
+
 int ioctl(int descriptor, unsigned long request, ...)
 {
 	va_list arguments;
@@ -219,7 +228,7 @@ int ioctl(int descriptor, unsigned long request, ...)
 		return NEXT(ioctl)(descriptor, request, argument);
 	/* The kernel would allocate a buffer as large as CRIU's result vector. */
 	scan->max_pages = scan->vec_len = 1;
-	int result = NEXT(ioctl)(descriptor, request, argument);
+	int result = has_no_own_pages(scan) ? 0 : NEXT(ioctl)(descriptor, request, argument);
 	if (result >= 0)
 		scan->walk_end = scan->end;
 	return result;

@@ -16,7 +16,6 @@
 
 /* CRIU needs room for the descriptors of the container, too. */
 #define MAX_FILES 256
-#define MAY_SHARE 0x80
 
 /* Keyed by the kernel's dentry and mount addresses. An open descriptor pins those, so they are not reused. */
 static struct opened {

@@ -5,8 +5,12 @@
 /* An overlayfs file has two paths: in its layer, and as it was opened. For other files the outer_ fields are garbage. */
 #define MAPPING_WORDS(WORD)                                                                                                \
 	WORD(start, "vm_start") WORD(end, "vm_end") WORD(flags, "vm_flags") WORD(file, "vm_file") WORD(mode, "vm_file.f_mode") \
+	WORD(own_pages, "anon_vma")                                                                                            \
 	WORD(mount, "vm_file.f_path") WORD(entry, "vm_file.f_path@8")                                                          \
 	WORD(outer_mount, "vm_file:backing_file.user_path|") WORD(outer_entry, "vm_file:backing_file.user_path@8|")
+
+/* This is a flag of shared mappings. */
+#define MAY_SHARE 0x80
 
 struct mapping {
 	MAPPING_WORDS(WORD_FIELD)

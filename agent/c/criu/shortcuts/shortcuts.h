@@ -11,6 +11,8 @@
 
 /* Returns the pid whose smaps CRIU read last if it surely has no guard pages, else 0. Also used by ../tracking.c. */
 pid_t process_without_guards(void);
+/* Tells whether this is a private mapping of a file in that process, and surely has no pages of its own. Ask in rising order. */
+int is_unwritten_file(uint64_t start, uint64_t end);
 
 #pragma GCC visibility push(hidden)
 

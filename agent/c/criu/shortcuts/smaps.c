@@ -42,7 +42,7 @@ enum { FOR_READING = 1, FOR_WRITING = 2 };
 static struct listing listing = { .program = -1 };
 /* The mappings of the process listed last, how far CRIU has got through them, and its descriptor of map_files. */
 static struct mapping *mappings;
-static size_t mapping_count, asked;
+static size_t mapping_count, asked, scanned;
 static int map_files = -1;
 /* Most of the low 32 flags have been stable for years. Any other is trusted only if the self-test has seen it. */
 static uint64_t trusted = UINT32_MAX & ~MAY_HAVE_GUARDS;
@@ -114,7 +114,7 @@ static int open_lines(int folder, pid_t pid, uint64_t *met)
 int open_short_smaps(int folder)
 {
 	uint64_t met = 0;
-	mapping_count = asked = 0;
+	mapping_count = asked = scanned = 0;
 	map_files = -1;
 	if (listing.program < 0 && is_on(SHORT_SMAPS))
 		does_not_apply(SHORT_SMAPS, "this kernel cannot list mappings with BPF, or numbers their flags otherwise");
@@ -167,6 +167,16 @@ int fstatat64(int folder, const char *name, struct stat64 *found, int flags)
 	if (mapping->file == 0)
 		errno = ENOENT;
 	return mapping->file == 0 ? -1 : 0;
+}
+
+/* The kernel gives a mapping its anon_vma when the process first writes to it. */
+int is_unwritten_file(uint64_t start, uint64_t end)
+{
+	while (scanned < mapping_count && mappings[scanned].start < start)
+		scanned += 1;
+	const struct mapping *found = scanned < mapping_count ? &mappings[scanned] : NULL;
+	return found != NULL && found->start == start && found->end == end && found->file != 0 && found->own_pages == 0 &&
+	       (found->flags & MAY_SHARE) == 0;
 }
 
 pid_t process_without_guards(void)
