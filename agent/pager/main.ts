@@ -147,7 +147,7 @@ class Pager {
       if (ready.has(this.#listener)) this.#criu = acceptFrom(this.#listener);
       else if (this.#criu !== undefined && ready.has(this.#criu)) this.#hear(this.#criu);
       for (const space of [...this.#spaces])
-        if (ready.has(space.descriptor.number)) this.#spaces.push(...space.look());
+        if (!space.hasEnded && ready.has(space.descriptor.number)) this.#spaces.push(...space.look());
       for (const space of this.#spaces) if (space.isAwaited) this.#answer(space);
       if (this.#isRestored) timeoutMs = this.#goOn();
       else timeoutMs = this.#fillNow === "asked" ? this.#fillFirst() : this.#anticipate();
@@ -164,7 +164,7 @@ class Pager {
     const { bytes } = receiveWithDescriptor(connection, word);
     if (bytes === 0) throw new Error("CRIU ended before the restore was complete");
     const pid = word.readInt32LE();
-    if (pid === RESTORE_FINISHED) this.#isRestored = true;
+    if (pid === RESTORE_FINISHED) this.#finishRestore();
     if (pid === RESTORE_FINISHED || pid <= 0) return; // or a process that has ended and has no memory
     const { descriptor } = receiveWithDescriptor(connection, Buffer.alloc(1));
     if (descriptor === undefined) throw new Error(`CRIU sent no descriptor for process ${pid}`);
@@ -176,6 +176,12 @@ class Pager {
     this.#dumps.push(dump);
     this.#dumpPages += dump.pages;
     this.#spaces.push(AddressSpace.restored(descriptor, dump, this.#files, likely));
+  }
+
+  /** A process that lacks nothing would otherwise wait for the pager whenever it touches new memory. */
+  #finishRestore(): void {
+    this.#isRestored = true;
+    for (const space of this.#spaces) if (space.isDone) space[Symbol.dispose]();
   }
 
   #answer(space: AddressSpace): void {

@@ -5,7 +5,7 @@
 
 import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 
-import { type Pages, union, without } from "../../memory/page-runs.ts";
+import { between, endOf, type Pages, union, without } from "../../memory/page-runs.ts";
 import { encodePagemap, markLazy, PageFlag } from "../../criu/dump-files/pagemap-image.ts";
 import { hasLastIndex, IndexReader, readLastIndex } from "../../pager/index-files.ts";
 import { pagesFileOf, type RoundIndex } from "../../pager/page-index.ts";
@@ -41,7 +41,7 @@ export function writeList(
 
 /**
  * Writes the pagemaps of an address space for the earlier rounds, so that CRIU itself finds the pages that
- * each of them has brought. Each pagemap lists all pages that existed by then.
+ * each of them has brought. Each pagemap covers all pages that existed by then.
  *
  * @param rounds rounds that brought pages of this address space, the first one first
  * @param last number of the last of the earlier rounds
@@ -64,13 +64,32 @@ export function writeParentLists(
     pagesId = round?.pagesId ?? pagesId;
     // In this round the address space did not exist yet.
     if (pagesId === undefined) continue;
+    const isFirst = known.length === 0;
     known = union(known, round?.runs ?? []);
     if (number <= written) continue;
     // A round that brought nothing needs an empty file.
     const content = round ?? { folder: place, pagesId, runs: [] };
     if (round === undefined) writeFileSync(`${folder}/${pagesFileOf(content)}`, "", { mode: 0o600 });
-    writeList(`${folder}/${place}`, space, content, known);
+    writeList(`${folder}/${place}`, space, content, isFirst ? known : bridged(known));
   }
+}
+
+/** Older releases of CRIU count the pages of an entry in 32 bits. */
+const MAX_BRIDGED_PAGES = 2 ** 24;
+
+/**
+ * Joins runs across the gaps between them. CRIU asks an earlier round only for pages that exist, and decodes each of its
+ * entries for each process.
+ */
+function bridged(runs: readonly Pages[]): Pages[] {
+  const longer: Pages[] = [];
+  for (const run of runs) {
+    const last = longer.at(-1);
+    const both = last && between(last.address, endOf(run));
+    if (both !== undefined && both.pages <= MAX_BRIDGED_PAGES) longer[longer.length - 1] = both;
+    else longer.push(run);
+  }
+  return longer;
 }
 
 /** Links each round's folder, and the dump's own folder, to its parent. Idempotent. */

@@ -59,6 +59,13 @@ export function writeSplitList(
   writeFileSync(`${folder}/${pagemapFileOf(space) ?? ""}`, encodePagemap(pagesId, runs), { mode: 0o600 });
 }
 
+export interface FollowingPages {
+  readonly pagesId: number;
+  /** These have arrived. */
+  readonly content: readonly Pages[];
+  readonly following: readonly Pages[];
+}
+
 /**
  * Writes the pagemap of a process whose pages are received later, in a post-copy. Makes room for these pages
  * in a file, and returns the place of each.
@@ -69,15 +76,7 @@ export async function writeFollowingList(
   folder: string,
   space: string,
   ranges: readonly AddressRange[],
-  {
-    pagesId,
-    content,
-    following,
-  }: {
-    readonly pagesId: number;
-    readonly content: readonly Pages[];
-    readonly following: readonly Pages[];
-  },
+  { pagesId, content, following }: FollowingPages,
 ): Promise<LastIndex> {
   if (!rises(following)) throw new GodwitError("corrupt", "pages are listed out of order");
   const { lazy, rest } = splitLazy(following, ranges);

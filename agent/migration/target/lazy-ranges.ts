@@ -14,27 +14,36 @@ import { processOf, spaceOfProcess } from "../../model/address-space.ts";
 export const lazyRangesIn = (folder: string, space: string): AddressRange[] =>
   lazyRanges(readFileSync(`${folder}/mm-${space.slice(2)}.img`));
 
+/** CRIU copies this much memory in the time that the pager spends on one more process and its first page faults. */
+const SMALL_PROCESS_BYTES = 3 * 1024 * 1024;
+
+/** Tells whether this is a process for which the pager is not worth it. A whole server has dozens of them. */
+export const isSmallProcess = (space: string, there: readonly Pages[]): boolean =>
+  processOf(space) !== undefined && pagesOf(there) * PAGE_BYTES <= SMALL_PROCESS_BYTES;
+
 /**
  * Returns the mappings by address space, or undefined if CRIU is to restore all memory itself.
- * @param models these processes are forked, and must have all their pages by then
+ * @param whole these processes get all their pages from CRIU
  */
 export function chooseLazyRanges(
   folder: string,
   spaces: ReadonlyMap<string, { readonly there: readonly Pages[] }>,
   later: FilledLater,
-  models: ReadonlySet<number>,
+  whole: ReadonlySet<number>,
 ): Map<string, AddressRange[]> | undefined {
   if (later === "nothing") return undefined;
-  const all = new Map<number, AddressRange[]>();
-  for (const space of spaces.keys()) {
-    const pid = processOf(space);
-    if (pid !== undefined) all.set(pid, lazyRangesIn(folder, space));
-  }
-  const byPid =
-    later === "everything" ? all : unsharedRanges(all, parentsIn(readFileSync(`${folder}/pstree.img`)));
-  const chosen = new Map(
-    byPid.entries().map(([pid, ranges]) => [spaceOfProcess(pid), models.has(pid) ? [] : ranges]),
+  const pids = [...spaces.keys()].flatMap((space) => processOf(space) ?? []);
+  const parents = later === "everything" ? undefined : parentsIn(readFileSync(`${folder}/pstree.img`));
+  // Decoding mappings takes time, so this reads only those of the pager's processes and of their next of kin.
+  const paged = new Set(pids).difference(whole);
+  const kin = new Set(paged.values().map((pid) => parents?.get(pid)));
+  const all = new Map(
+    pids
+      .filter((pid) => paged.has(pid) || kin.has(pid) || paged.has(parents?.get(pid) ?? 0))
+      .map((pid) => [pid, lazyRangesIn(folder, spaceOfProcess(pid))]),
   );
+  const byPid = parents === undefined ? all : unsharedRanges(all, parents);
+  const chosen = new Map(pids.map((pid) => [spaceOfProcess(pid), (paged.has(pid) && byPid.get(pid)) || []]));
   if (later === "everything") return chosen;
   let pages = 0;
   for (const [space, ranges] of chosen) {

@@ -49,6 +49,11 @@ function fillOf(content: Buffer, offset: number): number {
   return content.subarray(offset, offset + PAGE_BYTES).equals(filledWith(number)) ? number : -1;
 }
 
+/** An earlier round may list pages that never existed, as long as nobody asks for them. */
+const NOWHERE = -2;
+/** This many further pages make a process large enough for the pager. */
+const BALLAST = Array.from({ length: 770 }, (_, at) => PAGES + at);
+
 /** Finds the pages of an address space like CRIU's page reader does. Returns the number in each page. */
 function pagesIn(folder: string, list: string): Map<number, number> {
   const image = readFileSync(join(folder, list));
@@ -66,9 +71,7 @@ function pagesIn(folder: string, list: string): Map<number, number> {
       const page = Number(vaddr) / PAGE_BYTES + index;
       if (((flags ?? 0) & PageFlag.parent) !== 0) {
         parent ??= pagesIn(join(folder, "parent"), list);
-        const found = parent.get(page);
-        if (found === undefined) throw new Error(`page ${page} is not in the parent`);
-        pages.set(page, found);
+        pages.set(page, parent.get(page) ?? NOWHERE);
         continue;
       }
       pages.set(page, fillOf(content, offset));
@@ -109,7 +112,8 @@ test("CRIU and the pager find the latest content of every page, and no page that
       round,
       fc.uniqueArray(fc.nat(PAGES - 1)),
       fc.boolean(),
-      async (rounds, last, gone, isLazy) => {
+      fc.constantFrom([], [], BALLAST),
+      async (rounds, last, gone, isLazy, ballast) => {
         const folder = mkdtempSync(join(tmpdir(), "page-store-"));
         try {
           using store = new PageStore(folder);
@@ -124,6 +128,7 @@ test("CRIU and the pager find the latest content of every page, and no page that
               }
             }
           };
+          await take({ sorted: true, spaces: { [SPACES[0] ?? ""]: ballast }, name: "" });
           for (const one of rounds) {
             await take(one);
             await store.endRound(one.name);

@@ -17,8 +17,8 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import { linkParents, roundFolderOf, writeList, writeParentLists } from "./criu-lists.ts";
 import { FILL_LATER_FROM_BYTES, type FilledLater } from "../../model/move-costs.ts";
-import { chooseLazyRanges, lazyRangesIn } from "./lazy-ranges.ts";
-import { writeFollowingList, writeLazyList } from "./lazy-image.ts";
+import { chooseLazyRanges, isSmallProcess, lazyRangesIn } from "./lazy-ranges.ts";
+import { type FollowingPages, writeFollowingList, writeLazyList } from "./lazy-image.ts";
 import {
   decodePageRun,
   LAST_ROUND,
@@ -46,6 +46,13 @@ interface Space {
   /** The previous address space in this round. `inherited` indexes its pages. */
   readonly before: Space | undefined;
   inherited?: PageIndex;
+}
+
+/** An address space whose content has arrived. */
+interface WholeSpace {
+  readonly index: LastIndex;
+  readonly there: readonly Pages[];
+  readonly isSmall: boolean;
 }
 
 /**
@@ -78,6 +85,11 @@ export class PageStore implements Disposable {
   #written = 0;
   /** By address space, the number of rounds whose pagemaps were written for CRIU. */
   readonly #listed = new Map<string, number>();
+  /** Whether CRIU has to look into earlier rounds. */
+  #needsParents = false;
+  /** After the last round, each of its address spaces is in one of these two. */
+  readonly #whole = new Map<string, WholeSpace>();
+  readonly #following = new Map<string, FollowingPages>();
   readonly #superseded: Superseded;
   /** Bytes of page content received in all rounds. */
   contentBytes = 0;
@@ -189,7 +201,7 @@ export class PageStore implements Disposable {
     const folder = this.#roundFolder();
     for (const { descriptor } of this.#spaces.values()) closeSync(descriptor);
     this.#isComplete = isLast;
-    if (isLast) return;
+    if (isLast) return await this.#endSpaces(folder);
     const ended = new Map<string, RoundIndex>();
     for (const [space, { pagesId, runs: came }] of this.#spaces) {
       // Pages may be out of order in a checkpoint that builds upon another one: the last round of the earlier
@@ -221,6 +233,25 @@ export class PageStore implements Disposable {
         this.#listRounds(space);
   }
 
+  /** Does what needs no other file of the dump, while the source still corrects those. */
+  async #endSpaces(folder: string): Promise<void> {
+    for (const [space, { pagesId, runs: came, gone, following }] of this.#spaces) {
+      const file = `${folder}/pages-${pagesId}.img`;
+      const runs = rises(came) ? joined(came) : await sortContent(file, came);
+      renameSync(file, `${this.#folder}/pages-${pagesId}.img`);
+      if (following.length > 0) {
+        this.#following.set(space, { pagesId, content: runs, following });
+        continue;
+      }
+      const index = { folder: ".", pagesId, runs, gone: joined(gone.filter((run) => run.pages > 0)) };
+      const there = this.#image.end(space, index);
+      const isSmall = isSmallProcess(space, there);
+      this.#whole.set(space, { index, there, isSmall });
+      if (isSmall) this.#writeList(space, index, there, undefined);
+    }
+    rmSync(folder, { recursive: true });
+  }
+
   #listRounds(space: string): void {
     const rounds = this.#image.spaces.get(space)?.rounds ?? [];
     writeParentLists(this.#folder, space, rounds, this.#round - 1, this.#listed.get(space));
@@ -240,7 +271,7 @@ export class PageStore implements Disposable {
   }
 
   /**
-   * Moves the last round into the dump's own folder. Needs the other files of the dump.
+   * Writes the pagemaps that are still missing. Needs the other files of the dump.
    *
    * @param later the mappings that are left to the pager
    * @returns the number of pages that the dump has, and whether the pager is needed
@@ -250,50 +281,43 @@ export class PageStore implements Disposable {
     siblings: readonly SiblingPages[] = [],
   ): Promise<{ readonly pages: number; readonly lazy: boolean }> {
     if (!this.#isComplete) throw new GodwitError("corrupt", "the last round of memory did not arrive");
-    const folder = this.#roundFolder();
     const last = new Map<string, LastIndex>();
-    const whole = new Map<string, { readonly index: LastIndex; readonly there: readonly Pages[] }>();
     writePieces(this.#folder, siblings, (pid) => this.#image.spaces.get(spaceOfProcess(pid))?.index);
     let pages = pagesOfSiblings(siblings);
-    for (const [space, { pagesId, runs: came, gone, following }] of this.#spaces) {
-      const file = `${folder}/pages-${pagesId}.img`;
-      const runs = rises(came) ? joined(came) : await sortContent(file, came);
-      renameSync(file, `${this.#folder}/pages-${pagesId}.img`);
-      if (following.length > 0) {
-        const image = { pagesId, content: runs, following };
-        const ranges = lazyRangesIn(this.#folder, space);
-        last.set(space, await writeFollowingList(this.#folder, space, ranges, image));
-        pages += pagesOf(runs) + pagesOf(following);
-        continue;
-      }
-      const index = { folder: ".", pagesId, runs, gone: joined(gone.filter((run) => run.pages > 0)) };
-      const there = this.#image.end(space, index);
-      whole.set(space, { index, there });
-      pages += pagesOf(there);
+    for (const [space, image] of this.#following) {
+      last.set(
+        space,
+        await writeFollowingList(this.#folder, space, lazyRangesIn(this.#folder, space), image),
+      );
+      pages += pagesOf(image.content) + pagesOf(image.following);
     }
-    const lazy = chooseLazyRanges(this.#folder, whole, later, new Set(siblings.map(({ model }) => model)));
-    let hasParent = false;
-    for (const [space, { index, there }] of whole) {
+    const small = [...this.#whole].flatMap(([space, { isSmall }]) =>
+      isSmall ? (processOf(space) ?? []) : [],
+    );
+    // Models are forked, and must have all their pages by then.
+    const filledFirst = new Set([...small, ...siblings.map(({ model }) => model)]);
+    const lazy = chooseLazyRanges(this.#folder, this.#whole, later, filledFirst);
+    for (const [space, { index, isSmall, there }] of this.#whole) {
       const ranges = lazy?.get(space);
       last.set(space, { ...index, ...(ranges && { lazy: ranges }) });
-      hasParent = this.#writeList(space, index, there, ranges) || hasParent;
+      if (!isSmall) this.#writeList(space, index, there, ranges);
+      pages += pagesOf(there);
     }
     if (lazy !== undefined) {
       this.writeIndexes();
       writeLastIndex(this.#folder, last);
     }
-    rmSync(folder, { recursive: true });
-    if (hasParent) linkParents(this.#folder, this.#round - 1);
+    if (this.#needsParents) linkParents(this.#folder, this.#round - 1);
     return { pages, lazy: lazy !== undefined };
   }
 
-  /** Writes the pagemap of an address space. Returns whether CRIU has to look into earlier rounds. */
+  /** Writes the pagemap of an address space. */
   #writeList(
     space: string,
     last: RoundIndex,
     there: readonly Pages[],
     ranges: readonly AddressRange[] | undefined,
-  ): boolean {
+  ): void {
     const known = this.#image.spaces.get(space);
     // If a process's earlier rounds have pagemaps already, writing one more is faster than copying its pages.
     const split = ranges === undefined || this.#listed.has(space) ? undefined : splitLazy(there, ranges);
@@ -302,12 +326,12 @@ export class PageStore implements Disposable {
       const pagesId = this.#nextPagesId;
       this.#nextPagesId += 1;
       writeLazyList(this.#folder, { space, pagesId }, split, known?.index ?? new PageIndex());
-      return false;
+      return;
     }
     writeList(this.#folder, space, last, there, ranges);
-    const rounds = known?.rounds ?? [];
-    if (rounds.length > 0) this.#listRounds(space);
-    return rounds.length > 0;
+    if (known === undefined || known.rounds.length === 0) return;
+    this.#listRounds(space);
+    this.#needsParents = true;
   }
 
   /** Whether the content of some pages is received later. */
