@@ -44,13 +44,16 @@ export interface FrozenProcess {
   mappings: readonly FoundMapping[];
 }
 
+/** Each turn on the stream ends with a message, so processes are completed in groups. */
+const PROCESSES_AT_ONCE = 3;
+
 export class LastRound {
   readonly siblingPages: SiblingPages[] = [];
   readonly #copier: PageCopier;
   readonly #tracker: WriteTracker;
   readonly #buffers = [new PageBuffer(), new PageBuffer()] as const;
   readonly #processes = new Map<string, FrozenProcess>();
-  /** The pages that CRIU has named, by address space and in CRIU's order. */
+  /** The pages that CRIU has named, by address space and in CRIU's order, until that space is completed. */
   readonly #named = new Map<string, Pages[]>();
 
   constructor(copier: PageCopier, tracker: WriteTracker) {
@@ -81,20 +84,42 @@ export class LastRound {
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
-    for (const pid of new Set(pids).difference(new Set(dump.crowd?.siblings.map((sibling) => sibling.pid)))) {
-      const memory = opened.use(ProcessMemory.open(pid));
-      if (memory !== undefined) this.#processes.set(spaceOf(memory), { memory, mappings: [] });
-    }
-    const [written, writer] = [new PageWriter(sender), new PageWriter(sender)];
+    // This is put off until CRIU has seized the processes, because until then CRIU waits for other work of the agent.
+    const unopened = new Set(pids).difference(new Set(dump.crowd?.siblings.map((sibling) => sibling.pid)));
+    const openProcesses = (): void => {
+      for (const pid of unopened) {
+        const memory = opened.use(ProcessMemory.open(pid));
+        if (memory !== undefined) this.#processes.set(spaceOf(memory), { memory, mappings: [] });
+      }
+      unopened.clear();
+    };
+    const [written, writer, late] = [new PageWriter(sender), new PageWriter(sender), new PageWriter(sender)];
     // CRIU continues meanwhile. It waits only if it has content to send, which belongs to the next round.
-    const writtenSent = seized.then(() => this.#sendWritten(written, dump));
+    const writtenSent = seized.then(openProcesses).then(() => this.#sendWritten(written, dump));
+    let pages = 0;
+    let completed = writtenSent;
+    const complete = (spaces: readonly string[], end?: Uint8Array): void => {
+      const named = spaces.map((space) => [space, this.#named.get(space) ?? []] as const);
+      for (const space of spaces) this.#named.delete(space);
+      completed = completed.then(() =>
+        inTurn(async () => {
+          for (const [space, runs] of named) pages += await this.#complete(space, runs, late, signal);
+          if (end !== undefined) await sender.write(end);
+        }),
+      );
+      completed.catch(() => undefined); // awaited below
+    };
     const heard = hearDump(dump, this.#buffers, {
       opened: (space) => {
+        openProcesses();
         this.#named.set(space, []);
         return hasParent && this.#processes.has(space);
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
       flush: async (buffer) => {
+        // CRIU has taken its code out of a process when it begins with the next one.
+        const done = [...this.#named.keys()].filter((space) => this.#processes.has(space)).slice(0, -1);
+        if (done.length >= PROCESSES_AT_ONCE) complete(done);
         if (!writer.hasAny) return;
         await writtenSent;
         await inTurn(() => writer.flush(buffer.bytes));
@@ -102,17 +127,14 @@ export class LastRound {
     });
     // Both use descriptors that are closed afterwards, so neither may be left running when the other fails.
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
-    await writtenSent;
+    await completed;
     await heard;
-    let pages = pagesOfSiblings(this.siblingPages);
-    await inTurn(async () => {
-      for (const [space, named] of this.#named) pages += await this.#complete(space, named, writer, signal);
-      await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
-    });
+    complete([...this.#named.keys()], encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
+    await completed;
     return {
-      pages,
-      changedPages: written.contentPages + writer.contentPages,
-      cachedPages: written.cachedPages + writer.cachedPages,
+      pages: pages + pagesOfSiblings(this.siblingPages),
+      changedPages: written.contentPages + writer.contentPages + late.contentPages,
+      cachedPages: written.cachedPages + writer.cachedPages + late.cachedPages,
       tookMs: performance.now() - startedAt,
     };
   }
