@@ -35,6 +35,8 @@ export interface DumpInputs {
   readonly onBegun: () => Promise<void>;
   /** Called when CRIU has stopped the container's network code and is about to read its sockets. */
   readonly onNetworkLock: () => Promise<void>;
+  /** Called right after that, at CRIU's last question before it works by itself. */
+  readonly onLastQuestion?: () => void;
   /**
    * Called when the dump is complete. CRIU waits, and what it added to the file system for the dump (names
    * for open files that have lost theirs) is still there. If the promise rejects, the dump fails.
@@ -70,11 +72,15 @@ export interface RestoreInputs {
   readonly closesConnections: boolean;
   /** Called when the container's first process exists; CRIU then continues with the rest. */
   readonly onInit: (initPid: number) => void;
+  /** Called when that process has its mounts, and before any process opens a file. CRIU waits. */
+  readonly onMounted: () => Promise<void>;
   /**
    * Called when everything is restored and nothing runs yet. CRIU waits; if the promise rejects, it destroys
    * what it restored.
    */
   readonly onRestored: () => Promise<void>;
+  /** Called when CRIU is about to give the tasks their credentials, for which it needs no further answer. */
+  readonly onFinishing: () => void;
   /**
    * Called when the tasks have their own credentials, and only have to be released. If the promise rejects, they are
    * killed. This needs the library of agent/c/crowd.
@@ -138,6 +144,7 @@ export async function dump(inputs: DumpInputs): Promise<void> {
     const response = await inputs.session.run(RequestType.DUMP, options, async (script) => {
       if (script === "pre-dump") await inputs.onBegun();
       if (script === "network-lock") await inputs.onNetworkLock();
+      if (script === "query-ext-files") inputs.onLastQuestion?.();
       if (script === "post-dump") await inputs.onDumped();
     });
     if (!response.success) {
@@ -180,7 +187,9 @@ export async function restore(inputs: RestoreInputs): Promise<void> {
     const log = `${inputs.imagesDir}/restore.log`;
     const notified: CriuNotification = async (script, pid) => {
       if (script === "setup-namespaces") inputs.onInit(pid);
+      if (script === "post-setup-namespaces") await inputs.onMounted();
       if (script === "post-restore") await inputs.onRestored();
+      if (script === "network-unlock") inputs.onFinishing();
       if (script === "may-resume") await inputs.onReady();
       if (script === "pre-resume") await inputs.onResuming();
     };

@@ -25,19 +25,25 @@ export class Paused<Moment extends string> implements AsyncDisposable {
   /** Lets CRIU continue, and resolves when it pauses at this moment, or at once if it is there. Rejects if it fails. */
   async until(moment: Moment): Promise<void> {
     if (this.#moment === moment) return;
-    this.goOn();
+    this.#goOn();
     if ((await Promise.race([this.#reached.promise, this.#ended])) !== moment)
       throw new GodwitError("internal", `CRIU never said that it had ${moment}`);
   }
 
+  /** Lets CRIU continue, and resolves when it has passed a point at which it does not pause. Rejects if it fails. */
+  async past(point: Promise<void>): Promise<void> {
+    this.#goOn();
+    await Promise.race([point, this.#reached.promise, this.#ended]);
+  }
+
   /** Lets CRIU go on to its end. */
   async end(): Promise<void> {
-    this.goOn();
+    this.#goOn();
     await this.#ended;
   }
 
   /** Lets CRIU go on if it waits. */
-  goOn(): void {
+  #goOn(): void {
     if (this.#answer === undefined) return;
     this.#reached = Promise.withResolvers();
     this.#answer.resolve();

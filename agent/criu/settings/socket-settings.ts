@@ -1,12 +1,10 @@
 /** Saves and restores socket options that CRIU leaves out, with the program agent/c/sockets/sockets.c. */
 
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { createInterface } from "node:readline";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
 import { DumpRefused } from "../dump-refused.ts";
 
 /** File that holds the options. It travels with the dump; agent/c/sockets/sockets.c describes its format. */
@@ -27,35 +25,60 @@ interface Processes {
   readonly pids: () => Iterable<number>;
 }
 
+const DEADLINE_MS = 60_000;
+
+/** One run of the program. It waits for lines of pids. */
+class Run implements AsyncDisposable {
+  readonly child: ChildProcessWithoutNullStreams;
+  readonly exited: Promise<unknown[]>;
+  #stderr = "";
+
+  constructor(program: string, verb: "save" | "restore", imagesDir: string) {
+    this.child = spawn(program, [verb, fileIn(imagesDir)], { stdio: "pipe", cwd: "/" });
+    this.exited = once(this.child, "close");
+    this.exited.catch(() => undefined); // `finish` awaits it
+    this.child.stdin.on("error", () => undefined); // the exit code reports failures
+    this.child.stdout.resume();
+    this.child.stderr.on("data", (text: Buffer) => (this.#stderr += String(text)));
+  }
+
+  get complaints(): string[] {
+    return this.#stderr.split("\n").filter((line) => line !== "");
+  }
+
+  /** Sends the last line, and returns the exit code. */
+  async finish({ initPid, pids }: Processes): Promise<unknown> {
+    this.child.stdin.end(inLine(pids(), initPid));
+    using _deadline = setTimeout(() => this.child.kill("SIGKILL"), DEADLINE_MS);
+    return (await this.exited)[0];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.child.kill("SIGKILL");
+    await this.exited.catch(() => undefined);
+  }
+}
+
 /**
  * Reads the socket options that a container's programs have set and CRIU leaves out. Most of the work is done
  * while the container still runs, because there may be thousands of sockets.
  */
 export class SocketSettings implements AsyncDisposable {
-  readonly #child: ChildProcess;
+  readonly #run: Run;
   readonly #processes: Processes;
   readonly #ready: Promise<unknown>;
-  readonly #exited: Promise<unknown[]>;
-  #complaint = "";
 
-  private constructor(child: ChildProcess, processes: Processes) {
-    this.#child = child;
+  private constructor(run: Run, processes: Processes) {
+    this.#run = run;
     this.#processes = processes;
-    this.#exited = once(child, "close");
-    this.#ready = Promise.race([
-      child.stdout === null ? undefined : once(createInterface(child.stdout), "line"),
-      this.#exited,
-    ]);
-    for (const promise of [this.#exited, this.#ready]) promise.catch(() => undefined); // `save` awaits them
-    child.stdin?.on("error", () => undefined); // the exit code reports failures
-    child.stderr?.on("data", (text: Buffer) => (this.#complaint = String(text).trim()));
-    child.stdin?.write(inLine(processes.pids(), processes.initPid));
+    this.#ready = Promise.race([once(run.child.stdout, "data"), run.exited]);
+    this.#ready.catch(() => undefined); // `ready` awaits it
+    run.child.stdin.write(inLine(processes.pids(), processes.initPid));
   }
 
   /** @param program The program that deploy/setup.sh has built. */
   static begin(program: string, imagesDir: string, processes: Processes): SocketSettings {
-    const child = spawn(program, ["save", fileIn(imagesDir)], { stdio: "pipe", cwd: "/" });
-    return new SocketSettings(child, processes);
+    return new SocketSettings(new Run(program, "save", imagesDir), processes);
   }
 
   /** Resolves when the part of the work is done that takes long and can be done before the freeze. */
@@ -65,30 +88,47 @@ export class SocketSettings implements AsyncDisposable {
 
   /** Finishes the work. The container must be frozen, and CRIU must not have touched its sockets yet. */
   async save(): Promise<void> {
-    this.#child.stdin?.end(inLine(this.#processes.pids(), this.#processes.initPid));
-    const [code] = await this.#exited;
+    const code = await this.#run.finish(this.#processes);
     if (code === 0) return;
-    if (code === REFUSED) throw new DumpRefused(this.#complaint);
-    throw new GodwitError("internal", `cannot read the options of its sockets: ${this.#complaint}`);
+    const complaint = this.#run.complaints.at(-1) ?? "";
+    if (code === REFUSED) throw new DumpRefused(complaint);
+    throw new GodwitError("internal", `cannot read the options of its sockets: ${complaint}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#child.kill("SIGKILL");
-    await this.#exited.catch(() => undefined);
+    await this.#run[Symbol.asyncDispose]();
   }
 }
 
-/**
- * Sets the options again in a container that is restored and has not run yet. Returns what this host refuses,
- * one line each, such as a congestion control that its kernel lacks.
- */
-export async function restoreSocketSettings(
-  program: string,
-  imagesDir: string,
-  { initPid, pids }: Processes,
-): Promise<string[]> {
-  if (!/^[ST] /m.test(savedSockets(imagesDir))) return [];
-  const file = fileIn(imagesDir);
-  const { stderr } = await mustRun(program, ["restore", file], { input: inLine(pids(), initPid) });
-  return stderr.split("\n").filter((line) => line !== "");
+/** Sets the options again in a container that is restored and has not run yet. */
+export class SocketSetter implements AsyncDisposable {
+  readonly #program: string;
+  readonly #imagesDir: string;
+  #run: Run | undefined;
+
+  constructor(program: string, imagesDir: string) {
+    this.#program = program;
+    this.#imagesDir = imagesDir;
+  }
+
+  /** Starts the program ahead of time, because that blocks the agent for some milliseconds. */
+  begin(): Run {
+    return (this.#run ??= new Run(this.#program, "restore", this.#imagesDir));
+  }
+
+  /** Returns what this host refuses, one line each, such as a congestion control that its kernel lacks. */
+  async set(processes: Processes): Promise<string[]> {
+    if (!/^[ST] /m.test(savedSockets(this.#imagesDir))) return [];
+    const run = this.begin();
+    if ((await run.finish(processes)) !== 0)
+      throw new GodwitError(
+        "internal",
+        `cannot set the options of its sockets: ${run.complaints.at(-1) ?? ""}`,
+      );
+    return run.complaints;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#run?.[Symbol.asyncDispose]();
+  }
 }

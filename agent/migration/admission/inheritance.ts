@@ -38,8 +38,13 @@ export function familiesToSeparate({ mm, pstree }: Pick<Image, "mm" | "pstree">)
   const families: number[][] = [];
   const ancestors = new Map<number | undefined, Ancestor>();
   const processes = pstree.get("") ?? [];
+  const programOf = (pid = 0): number | undefined => mm.get(String(pid))?.[0]?.program;
+  const heirs = processes.filter(
+    ({ parent, pid }) => mm.has(String(parent)) && programOf(parent) === programOf(pid),
+  );
+  const related = new Set(heirs.flatMap(({ parent, pid }) => [parent, pid]));
   // Parents come before their children.
-  for (const { parent: parentPid, pid = 0 } of processes.length > 1 ? processes : []) {
+  for (const { parent: parentPid, pid = 0 } of processes.filter((one) => related.has(one.pid))) {
     const { mappings = [], program } = mm.get(String(pid))?.[0] ?? {};
     const own = mappings.filter(isPrivate);
     let parent = ancestors.get(parentPid);

@@ -28,6 +28,8 @@ import { finishStream } from "./finish-stream.ts";
 import { type AtRest, freezeAtRest, unplug } from "./freeze-processes.ts";
 import { Freeze } from "./freeze.ts";
 
+const LAST_QUESTION_MS = 5;
+
 export class FrozenCopy implements AsyncDisposable {
   readonly #copy: Copy;
   readonly #parts: Parts;
@@ -56,6 +58,7 @@ export class FrozenCopy implements AsyncDisposable {
         tracked: waitingDump.hasParent,
         onBegun: () => pause("begun"),
         onNetworkLock: () => pause("seized"),
+        onLastQuestion: () => this.#freeze?.announce("seized"),
         onDumped: () => pause("dumped"),
       }),
     );
@@ -135,8 +138,10 @@ export class FrozenCopy implements AsyncDisposable {
   }
 
   async dump(): Promise<void> {
-    this.#freeze?.announce("seized");
+    // The parts keep this thread busy, so they begin when CRIU has its last answer. Not every release asks for one.
+    using _late = setTimeout(() => this.#freeze?.announce("seized"), LAST_QUESTION_MS);
     await this.#criu.until("dumped");
+    this.#freeze?.announce("seized");
   }
 
   /** CRIU has thawed the cgroup and stops the tasks by tracing them. If it died now, they would run. */

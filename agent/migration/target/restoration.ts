@@ -14,7 +14,7 @@ import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
 import { keepBootId } from "../../runtime/container/boot-id.ts";
-import { restoreCgroups } from "../../runtime/guest/cgroups.ts";
+import { type EnterCgroups, restoreCgroups } from "../../runtime/guest/cgroups.ts";
 import { checkInside } from "../../runtime/guest/namespaces.ts";
 import { fitMemoryMounts } from "../../runtime/container/memory-mounts.ts";
 import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
@@ -25,7 +25,6 @@ import { restoreFlows } from "../../runtime/network/moving-flows.ts";
 import type { Hold } from "../../runtime/network/packet-hold.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
 import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
-import { restoreSocketSettings } from "../../criu/settings/socket-settings.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { refuseGrowthOverLimit } from "./memory-growth.ts";
@@ -70,7 +69,8 @@ export class Restoration implements AsyncDisposable {
   #criu: Paused<"restored" | "ready" | "resuming"> | undefined;
   #plug: NetworkPlug | undefined;
   #settings: ReturnType<typeof settingsIn> = [];
-  #enterCgroups: ((pids: readonly number[]) => Promise<void>) | undefined;
+  readonly #finishing = Promise.withResolvers<void>();
+  #enterCgroups: EnterCgroups | undefined;
   #cgroupsEntered: Promise<void> | undefined;
   #init: InitProcess | undefined;
   #attached: Promise<void> | undefined;
@@ -133,6 +133,7 @@ export class Restoration implements AsyncDisposable {
     // The tasks that CRIU builds would wait for ever for the pages of a dead pager.
     pagerDied?.throwIfAborted();
     pagerDied?.addEventListener("abort", this.#abort, { once: true });
+    let cgroupsMade: Promise<EnterCgroups> | undefined;
     this.#criu = new Paused((pause) =>
       restore({
         rootfs: reachablePath(record.spec, runtime.paths, runtime.paths.rootfs),
@@ -155,17 +156,24 @@ export class Restoration implements AsyncDisposable {
           });
           this.#attached.catch(() => undefined); // awaited with the settings, unless CRIU fails first
         },
+        onMounted: async () => void (this.#enterCgroups = await cgroupsMade),
         onRestored: () => pause("restored"),
+        onFinishing: this.#finishing.resolve,
         onReady: () => pause("ready"),
         onResuming: () => pause("resuming"),
       }),
     );
     // CRIU reads the dump meanwhile. It waits for this process before it starts the container's first task.
     if (isGuest(record.spec)) {
-      shareDump(runtime.paths.images);
-      this.#enterCgroups = restoreCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
+      const { cgroup, paths } = runtime;
+      cgroupsMade = shareDump(paths.images).then(() => restoreCgroups(cgroup.v2Folder, paths.images));
+      cgroupsMade.catch(() => undefined); // `onMounted` reports it, unless CRIU fails first
     }
-    await this.#criu.until("restored");
+    try {
+      await this.#criu.until("restored");
+    } finally {
+      await Promise.allSettled([cgroupsMade]);
+    }
   }
 
   /** The tasks create their crowd after CRIU has restored their credentials. */
@@ -173,15 +181,18 @@ export class Restoration implements AsyncDisposable {
     this.#hasCrowd = hasCrowd(this.#inputs.runtime.paths.images);
     if (this.#hasCrowd && this.#inputs.host.crowdTools === undefined)
       throw new GodwitError("refused", "agent/c/crowd is not built here; run deploy/setup.sh");
-    if (this.#hasCrowd) await this.#criu?.until("ready");
-    this.#takeOver();
-    // CRIU finishes its work concurrently with the next steps. Only the crowd library can pause it after that.
-    if (this.#hasCrowd || this.#inputs.host.crowdTools === undefined) return;
+    const { check } = this.#options;
+    // Only the crowd library can pause CRIU again before the tasks run.
+    if (this.#inputs.host.crowdTools === undefined) return this.#takeOver();
     // A container that shares a volume must have its file locks back before any other of its group runs.
-    if (this.#options.check !== undefined || hasSharedVolume(this.#inputs.record.spec))
-      return await this.#criu?.until("ready");
-    this.#criu?.goOn();
-    await setImmediate();
+    if (this.#hasCrowd || check !== undefined || hasSharedVolume(this.#inputs.record.spec))
+      await this.#criu?.until("ready");
+    else {
+      // CRIU finishes its work beside the next steps. Those block this thread, so they wait until it has its answer.
+      await this.#criu?.past(this.#finishing.promise);
+      await setImmediate();
+    }
+    this.#takeOver();
   }
 
   /** CRIU has no way to abort a restore, but killing it also ends the processes that it has built. */
@@ -221,7 +232,7 @@ export class Restoration implements AsyncDisposable {
         { migration: migrationId, differences },
         "could not restore some settings of the processes",
       );
-    await restoreSockets(this.#inputs, this.init);
+    await restoreSockets(this.#inputs, this.#place, this.init);
   }
 
   async awaitDisk(): Promise<void> {
@@ -293,13 +304,11 @@ function handOverSegments(
 /** Restores the settings of sockets that CRIU leaves out. */
 async function restoreSockets(
   { host, migrationId, runtime }: TargetInputs,
+  { socketSetter }: RestorePlace,
   init: InitProcess,
 ): Promise<void> {
-  if (host.socketsProgram === undefined) return;
-  const refused = await restoreSocketSettings(host.socketsProgram, runtime.paths.images, {
-    initPid: init.pid,
-    pids: () => runtime.cgroup.processes(),
-  });
+  const refused =
+    (await socketSetter?.set({ initPid: init.pid, pids: () => runtime.cgroup.processes() })) ?? [];
   if (refused.length > 0)
     host.logger.warn(
       { migration: migrationId, count: refused.length, refused: refused.slice(0, 8) },

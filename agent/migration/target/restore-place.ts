@@ -5,6 +5,7 @@ import { closeSync, openSync } from "node:fs";
 import { Admission } from "../admission/admission.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { planFile } from "../../criu/restore-plan.ts";
+import { SocketSetter } from "../../criu/settings/socket-settings.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
@@ -20,9 +21,13 @@ export class RestorePlace implements AsyncDisposable {
   /** Undefined for a sleeper, whose placeholder has ended long ago. */
   readonly placeholderPid: number | undefined;
   readonly admission: Admission;
+  /** Undefined if this host lacks the program. */
+  readonly socketSetter: SocketSetter | undefined;
   #closed = false;
 
   private constructor(
+    { socketsProgram }: MigrationHost,
+    { paths }: ContainerRuntime,
     session: CriuSession,
     pipes: OutputPipes,
     placeholderPid: number | undefined,
@@ -32,6 +37,7 @@ export class RestorePlace implements AsyncDisposable {
     this.pipes = pipes;
     this.placeholderPid = placeholderPid;
     this.admission = admission;
+    if (socketsProgram !== undefined) this.socketSetter = new SocketSetter(socketsProgram, paths.images);
   }
 
   static async prepare(
@@ -45,7 +51,9 @@ export class RestorePlace implements AsyncDisposable {
     const { admission, placeholderPid } = await makeSurroundings(host, runtime, record, pipes, signal);
     const session = await RestorePlace.#startCriu(host, runtime, record, pipes);
     opened.move();
-    return new RestorePlace(session, pipes, placeholderPid, admission);
+    const place = new RestorePlace(host, runtime, session, pipes, placeholderPid, admission);
+    place.socketSetter?.begin();
+    return place;
   }
 
   /** Starts CRIU in surroundings that were made earlier. */
@@ -59,7 +67,7 @@ export class RestorePlace implements AsyncDisposable {
     const pipes = opened.use(new OutputPipes());
     const session = await RestorePlace.#startCriu(host, runtime, record, pipes);
     opened.move();
-    return new RestorePlace(session, pipes, undefined, admission);
+    return new RestorePlace(host, runtime, session, pipes, undefined, admission);
   }
 
   static async #startCriu(
@@ -96,6 +104,7 @@ export class RestorePlace implements AsyncDisposable {
     if (this.#closed) return;
     this.#closed = true;
     await this.session[Symbol.asyncDispose]();
+    await this.socketSetter?.[Symbol.asyncDispose]();
     this.pipes[Symbol.dispose]();
   }
 }

@@ -38,6 +38,7 @@ import { IncomingSegments } from "../segments/incoming-segments.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { Restoration, type RestoreOptions } from "./restoration.ts";
 import { RestorePlace } from "./restore-place.ts";
+import { warmUpOnce } from "./warm-up.ts";
 import { type Received, receiveStream } from "./receive-stream.ts";
 
 export interface TargetInputs {
@@ -83,6 +84,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using preparation = tellOfImages(progress, host.images);
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
+  await warmUpOnce();
   using hold = holdAtTunnel(record);
   using volumes = await receiveVolumes({ host, record, order }, signal);
   using lazyPages = new LazyPages(runtime.paths.images);

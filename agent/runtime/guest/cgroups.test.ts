@@ -19,7 +19,9 @@ test.each([
   const right = { path: "a", uid: GUEST_ROOT, gid: GUEST_ROOT, pids: [1] };
   mkdirSync(`${folder.path}/own`);
   writeFileSync(`${folder.path}/${CGROUPS_FILE}`, JSON.stringify([right, { ...right, ...wrong }]));
-  expect(() => restoreCgroups(`${folder.path}/own`, folder.path)).toThrow("list of cgroups is invalid");
+  await expect(restoreCgroups(`${folder.path}/own`, folder.path)).rejects.toThrow(
+    "list of cgroups is invalid",
+  );
   expect(new Set(readdirSync(folder.path, { recursive: true, encoding: "utf8" }))).toEqual(
     new Set(["own", CGROUPS_FILE]),
   );

@@ -6,6 +6,7 @@
 
 import { chownSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
@@ -64,22 +65,23 @@ function isCgroup(value: unknown): value is GuestCgroup {
   return isBelow && isGuestId(uid) && isGuestId(gid) && Array.isArray(pids) && pids.every(Number.isInteger);
 }
 
+/** Moves the restored processes into their cgroups. */
+export type EnterCgroups = (pids: readonly number[]) => Promise<void>;
+
 /**
- * Makes the cgroups that a dump from another host lists. That must precede the restore, because processes have
- * their files open. Returns a function that moves the restored processes into them.
+ * Makes the cgroups that a dump from another host lists. That must be done before CRIU opens files, because processes
+ * have those of their cgroups open. CRIU gets its answers meanwhile.
  *
  * @throws GodwitError `refused` when the list names anything that is not the container's own
  */
-export function restoreCgroups(
-  folder: string,
-  imagesDir: string,
-): (pids: readonly number[]) => Promise<void> {
+export async function restoreCgroups(folder: string, imagesDir: string): Promise<EnterCgroups> {
   const cgroups: unknown = JSON.parse(readFileSync(`${imagesDir}/${CGROUPS_FILE}`, "utf8"));
   if (!Array.isArray(cgroups) || cgroups.length > MAX_CGROUPS || !cgroups.every(isCgroup))
     throw new GodwitError("refused", "this host rejects the dump: its list of cgroups is invalid");
   // An earlier attempt to restore it may have left some.
   for (const path of pathsBelow(folder).toReversed()) rmdirSync(`${folder}/${path}`);
   for (const { gid, path, uid } of cgroups) {
+    await setImmediate();
     mkdirSync(`${folder}/${path}`);
     for (const name of [".", ...readdirSync(`${folder}/${path}`)])
       chownSync(`${folder}/${path}/${name}`, uid, gid);

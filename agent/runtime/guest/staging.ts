@@ -6,6 +6,7 @@
 
 import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { setImmediate } from "node:timers/promises";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GUEST_ROOT, isGuest } from "../../model/guest.ts";
@@ -37,10 +38,17 @@ export function stage(paths: ContainerPaths, folder: string, hasMounts = false):
 /**
  * Lets the processes that CRIU restores read their dump. They get the folder as an open descriptor: no path leads
  * there for them, or for any other container.
+ *
+ * The folder's own files are shared when this returns. Those of earlier rounds follow, which CRIU needs later.
  */
-export function shareDump(folder: string): void {
+export async function shareDump(folder: string): Promise<void> {
   chownSync(folder, GUEST_ROOT, GUEST_ROOT);
-  for (const entry of readdirSync(folder, { withFileTypes: true }))
-    if (entry.isDirectory()) shareDump(`${folder}/${entry.name}`);
-    else if (entry.name.endsWith(".img")) lchownSync(`${folder}/${entry.name}`, GUEST_ROOT, GUEST_ROOT);
+  const entries = readdirSync(folder, { withFileTypes: true });
+  for (const entry of entries)
+    if (!entry.isDirectory() && entry.name.endsWith(".img"))
+      lchownSync(`${folder}/${entry.name}`, GUEST_ROOT, GUEST_ROOT);
+  for (const { name } of entries.filter((entry) => entry.isDirectory())) {
+    await setImmediate();
+    await shareDump(`${folder}/${name}`);
+  }
 }
