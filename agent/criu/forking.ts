@@ -1,16 +1,12 @@
 /** Finds short-lived states of a frozen container that CRIU cannot dump. */
 
-import { fieldsOfStat, listFolder, readText } from "../../shared/linux/proc.ts";
+import { fieldsOfStat, isEnding, listFolder, readText } from "../../shared/linux/proc.ts";
 import { procInside } from "../native/read-inside.ts";
 
 /** Numbers of the system calls vfork and clone on x86_64, and clone's flag that makes it wait like vfork. */
 const VFORK = "58";
 const CLONE = "56";
 const CLONE_VFORK = 0x4000;
-/** One of a task's flags (linux/sched.h): the task is exiting. */
-const PF_EXITING = 4;
-/** The bit of SIGKILL among pending signals. The kernel sends it to the other threads of a process that exits. */
-const KILL_PENDING = 1 << 8;
 
 export interface Unsettled {
   readonly vfork: boolean;
@@ -64,10 +60,6 @@ function statFields(task: string): string[] {
   const stat = readText(`${task}/stat`).trim();
   return fieldsOfStat(stat);
 }
-
-/** PF_EXITING stays set in a zombie. A task that was frozen before it began to exit has only SIGKILL pending. */
-const isEnding = (fields: readonly string[]): boolean =>
-  fields[0] !== "Z" && ((Number(fields[6]) & PF_EXITING) !== 0 || (Number(fields[28]) & KILL_PENDING) !== 0);
 
 function waitsForVfork(tasks: string): boolean {
   return listFolder(tasks).some((thread) => {

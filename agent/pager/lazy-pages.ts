@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../shared/error.ts";
 import { FILL_NOW, FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
+import { fieldsOfStat, isEnding, readText } from "../../shared/linux/proc.ts";
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
 import { type SpawnedPager, spawnPager } from "./spare-pager.ts";
@@ -146,10 +147,13 @@ export function isUnfinished(imagesDir: string): boolean {
   return statSync(`${imagesDir}/${FILLING_FILE}`, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Tells whether the pager has ended before all pages were in place. Its "exit" event comes only later. */
+/** Tells whether the pager has ended before all pages were in place, or is ending. Its "exit" event comes only later. */
 export function hasDied(pidFile: string, imagesDir: string): boolean {
   const [pager] = recorded(pidFile);
-  return pager !== undefined && !isAlive(pager.pid, pager.startTicks) && isUnfinished(imagesDir);
+  if (pager === undefined) return false;
+  const { pid, startTicks } = pager;
+  const isGone = isEnding(fieldsOfStat(readText(`/proc/${pid}/stat`))) || !isAlive(pid, startTicks);
+  return isGone && isUnfinished(imagesDir);
 }
 
 /** Forgets an unfinished pager, because the container is restored again with all of its memory at once. */

@@ -103,6 +103,15 @@ export const readBootId = (): string => readFileSync("/proc/sys/kernel/random/bo
 /** Returns the fields of a stat file that follow the task's name, which may contain blanks and brackets. The state is the first. */
 export const fieldsOfStat = (text: string): string[] => text.slice(text.lastIndexOf(")") + 2).split(" ");
 
+/** One of a task's flags (linux/sched.h): the task is exiting. It stays set in a zombie. */
+const PF_EXITING = 4;
+/** The bit of SIGKILL among pending signals. The kernel sends it to the other threads of a process that exits. */
+const KILL_PENDING = 1 << 8;
+
+/** Tells from the fields of its stat file whether a task is on its way out. One that has not begun to exit has only SIGKILL pending. */
+export const isEnding = (fields: readonly string[]): boolean =>
+  fields[0] !== "Z" && ((Number(fields[6]) & PF_EXITING) !== 0 || (Number(fields[28]) & KILL_PENDING) !== 0);
+
 /** Returns a thread's number inside its container, or 0 when it is in none. */
 export function innerId(pid: number, tid: number): number {
   const status = readText(`/proc/${pid}/task/${tid}/status`);
