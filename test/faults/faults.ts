@@ -111,8 +111,12 @@ async function cancel({ laboratory, migration }: Scene): Promise<void> {
 }
 
 /** Returns the CRIU that the agent has started. The processes that CRIU forks are the container's tasks. */
-export function criuOf(laboratory: Laboratory, here: string, held: number): { pid: number }[] {
-  const found = movers(laboratory.cluster, here, laboratory.containerId).filter(
+export function criuOf(
+  { cluster, containerId }: Pick<Laboratory, "cluster" | "containerId">,
+  here: string,
+  held: number,
+): { pid: number }[] {
+  const found = movers(cluster, here, containerId).filter(
     ({ pid, command }) =>
       new RegExp(`^PPid:\\s*${held}$`, "m").test(readFileSync(`/proc/${pid}/status`, "utf8")) &&
       !command.includes(PAGER_PROGRAM),

@@ -106,10 +106,12 @@ class Scene {
       case "reboot":
         await reboot(cluster, this.#client.container);
         return laboratory.agentDied("n1");
-      case "kill criu":
-        for (const { pid } of criuOf(laboratory, "n1", await cluster.dev.node("n1").agentPid()))
+      case "kill criu": {
+        const sleeper = { cluster, containerId: this.#client.container.id };
+        for (const { pid } of criuOf(sleeper, "n1", await cluster.dev.node("n1").agentPid()))
           signal(pid, "SIGKILL");
         return;
+      }
       case "kill pager": {
         const [pid] = this.#pagers();
         if (pid === undefined) throw new Error("there is no pager");
