@@ -72,6 +72,8 @@ export class Sleeping {
     if (sleepOf(this.#container.status) === undefined && this.#around.currentStep.step.kind !== "sleep")
       return Promise.resolve();
     const wish = (this.#toWake ??= wishOf(cause));
+    // A later request to sleep takes back a request to wake, but not a packet or a command that waits too.
+    if (wish.cause === WakeCause.REQUEST) wish.cause = cause;
     this.#around.changed();
     return wish.done.promise;
   }
