@@ -20,7 +20,7 @@ import {
   type Sleep,
   sleepOf,
 } from "../model/record.ts";
-import { hasDied, LazyPages } from "../pager/lazy-pages.ts";
+import { LazyPages } from "../pager/lazy-pages.ts";
 import { OutputPipes } from "../runtime/container/output-pipes.ts";
 import { syncRecord } from "../runtime/container/record-store.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
@@ -175,11 +175,7 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
   const target: TargetInputs = {
     ...{ host, runtime, record, signal, progress, migrationId: "wake" },
     // This is the last moment at which the wake can still be repeated.
-    switched: async () => {
-      signal.throwIfAborted();
-      if (hasDied(runtime.paths.lazyPages, images))
-        throw new GodwitError("internal", "the pager died before the container ran");
-    },
+    switched: async () => signal.throwIfAborted(),
     setStatus: (status) => {
       if (status.kind === "restoring" && status.init !== undefined)
         inputs.setStatus({ kind: "waking", sleep, init: status.init });

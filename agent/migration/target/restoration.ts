@@ -13,6 +13,7 @@ import { logMissedIn } from "../../criu/shortcuts.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
+import { hasDied } from "../../pager/lazy-pages.ts";
 import { keepBootId } from "../../runtime/container/boot-id.ts";
 import { type EnterCgroups, restoreCgroups } from "../../runtime/guest/cgroups.ts";
 import { checkInside } from "../../runtime/guest/namespaces.ts";
@@ -241,9 +242,10 @@ export class Restoration implements AsyncDisposable {
   }
 
   async awaitSwitch(): Promise<void> {
-    const { progress, switched } = this.#inputs;
+    const { progress, runtime, switched } = this.#inputs;
     const { pagerDied, receivedAt } = this.#options;
-    pagerDied?.throwIfAborted();
+    if (hasDied(runtime.paths.lazyPages, runtime.paths.images))
+      throw new GodwitError("internal", "the pager died before the container ran");
     pagerDied?.removeEventListener("abort", this.#abort);
     progress.figures({ restoreMs: performance.now() - receivedAt });
     progress.enter(MigrationPhase.RESTORED);
