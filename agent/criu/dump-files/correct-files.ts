@@ -2,7 +2,9 @@
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 
+import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { withCgroupRoots } from "./cgroup-mounts.ts";
+import { withoutSizesOf } from "./changing-sizes.ts";
 import { keepTimersGoing } from "./files-image.ts";
 import { fieldsOf, imageEntries } from "./image-entries.ts";
 import { openPinnedPrograms } from "./pinned-programs.ts";
@@ -41,7 +43,7 @@ export function correctFiles(imagesDir: string, { isGuest }: { readonly isGuest:
   // The container is frozen, so the holders are read only if it has a pair of sockets.
   let holders: Map<number, number[]> | undefined;
   const ordered = orderSocketPairs(dumped, (id) => (holders ??= readHolders(imagesDir)).get(id) ?? []);
-  const corrected = isGuest ? openPinnedPrograms(ordered) : ordered;
+  const corrected = withoutSizesOf(isGuest ? openPinnedPrograms(ordered) : ordered, LXCFS_FILES);
   if (timers > 0 || corrected !== dumped) writeFileSync(path, corrected);
   for (const name of isGuest ? readdirSync(imagesDir) : [])
     if (name.startsWith("mountpoints-"))
