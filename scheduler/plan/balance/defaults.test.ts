@@ -51,6 +51,15 @@ describe.each([
   });
 });
 
+test("a neighbour that fills its disk is not sent to servers that hardly wait for theirs", () => {
+  const world = new WaitingWorld(NODES);
+  world.add("bound", "n1", { ...SERVER, disk: 0.05 }, { migration: MigrationPolicy.NEVER });
+  for (const node of ["n2", "n3"]) world.add(`on-${node}`, node, { ...SERVER, disk: 0.001 });
+  world.add("hog", "n1", { disk: from(ONSET_MS, 1) });
+  world.go(300);
+  expect(world.moves).toEqual([]);
+});
+
 test("full memory on all nodes does not hide a lack of CPU", () => {
   const world = nine({ cpuMillis: 100, residentMib: 20, cacheMib: 300 });
   world.add("hog", "n1", { cpuMillis: from(ONSET_MS, 3_500) });

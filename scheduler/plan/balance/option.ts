@@ -22,8 +22,11 @@ import { DISK_EASY, reliefOf, type Pair } from "./waiting.ts";
 const EASY: Readonly<Record<Resource, number>> = { cpu: 0.7, memory: 0.85, disk: DISK_EASY };
 /** Beyond that, a target may be this far above the mean, as a part of the threshold: it must not become hot itself. */
 const TARGET_PART = 0.75;
-/** With fewer busy cores, or less waiting for its disk, nobody on a node would notice a busy newcomer. */
+/** With fewer busy cores, nobody on a node would notice a busy newcomer. A container that waits less for a disk is not one. */
 const IDLE = 0.003;
+/** Servers that sync a few times a second hardly wait for a fast disk, and yet would wait behind a newcomer that fills it. */
+const isDiskIdle = ({ disk, diskBytesPerSecond }: NodeLoad): boolean =>
+  disk < 0.0001 && diskBytesPerSecond < 4_096;
 
 export interface Candidate {
   readonly container: Container;
@@ -90,7 +93,7 @@ const optionOf = (
     // A container that takes all the CPU or disk time there is can only go where nobody else needs it.
     isRoomy:
       (fits("cpu") || to.cpu * to.cores < IDLE) &&
-      (fits("disk") || to.disk < IDLE || load.diskWait < IDLE) &&
+      (fits("disk") || isDiskIdle(to) || load.diskWait < IDLE) &&
       fits("memory") &&
       hasSafeMemory(after.to),
     benefitCoreSeconds: (relief * stayMs) / 1_000,

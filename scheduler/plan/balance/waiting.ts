@@ -10,6 +10,9 @@ import { diskShareOf, strainIn, type NodeLoad, type Resource } from "./node-load
 export const MIN_WAITING = 0.001;
 /** The formula for queues has a pole at full load. From this load on, a parabola continues it. */
 const KNEE = 0.8;
+/** From this predicted queue on, a low pressure says something about a node. It lowers a prediction to this part at most. */
+const TELLING_QUEUE = 0.1;
+const MOST_EVEN = 0.05;
 /** Below this share of its memory, a node has no shortage. */
 const MEMORY_EASY = 0.7;
 /** A node whose memory is full counts as this much waiting even without pressure, because it has no room for surprises. */
@@ -48,11 +51,20 @@ const chanceOf = (load: NodeLoad): number => Math.min(1, strainIn("cpu", load)) 
 const cpuWaitingOf = (load: NodeLoad): number =>
   Math.min(queueOf(load), (load.pressure?.cpu ?? 1) * cpusOf(load));
 
+/**
+ * The formula is for work that arrives at random. A node whose pressure is lower has more even work, and will go on waiting
+ * less than the formula says, as long as it stays below the knee.
+ */
+const evennessOf = (before: NodeLoad, after: NodeLoad): number =>
+  queueOf(before) < TELLING_QUEUE || strainIn("cpu", after) > KNEE
+    ? 1
+    : Math.max(MOST_EVEN, cpuWaitingOf(before) / queueOf(before));
+
 const cpuRelief = (load: ContainerLoad, before: Pair, after: Pair): number => {
   const { from } = before;
   const [here, there] = [queueOf(from), queueOf(after.to)];
   const fewer = here + queueOf(before.to) - queueOf(after.from) - there;
-  if (fewer <= 0) return fewer * Math.min(1, cpusOf(after.to) / there || 0);
+  if (fewer <= 0) return fewer * Math.min(evennessOf(before.to, after.to), cpusOf(after.to) / there || 0);
   // A small server beside a busy neighbour uses little and waits much, which the queues do not show. The node's
   // pressure is the bound, because it leaves out the waiting for a container's own limit.
   const own = Math.min(load.cpuWait, from.pressure?.cpu ?? 0) * (after.from.cpu / from.cpu);
