@@ -11,6 +11,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
+import { connect, ContainerSpec } from "../../services/client/mod.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { type ContainerRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
 import { loggedOf, QuietRedis, sleepFolderOf } from "../e2e/sleepers.ts";
@@ -35,6 +36,8 @@ if (![...sizes, rounds - 1, sleepers].every((number) => Number.isInteger(number)
 /** By this time the agent has prepared the wake, and its spare pager has started. */
 const SETTLE_MS = 1_500;
 const SLEEPER_MB = 64;
+/** One command puts this many to sleep, because its own start takes longer than a sleep. */
+const AT_ONCE = 10;
 /** The host has room for a tenth of the sleepers, and for the largest redis. */
 const memoryBytes = Math.max(sleepers / 10, 50) * SLEEPER_MB * 2 ** 20;
 
@@ -137,21 +140,25 @@ async function agentMebibytes(): Promise<number> {
 async function measureMany(): Promise<Record<string, number>> {
   const [before, agentBefore, beganAt] = [await usedMebibytes(), await agentMebibytes(), performance.now()];
   const names = Array.from({ length: sleepers }, (_, at) => `sleeper-${at}`);
-  const queue = names.values();
+  using api = await connect({ address: cluster.target });
+  const run = async (name: string): Promise<void> => {
+    const limits = { memoryBytes: SLEEPER_MB * 2 ** 20 };
+    const spec = ContainerSpec.create({
+      name,
+      image: "redis",
+      node: "n1",
+      limits,
+      command: [...REDIS_COMMAND],
+    });
+    const { id } = await api.run({ spec });
+    for await (const { state } of api.watchContainer({ nameOrId: id })) if (state === "running") break;
+  };
+  const queue = [...names];
   const work = async (): Promise<void> => {
-    for (const name of queue) {
-      await cluster.must(
-        "run",
-        "--node",
-        "n1",
-        "--memory",
-        `${SLEEPER_MB}m`,
-        name,
-        "redis",
-        "--",
-        ...REDIS_COMMAND,
-      );
-      await cluster.must("sleep", name);
+    while (queue.length > 0) {
+      const batch = queue.splice(0, AT_ONCE);
+      for (const name of batch) await run(name);
+      await cluster.must("sleep", ...batch);
     }
   };
   await Promise.all([work(), work()]);

@@ -83,7 +83,8 @@ class Client {
     const everyMs = 1_000 / perSecond;
     let dueMs = (Math.ceil(performance.now() / everyMs) + phase) * everyMs;
     while (!signal.aborted) {
-      if (dueMs > performance.now()) await delay(Math.ceil(dueMs - performance.now()));
+      const earlyMs = dueMs - performance.now();
+      if (earlyMs > 0) await delay(Math.ceil(earlyMs));
       const sentMs = performance.now();
       const hasFailed = await this.ask(work).then(
         () => false,

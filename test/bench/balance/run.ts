@@ -20,6 +20,7 @@ const WINDOW_MS = 8_000;
 const WELL = 1.5;
 /** A request takes 4 ms. With a quiet value above this, the machine has other work, and no comparison with it means anything. */
 export const MAX_QUIET_MS = 40;
+const QUIET_TRIES = 3;
 /** Evicting is given up when the goal of a minute is missed. */
 const EVICT_SECONDS = 60;
 
@@ -95,9 +96,13 @@ export async function runScenario(
   await scenario.prepare(stage);
   const sinceMs = Date.now();
   if (scenario.startsBlind !== true) await switchOn();
-  await stage.clients.take();
-  await delay(WINDOW_MS);
-  const quietMs = p99Of(await stage.clients.take());
+  // The disk may still be writing what the start of the containers has left.
+  let quietMs = Infinity;
+  for (let tries = 0; tries < QUIET_TRIES && quietMs > MAX_QUIET_MS; tries += 1) {
+    await stage.clients.take();
+    await delay(WINDOW_MS);
+    quietMs = p99Of(await stage.clients.take());
+  }
   if (scenario.startsBlind === true) await switchOn();
 
   const beganMs = Date.now();

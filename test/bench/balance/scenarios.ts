@@ -63,7 +63,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     clearSeconds: GROWTH_SECONDS + 2,
     async prepare(stage) {
       await stage.start({ large: "n1" });
-      await stage.clients.fill("large", 160);
+      await stage.clients.fill("large", 210);
       await stage.start({ ...SERVERS, growing: "n1" });
       await sendAll(stage, { ...SERVERS, large: "n1" }, "compute", PER_SECOND);
     },
