@@ -65,13 +65,13 @@ export async function underRedisLoad(
 export async function postgres(
   cluster: TestCluster,
   buffersMb: number,
-  { hasVolume = true, fileSystem = "btrfs", flags = "", clients = 8, idleClients = 0 } = {},
+  { hasVolume = true, fileSystem = "btrfs", flags = "", clients = 8, idleClients = 0, spareMb = 3072 } = {},
 ): Promise<Subject> {
   const home = "/var/lib/postgresql";
   const volume = hasVolume ? ` --volume db:${home}:size=20g,fs=${fileSystem}` : "";
   await run(
     cluster,
-    `--memory ${buffersMb + 3072}m -u postgres -e PGDATA=${home}/data${volume}`,
+    `--memory ${buffersMb + spareMb}m -u postgres -e PGDATA=${home}/data${volume}`,
     "postgres",
     `initdb -A trust && echo 'host all all all trust' >>$PGDATA/pg_hba.conf &&
      exec postgres -c listen_addresses='*' -c shared_buffers=${buffersMb}MB -c max_connections=${Math.max(100, clients + idleClients + 10)}`,
@@ -110,11 +110,11 @@ export async function postgres(
     },
     [Symbol.asyncDispose]: async () => {
       const sums = [
-        "abalance) from pgbench_accounts",
-        "bbalance) from pgbench_branches",
-        "delta) from pgbench_history",
+        "abalance), 0) from pgbench_accounts",
+        "bbalance), 0) from pgbench_branches",
+        "delta), 0) from pgbench_history",
       ];
-      const found = await client(`psql -Atc 'select ${sums.map((sum) => `(select sum(${sum})`).join()}'`);
+      const found = await client(`psql -Atc 'select ${sums.map((sum) => `(select coalesce(sum(${sum})`).join()}'`);
       assert.equal(new Set(found.trim().split("|")).size, 1, `the balances differ: ${found}`);
     },
   };

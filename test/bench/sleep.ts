@@ -1,20 +1,28 @@
 /**
- * npm run bench:sleep -- [--short] [--sizes 0,1024] [--rounds 9] [--sleepers 500] [--json FILE]
+ * npm run bench:sleep -- [--short] [--sizes 0,1024] [--postgres 128,1024] [--rounds 9] [--sleepers 500] [--json FILE]
  *
- * Measures how long the first request to a sleeping redis waits, on a connection that was open all the time. The unit U
- * is the pause of an empty redis's move in the same run. With --sleepers, it also puts that many empty ones to sleep on
- * one host. --short takes 256 MB and three rounds. Asserts nothing about time.
+ * Measures how long the first request to a sleeping redis or PostgreSQL waits, on a connection that was open all the time.
+ * The unit U is the pause of an empty redis's move in the same run. With --sleepers, it also puts that many empty redis
+ * servers to sleep on one host. --short takes smaller ones and three rounds. Asserts nothing about time.
  */
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
 import { connect, ContainerSpec } from "../../services/client/mod.ts";
 import { RedisClient } from "../demo/client-process.ts";
-import { type ContainerRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
+import {
+  type ContainerRow,
+  REDIS_COMMAND,
+  REDIS_IMAGE,
+  redisClientArgv,
+  TestCluster,
+  until,
+} from "../e2e/cluster.ts";
 import { loggedOf, QuietRedis, sleepFolderOf } from "../e2e/sleepers.ts";
+import { postgres } from "./database-subjects.ts";
 import { usedMebibytes } from "./memory-use.ts";
 import { median } from "./statistics.ts";
 
@@ -22,23 +30,26 @@ const { values } = parseArgs({
   options: {
     short: { type: "boolean", default: false },
     sizes: { type: "string" },
+    postgres: { type: "string" },
     rounds: { type: "string" },
     sleepers: { type: "string", default: "0" },
     json: { type: "string" },
   },
 });
-const sizes = (values.sizes ?? (values.short ? "0,256" : "0,1024")).split(",").filter(Boolean).map(Number);
+const numbersIn = (list: string): number[] => list.split(",").filter(Boolean).map(Number);
+const sizes = numbersIn(values.sizes ?? (values.short ? "0,256" : "0,1024"));
+const buffers = numbersIn(values.postgres ?? (values.short ? "128" : "128,1024"));
 const rounds = Number(values.rounds ?? (values.short ? 3 : 9));
 const sleepers = Number(values.sleepers);
-if (![...sizes, rounds - 1, sleepers].every((number) => Number.isInteger(number) && number >= 0))
-  throw new Error("--sizes, --rounds and --sleepers take whole numbers");
+if (![...sizes, ...buffers, rounds - 1, sleepers].every((number) => Number.isInteger(number) && number >= 0))
+  throw new Error("--sizes, --postgres, --rounds and --sleepers take whole numbers");
 
 /** By this time the agent has prepared the wake, and its spare pager has started. */
 const SETTLE_MS = 1_500;
 const SLEEPER_MB = 64;
 /** One command puts this many to sleep, because its own start takes longer than a sleep. */
 const AT_ONCE = 10;
-/** The host has room for a tenth of the sleepers, and for the largest redis. */
+/** The host has room for a tenth of the sleepers, and for the largest database. */
 const memoryBytes = Math.max(sleepers / 10, 50) * SLEEPER_MB * 2 ** 20;
 
 await using cluster = await TestCluster.start(3, { verifyMoves: false, rehearsals: false, memoryBytes });
@@ -91,27 +102,24 @@ function note(label: string, answersMs: readonly number[], containers: readonly 
     (steps[name] ??= {})[label] = round(median(all.map((step) => step.ms)), 1);
 }
 
-async function measureWakes(megabytes: number): Promise<void> {
-  await using client = await QuietRedis.run(cluster, "cache");
-  const { container } = client;
-  if (megabytes > 0) await client.fill(megabytes);
-  const digest = await client.say("debug digest");
+/** @param request makes one on a connection that is open already, and returns how many ms it has waited */
+async function measureWakes(
+  subject: string,
+  container: ContainerRow,
+  request: () => Promise<number>,
+): Promise<void> {
   const cycle = async (isCold: boolean): Promise<{ answerMs: number; filledMs: number }> => {
-    await cluster.must("sleep", "cache");
+    await cluster.must("sleep", container.name);
     await delay(SETTLE_MS);
     if (isCold) dropFromPageCache(container);
     const askedAt = performance.now();
-    const { ms } = await client.timed(`get key:${Math.floor(Math.random() * megabytes * 1024)}`);
-    const { dataDir } = cluster.dev.node("n1");
-    await until(
-      "its memory to be in place",
-      () => !readdirSync(`${dataDir}/containers/${container.id}`).includes("sleep"),
-    );
-    return { answerMs: ms, filledMs: performance.now() - askedAt };
+    const answerMs = await request();
+    await until("its memory to be in place", () => !existsSync(sleepFolderOf(cluster, container)));
+    return { answerMs, filledMs: performance.now() - askedAt };
   };
   await cycle(false);
   for (const isCold of [false, true]) {
-    const label = `${megabytes === 0 ? "empty" : `${megabytes} MB`}, ${isCold ? "from the disk" : "cached"}`;
+    const label = `${subject}, ${isCold ? "from the disk" : "cached"}`;
     const cycles = [];
     for (let at = 0; at < rounds; at += 1) cycles.push(await cycle(isCold));
     note(
@@ -128,8 +136,46 @@ async function measureWakes(megabytes: number): Promise<void> {
       "files, MB": round(median(sleeps.map(({ diskBytes }) => diskBytes)) / 2 ** 20),
     });
   }
+}
+
+async function measureRedis(megabytes: number): Promise<void> {
+  await using client = await QuietRedis.run(cluster, "cache");
+  if (megabytes > 0) await client.fill(megabytes);
+  const digest = await client.say("debug digest");
+  await measureWakes(
+    `redis, ${megabytes === 0 ? "empty" : `${megabytes} MB`}`,
+    client.container,
+    async () => (await client.timed(`get key:${Math.floor(Math.random() * megabytes * 1024)}`)).ms,
+  );
   if ((await client.say("debug digest")) !== digest) throw new Error("the keys have changed");
   await cluster.must("rm", "-f", "cache");
+}
+
+/** Its buffers are full, and are shared memory. */
+async function measurePostgres(buffersMb: number): Promise<void> {
+  await cluster.must(..."run --node n3 --stop-signal KILL client postgres -- sleep 99999".split(" "));
+  {
+    await using _checked = await postgres(cluster, buffersMb, { spareMb: 1024 });
+    const container = await cluster.container("db");
+    // psql runs what is written to one pipe, and prints to another.
+    await cluster.sh(
+      "client",
+      `cd /tmp; mkfifo sql out
+       setsid psql -qAt -h ${container.address} -U postgres 0<>sql 1<>out 2>&1 &`,
+    );
+    const ask = (sql: string): Promise<string> =>
+      cluster.sh("client", `printf '%s\\n' '${sql}' >/tmp/sql; head -n 2 /tmp/out`);
+    await ask("\\timing on \\\\ select 1;");
+    await measureWakes(`PostgreSQL, ${buffersMb} MB`, container, async () => {
+      const account = 1 + Math.floor(Math.random() * 100_000);
+      const printed = await ask(`select aid from pgbench_accounts where aid = ${account};`);
+      const [, found, ms] = /^(\d+)\nTime: ([\d.]+)/.exec(printed) ?? [];
+      if (Number(found) !== account) throw new Error(`psql has printed: ${printed}`);
+      return Number(ms);
+    });
+  }
+  await cluster.must("rm", "-f", "db", "client");
+  await cluster.must("volume", "rm", "--now", "db");
 }
 
 async function agentMebibytes(): Promise<number> {
@@ -190,7 +236,10 @@ async function measureMany(): Promise<Record<string, number>> {
   return figures;
 }
 
-for (const megabytes of sizes) await measureWakes(megabytes);
+for (const megabytes of sizes) await measureRedis(megabytes);
+if (buffers.length > 0)
+  await cluster.must("image", "import", "postgres", REDIS_IMAGE.replace("redis.tar", "postgres.tar"));
+for (const megabytes of buffers) await measurePostgres(megabytes);
 const many = sleepers > 0 ? await measureMany() : undefined;
 
 console.log(`U, the pause of an empty redis's move: ${round(unitMs)} ms. Medians of ${rounds}:`);

@@ -38,6 +38,8 @@ export class CommandProcess implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    // Otherwise a script could end before the running command has failed, and leave its cluster behind.
+    this.#child.ref();
     this.#child.kill("SIGKILL");
   }
 }
