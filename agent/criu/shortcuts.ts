@@ -29,6 +29,7 @@ export const SHORTCUTS = [
   ...CROWD_KINDS,
   "inherited",
   "one-core",
+  "late-segments",
 ] as const;
 export type Shortcut = (typeof SHORTCUTS)[number];
 

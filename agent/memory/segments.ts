@@ -2,6 +2,7 @@
 
 import { closeSync, fstatSync, openSync, readlinkSync, readSync } from "node:fs";
 
+import { ANONYMOUS_SEGMENT } from "../model/address-space.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { BLOCK_BYTES, nextData } from "../native/files.ts";
 import { O_PATH } from "../../shared/linux/kernel-constants.ts";
@@ -14,8 +15,6 @@ import type { Pages } from "./page-runs.ts";
 /** Matches a shared memfd or anonymous mapping in /proc/PID/maps. System V segments have other names. */
 const SHARED = /^0*([0-9a-f]+)-0*([0-9a-f]+) ...s (\S+) 00:([0-9a-f]{2}) (\d+) +\/(?:memfd:|dev\/zero )/;
 const NAME = /^(?:\/memfd:(.*)|(\/dev\/zero)) \(deleted\)$/s;
-/** An anonymous segment has this name, also when CRIU has restored it as a memfd. */
-const ANONYMOUS = "/dev/zero";
 /** Smaller System V segments are left to CRIU. PostgreSQL has one of 56 bytes, and counts who has attached it. */
 const MIN_SYSTEM_V_BYTES = 64 * 1024;
 
@@ -138,7 +137,7 @@ export class Segment implements Disposable {
 
   /** No process has a descriptor of such a segment, so only those that inherit a mapping can write to it. */
   get isAnonymous(): boolean {
-    return this.name.toString() === ANONYMOUS;
+    return this.name.toString() === ANONYMOUS_SEGMENT;
   }
 
   get sizeBytes(): number {

@@ -59,6 +59,9 @@ export const WAKE_STEPS = [
   "read the dump and the tmpfs mounts",
 ] as const;
 
-export type Step = (
-  typeof SOURCE_STEPS | typeof TARGET_STEPS | typeof SLEEP_STEPS | typeof WAKE_STEPS
-)[number];
+/** This follows "CRIU restores" in the wake of a container with much anonymous shared memory. */
+export const SHARING_STEP = "leave shared memory to the pager";
+
+export type Step =
+  | (typeof SOURCE_STEPS | typeof TARGET_STEPS | typeof SLEEP_STEPS | typeof WAKE_STEPS)[number]
+  | typeof SHARING_STEP;

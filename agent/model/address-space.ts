@@ -3,7 +3,11 @@
 const OF_PROCESS = "1-";
 const OF_SEGMENT = "2-";
 
+/** An anonymous segment of shared memory has this name, also when CRIU has restored it as a memfd. */
+export const ANONYMOUS_SEGMENT = "/dev/zero";
+
 export const spaceOfProcess = (pid: number): string => OF_PROCESS + pid;
+export const spaceOfSegment = (inode: number): string => OF_SEGMENT + inode;
 
 /** Returns the pid of the process that an address space belongs to, or undefined for shared memory. */
 export const processOf = (space: string): number | undefined =>

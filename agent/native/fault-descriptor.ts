@@ -1,8 +1,13 @@
 /** userfaultfd(2) for a process that fills the missing pages of others (linux/userfaultfd.h). */
 
+import { readFileSync } from "node:fs";
 import { constants } from "node:os";
 
 import koffi from "koffi";
+
+import type { AddressRange } from "./pagemap-scan.ts";
+import { waitForAny } from "./unix-listener.ts";
+import { register } from "./userfaultfd.ts";
 
 const libc = koffi.load(null);
 const ioctl = libc.func("int ioctl(int fd, unsigned long request, void *argument)");
@@ -11,6 +16,7 @@ const readCall = libc.func("intptr_t read(int fd, void *buffer, size_t length)")
 const UFFDIO_WAKE = 0x8010_aa02;
 const UFFDIO_COPY = 0xc028_aa03;
 const UFFDIO_ZEROPAGE = 0xc020_aa04;
+const REGISTER_MODE_MISSING = 1n;
 const MESSAGE_BYTES = 32;
 const MESSAGES = 64;
 const PAGE_MASK = ~0xfffn;
@@ -23,7 +29,7 @@ export type FaultEvent =
   | { readonly kind: "fork"; readonly descriptor: number }
   | { readonly kind: "moved"; readonly from: number; readonly to: number; readonly bytes: number }
   /** The memory was given up (madvise) or unmapped. */
-  | { readonly kind: "removed"; readonly start: number; readonly end: number };
+  | { readonly kind: "removed"; readonly start: number; readonly end: number; readonly isUnmapped: boolean };
 
 const Event = { fault: 0x12, fork: 0x13, remap: 0x14, remove: 0x15, unmap: 0x16 } as const;
 
@@ -59,17 +65,37 @@ export class FaultDescriptor {
   read(): FaultEvent[] {
     const events: FaultEvent[] = [];
     for (;;) {
-      const bytes = Number(readCall(this.number, this.#messages, this.#messages.byteLength));
-      if (bytes < 0) {
-        const errno = koffi.errno();
-        if (errno === EAGAIN) return events;
-        if (errno === EINTR) continue;
-        throw new Error(`read(userfaultfd): errno ${errno}`);
-      }
-      for (let at = 0; at + MESSAGE_BYTES <= bytes; at += MESSAGE_BYTES)
-        events.push(decode(this.#messages.subarray(at, at + MESSAGE_BYTES)));
-      if (bytes < this.#messages.byteLength) return events;
+      const some = this.readUpTo(MESSAGES);
+      events.push(...some);
+      if (some.length < MESSAGES) return events;
     }
+  }
+
+  readUpTo(count: number): FaultEvent[] {
+    for (;;) {
+      const bytes = Number(readCall(this.number, this.#messages, Math.min(count, MESSAGES) * MESSAGE_BYTES));
+      if (bytes >= 0)
+        return Array.from({ length: bytes / MESSAGE_BYTES }, (_, at) =>
+          decode(this.#messages.subarray(at * MESSAGE_BYTES, (at + 1) * MESSAGE_BYTES)),
+        );
+      const errno = koffi.errno();
+      if (errno === EAGAIN) return [];
+      if (errno !== EINTR) throw new Error(`read(userfaultfd): errno ${errno}`);
+    }
+  }
+
+  get hasMessages(): boolean {
+    return waitForAny([this.number], 0).size > 0;
+  }
+
+  get unreadFaults(): number {
+    return Number(/^pending:\t(\d+)/m.exec(readFileSync(`/proc/self/fdinfo/${this.number}`, "latin1"))?.[1]);
+  }
+
+  /** Makes the process wait for the missing pages of one more range. */
+  register(range: AddressRange): void {
+    if (!register(this.number, range, REGISTER_MODE_MISSING))
+      throw new Error(`UFFDIO_REGISTER: errno ${koffi.errno()}`);
   }
 
   /**
@@ -136,7 +162,7 @@ function decode(message: Buffer): FaultEvent {
       return { kind: "moved", from: word(8), to: word(16), bytes: word(24) };
     case Event.remove:
     case Event.unmap:
-      return { kind: "removed", start: word(8), end: word(16) };
+      return { kind: "removed", start: word(8), end: word(16), isUnmapped: message[0] === Event.unmap };
     default:
       throw new Error(`unknown userfaultfd event ${message[0]}`);
   }

@@ -2,26 +2,17 @@
 
 import { closeSync } from "node:fs";
 
-import { addressOf } from "../native/sockets.ts";
 import { FaultDescriptor, type Placing } from "../native/fault-descriptor.ts";
 import type { AddressRange } from "../native/pagemap-scan.ts";
 import type { DumpFiles } from "./dump-files.ts";
 import type { DumpPages } from "./dump-pages.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { PendingPages, type PendingRange } from "./pending-pages.ts";
+import { around, BLOCK_PAGES, placeBlock, readBlock } from "./placing.ts";
+import { SharedMappings } from "./shared-mappings.ts";
 
-/**
- * Largest number of pages that are put in place in one step while no thread waits. It takes less than a
- * millisecond, which is the longest that a page fault then has to wait.
- */
-const BLOCK_PAGES = 256;
-/** The answer to a page fault brings the aligned block of this size around the page. */
-const AROUND_BYTES = 16 * PAGE_BYTES;
 /** After this many searches in which no missing page was in a mapping, the pages count as lost. */
 const FRUITLESS_LOOKS = 50;
-
-const content = Buffer.allocUnsafeSlow(BLOCK_PAGES * PAGE_BYTES);
-const contentAddress = addressOf(content);
 
 /**
  * The pages that one process still lacks, and the page faults that its threads wait for. A forked process has
@@ -36,6 +27,7 @@ export class AddressSpace implements Disposable {
   readonly #files: DumpFiles;
   readonly #pending: PendingPages;
   readonly #isForked: boolean;
+  #shared = new SharedMappings([], () => []);
   /** Where the process will probably access its memory first. */
   #likely: readonly AddressRange[];
   #waiting = new Set<number>();
@@ -80,9 +72,15 @@ export class AddressSpace implements Disposable {
     return new AddressSpace(descriptor, dump, files, pending, { isForked: false, likely });
   }
 
+  /** Takes on the process's shared memory too. It must not have run yet. */
+  share(mappings: SharedMappings): void {
+    mappings.register(this.descriptor);
+    this.#shared = mappings;
+  }
+
   /** The process has all of its memory, or is gone. */
   get isDone(): boolean {
-    return this.#hasEnded || (this.#pending.isEmpty && this.#waiting.size === 0);
+    return this.#hasEnded || (this.#pending.isEmpty && this.#shared.isComplete && this.#waiting.size === 0);
   }
 
   /** The descriptor is closed. */
@@ -116,8 +114,7 @@ export class AddressSpace implements Disposable {
       const page = this.#pageOf(address);
       const range = this.#pending.find(address);
       if (page === undefined || range === undefined || this.dump.isPresent(page)) continue;
-      const { start, end } = around(address, range);
-      const first = range.page + (start - range.start) / PAGE_BYTES;
+      const { start, end, page: first } = around(address, range);
       yield { address: this.dump.addressOf(first), pages: (end - start) / PAGE_BYTES };
     }
   }
@@ -130,7 +127,7 @@ export class AddressSpace implements Disposable {
   /** Reads the events of this address space. Returns those of processes that were forked in the meantime. */
   look(): AddressSpace[] {
     const children: AddressSpace[] = [];
-    for (const event of this.descriptor.read()) {
+    for (const event of this.#shared.events(this.descriptor)) {
       switch (event.kind) {
         case "fault":
           // Answer faults only after all events before them are known, because the kernel reports faults
@@ -146,12 +143,12 @@ export class AddressSpace implements Disposable {
         case "fork": {
           const pending = this.#pending.clone();
           this.dump.need(pending.ranges);
-          children.push(
-            new AddressSpace(event.descriptor, this.dump, this.#files, pending, {
-              isForked: true,
-              likely: [],
-            }),
-          );
+          const child = new AddressSpace(event.descriptor, this.dump, this.#files, pending, {
+            isForked: true,
+            likely: [],
+          });
+          child.#shared = this.#shared.clone();
+          children.push(child);
           break;
         }
       }
@@ -168,7 +165,10 @@ export class AddressSpace implements Disposable {
     for (const address of this.#waiting) {
       const range = this.#pending.find(address);
       if (range !== undefined && !this.dump.isPresent(this.#pageOf(address) ?? 0)) continue;
-      const outcome = range === undefined ? this.#zero(address) : this.#placeAround(address, range);
+      const outcome =
+        range === undefined
+          ? (this.#shared.answer(this.descriptor, address) ?? this.#zero(address))
+          : this.#placeAround(address, range);
       if (outcome === "ended") return outcome;
       if (outcome === "changing" || outcome === "full") worst = outcome;
       else this.#waiting.delete(address);
@@ -211,6 +211,7 @@ export class AddressSpace implements Disposable {
    * @throws when they never do.
    */
   fill(): Placing {
+    if (this.#pending.isEmpty && !this.#shared.isComplete) return this.#shared.fill(this.descriptor);
     const range = this.#pending.next(this.#cursor, BLOCK_PAGES, this.dump.present);
     if (range === undefined) {
       this.#starvedAt = this.dump.arrivals;
@@ -267,29 +268,9 @@ export class AddressSpace implements Disposable {
   }
 
   /** Puts missing pages in place, which must fit the buffer. Also returns the address that it reached. */
-  #place({ start, end, page }: PendingRange): { outcome: Placing; end: number } {
-    let read = 0;
-    for (const part of this.dump.locate(page, (end - start) / PAGE_BYTES)) {
-      this.#files.read(part, content, read);
-      read += part.bytes;
-    }
-    let most = end - start;
-    for (let at = start; at < end;) {
-      const wanted = Math.min(most, end - at);
-      const { outcome, bytes } = this.descriptor.copy(at, contentAddress + (at - start), wanted);
-      this.#settle(this.#pending.take(at, at + bytes));
-      at += bytes;
-      if (outcome === "done" || bytes > 0) continue;
-      if (outcome === "exists") {
-        this.#settle(this.#pending.take(at, at + PAGE_BYTES));
-        this.descriptor.wake(at, PAGE_BYTES);
-        at += PAGE_BYTES;
-      } else if (outcome === "nowhere" && wanted > PAGE_BYTES) {
-        // The range may cross from one mapping into another, so try smaller pieces of what is left.
-        most = Math.max(PAGE_BYTES, Math.floor(wanted / PAGE_BYTES / 2) * PAGE_BYTES);
-      } else return { outcome, end: at };
-    }
-    return { outcome: "done", end };
+  #place(range: PendingRange): { outcome: Placing; end: number } {
+    readBlock(this.dump, this.#files, range);
+    return placeBlock(this.descriptor, range, (start, end) => this.#settle(this.#pending.take(start, end)));
   }
 
   /** Fills in a page that the dump does not have, because it was never written or was discarded. */
@@ -311,10 +292,4 @@ export class AddressSpace implements Disposable {
     this.#waiting.clear();
     this.#settle(this.#pending.take(0, Infinity));
   }
-}
-
-/** Returns the part of the range that lies in the same aligned block as the address. */
-function around(address: number, range: PendingRange): { readonly start: number; readonly end: number } {
-  const from = address - (address % AROUND_BYTES);
-  return { start: Math.max(range.start, from), end: Math.min(range.end, from + AROUND_BYTES) };
 }

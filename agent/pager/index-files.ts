@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 
+import type { AnonymousSegment } from "../criu/dump-files/anonymous-segments.ts";
 import { DumpIndex, type LastIndex } from "./dump-index.ts";
 import type { RoundIndex } from "./page-index.ts";
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
@@ -19,6 +20,23 @@ export const FILLING_FILE = "filling";
 export const ROUND_ENDED = 2;
 /** Byte by which the agent asks for all pages to be put in place at once, and with which the pager answers. */
 export const FILL_NOW = 3;
+/** Byte by which the agent says that it has written the list of late segments, and with which the pager answers. */
+export const TAKE_SEGMENTS = 4;
+
+const SEGMENTS_FILE = "late-segments.json";
+
+/** The segments of shared memory that CRIU has restored empty. */
+export interface LateSegments {
+  /** The host's pid of the container's first process. */
+  readonly initPid: number;
+  readonly segments: readonly AnonymousSegment[];
+}
+
+export const writeLateSegments = (folder: string, late: LateSegments): void =>
+  replaceFileSync(`${folder}/${SEGMENTS_FILE}`, JSON.stringify(late), "unsynced");
+
+export const readLateSegments = (folder: string): LateSegments =>
+  JSON.parse(readFileSync(`${folder}/${SEGMENTS_FILE}`, "utf8")) as LateSegments;
 
 type BySpace<Index> = Readonly<Record<string, Index>>;
 

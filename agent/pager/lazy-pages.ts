@@ -1,10 +1,18 @@
 /** The agent's side of the pager: starts it, tells it what has arrived, and ends it. */
 
+import { addAbortListener } from "node:events";
 import { closeSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../shared/error.ts";
-import { FILL_NOW, FILLING_FILE, ROUND_ENDED } from "./index-files.ts";
+import {
+  FILL_NOW,
+  FILLING_FILE,
+  type LateSegments,
+  ROUND_ENDED,
+  TAKE_SEGMENTS,
+  writeLateSegments,
+} from "./index-files.ts";
 import { fieldsOfStat, isEnding, readText } from "../../shared/linux/proc.ts";
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
@@ -22,7 +30,7 @@ export class LazyPages implements Disposable {
   #started = false;
   #closed = false;
   #isTold = true;
-  #filled: Promise<Uint8Array> | undefined;
+  #answered: Promise<Uint8Array> | undefined;
   readonly #died = new AbortController();
 
   readonly #takeSpare: () => SpawnedPager | undefined;
@@ -85,11 +93,24 @@ export class LazyPages implements Disposable {
 
   /** Resolves when all pages are in place. Call this while CRIU holds the processes that it has restored. */
   async fillNow(): Promise<void> {
+    await this.#ask(FILL_NOW);
+  }
+
+  /** Resolves when the processes wait for the missing pages of these segments. CRIU must hold them meanwhile. */
+  async handOver(late: LateSegments): Promise<void> {
+    writeLateSegments(this.#imagesDir, late);
+    await this.#ask(TAKE_SEGMENTS);
+  }
+
+  async #ask(request: number): Promise<void> {
     const { socket } = this.begin();
-    sendPacket(socket, Uint8Array.of(FILL_NOW));
-    this.#filled = receivePacket(socket, 1);
-    const [answer] = await this.#filled;
-    if (answer !== FILL_NOW) throw new GodwitError("internal", "the pager died before the container ran");
+    this.died.throwIfAborted();
+    // The holder of the pager's descriptors keeps the other end open after the pager's death.
+    using _ = addAbortListener(this.died, () => shutdownSocket(socket));
+    sendPacket(socket, Uint8Array.of(request));
+    this.#answered = receivePacket(socket, 1);
+    const [answer] = await this.#answered;
+    if (answer !== request) throw new GodwitError("internal", "the pager died before the container ran");
   }
 
   /** Ends the pager if it was never needed. */
@@ -98,8 +119,8 @@ export class LazyPages implements Disposable {
     const { socket, ready } = this.#pager;
     this.#closed = true;
     // A pager that has not been started ends by itself when the other end of its socket is closed.
-    if (!this.#started || this.#filled !== undefined) shutdownSocket(socket);
-    void Promise.allSettled([ready, this.#filled]).then(() => closeSync(socket));
+    if (!this.#started || this.#answered !== undefined) shutdownSocket(socket);
+    void Promise.allSettled([ready, this.#answered]).then(() => closeSync(socket));
   }
 }
 

@@ -9,7 +9,8 @@
  * Descriptor 3 is a socket to the agent. When CRIU may connect, the pager sends the pid of the process that
  * holds its descriptors, as four bytes. The agent sends one byte for each round that has ended (ROUND_ENDED),
  * and another one when the dump is complete. If the agent is gone before that, the pager is not needed and
- * ends. To verify a copy, it later asks for all pages to be put in place before the container runs (FILL_NOW).
+ * ends. To verify a copy, it later asks for all pages to be put in place before the container runs (FILL_NOW). In a wake, it may
+ * hand over shared memory before that (TAKE_SEGMENTS).
  *
  * In a post-copy the dump is complete when it says which pages exist. Their content follows later (see
  * page-messages.ts).
@@ -18,7 +19,7 @@
 import { readFileSync, readSync, rmSync, statSync, writeSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 
-import { inRanges } from "../memory/page-runs.ts";
+import { inRanges, type Pages } from "../memory/page-runs.ts";
 import { lazyRanges } from "../criu/dump-files/pagemap-image.ts";
 import { RESUMED_FILE } from "../criu/resumption.ts";
 import { holdDescriptors } from "../native/descriptor-holder.ts";
@@ -28,7 +29,16 @@ import { acceptFrom, listenAt, receiveWithDescriptor, waitForAny } from "../nati
 import { AddressSpace } from "./address-space.ts";
 import { DumpFiles } from "./dump-files.ts";
 import { DumpPages } from "./dump-pages.ts";
-import { FILL_NOW, FILLING_FILE, IndexReader, readLastIndex, ROUND_ENDED } from "./index-files.ts";
+import {
+  FILL_NOW,
+  FILLING_FILE,
+  IndexReader,
+  readLastIndex,
+  readLateSegments,
+  ROUND_ENDED,
+  TAKE_SEGMENTS,
+} from "./index-files.ts";
+import { openLateSegments } from "./late-segments.ts";
 import { likelyFirst } from "./likely-first.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { PageIndex, pagesFileOf } from "./page-index.ts";
@@ -71,8 +81,9 @@ class Pager {
   #criu: number | undefined;
   /** CRIU has sent everything, and the container is about to run. */
   #isRestored = false;
-  /** The state of the agent's FILL_NOW. It is "over" when it has been answered, or can no longer come. */
-  #fillNow: "possible" | "asked" | "over" = "possible";
+  /** The agent's request that has not been answered yet. */
+  #request: number | undefined;
+  #isAgentGone = false;
   #files: DumpFiles | undefined;
   readonly #index: IndexReader;
   /**
@@ -83,6 +94,10 @@ class Pager {
     number,
     { readonly pages: DumpPages; readonly likely: readonly AddressRange[] }
   >();
+  /** The pages of shared memory, by address space. */
+  readonly #sharedPages = new Map<string, readonly Pages[]>();
+  /** The processes that CRIU has handed over, by their pids. */
+  readonly #restored = new Map<number, AddressSpace>();
   /** Processes whose pages arrive after the restore (post-copy). */
   readonly #following = new Map<number, DumpPages>();
   #agent: AgentConnection | undefined;
@@ -117,7 +132,10 @@ class Pager {
     for (const [space, index] of Object.entries(last)) {
       const there = dump.end(space, index);
       const pid = processOf(space);
-      if (pid === undefined) continue;
+      if (pid === undefined) {
+        this.#sharedPages.set(space, there);
+        continue;
+      }
       const follows = index.follows === true;
       const known = dump.spaces.get(space);
       const ranges = index.lazy ?? lazyRanges(readFileSync(`${this.#folder}/mm-${pid}.img`));
@@ -143,20 +161,24 @@ class Pager {
       const agent = this.#agent?.watched ?? [];
       const ready = waitForAny([...this.#restorers(), ...agent, ...watched], timeoutMs);
       this.#agent?.hear(ready);
-      if (ready.has(AGENT)) this.#fillNow = hearAgent() === FILL_NOW ? "asked" : "over";
+      if (ready.has(AGENT)) {
+        this.#request = hearAgent();
+        this.#isAgentGone = this.#request === undefined;
+      }
       if (ready.has(this.#listener)) this.#criu = acceptFrom(this.#listener);
       else if (this.#criu !== undefined && ready.has(this.#criu)) this.#hear(this.#criu);
       for (const space of [...this.#spaces])
         if (!space.hasEnded && ready.has(space.descriptor.number)) this.#spaces.push(...space.look());
       for (const space of this.#spaces) if (space.isAwaited) this.#answer(space);
+      if (this.#request === TAKE_SEGMENTS && this.#hasAllProcesses()) this.#takeSegments();
       if (this.#isRestored) timeoutMs = this.#goOn();
-      else timeoutMs = this.#fillNow === "asked" ? this.#fillFirst() : this.#anticipate();
+      else timeoutMs = this.#request === FILL_NOW ? this.#fillFirst() : this.#anticipate();
     }
   }
 
   #restorers(): number[] {
     if (this.#isRestored) return [];
-    return [this.#criu ?? this.#listener, ...(this.#fillNow === "over" ? [] : [AGENT])];
+    return [this.#criu ?? this.#listener, ...(this.#isAgentGone ? [] : [AGENT])];
   }
 
   #hear(connection: number): void {
@@ -175,7 +197,29 @@ class Pager {
     };
     this.#dumps.push(dump);
     this.#dumpPages += dump.pages;
-    this.#spaces.push(AddressSpace.restored(descriptor, dump, this.#files, likely));
+    const space = AddressSpace.restored(descriptor, dump, this.#files, likely);
+    this.#restored.set(pid, space);
+    this.#spaces.push(space);
+  }
+
+  #hasAllProcesses(): boolean {
+    return this.#restored.size >= this.#prepared.size;
+  }
+
+  #takeSegments(): void {
+    if (this.#files === undefined) throw new Error("shared memory came before the dump was complete");
+    const late = readLateSegments(this.#folder);
+    for (const [pid, mappings] of openLateSegments(late, this.#index.dump, this.#sharedPages, this.#files)) {
+      const space = this.#restored.get(pid);
+      if (space === undefined || space.hasEnded) throw new Error(`process ${pid} was not restored`);
+      space.share(mappings);
+    }
+    this.#answerAgent();
+  }
+
+  #answerAgent(): void {
+    if (this.#request !== undefined) tellAgent(Uint8Array.of(this.#request));
+    this.#request = undefined;
   }
 
   /** A process that lacks nothing would otherwise wait for the pager whenever it touches new memory. */
@@ -220,10 +264,9 @@ class Pager {
   /** Fills one block, or tells the agent that none is left. Returns how many milliseconds to wait for events. */
   #fillFirst(): number {
     for (const space of this.#spaces) space.anticipateNoMore();
-    if (this.#dumps.length < this.#prepared.size || this.#spaces.some(({ isDone }) => !isDone))
+    if (!this.#hasAllProcesses() || this.#spaces.some(({ isDone }) => !isDone))
       return this.#turn((space) => !space.isDone && !space.isStarved) ?? PAUSE_MS;
-    this.#fillNow = "over";
-    tellAgent(Uint8Array.of(FILL_NOW));
+    this.#answerAgent();
     return -1;
   }
 

@@ -5,7 +5,10 @@ import { existsSync } from "node:fs";
 import { MigrationPhase, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { readSealedFile, type SealedFile } from "../checkpoints/sealed-file.ts";
+import type { AnonymousSegment } from "../criu/dump-files/anonymous-segments.ts";
+import { logMissed } from "../criu/shortcuts.ts";
 import type { Admission } from "../migration/admission/admission.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { MigrationProgress } from "../migration/progress.ts";
@@ -26,7 +29,7 @@ import { syncRecord } from "../runtime/container/record-store.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
 import { collect } from "../stream/record-bodies.ts";
 import { readRecords } from "../stream/records.ts";
-import { listSavedPages } from "./saved-pages.ts";
+import { lateSegmentsIn, listSavedPages } from "./saved-pages.ts";
 import { sleepFilesOf } from "./sleep-files.ts";
 import type { SleepHost } from "./sleep-host.ts";
 import { decodeSlotIndex } from "./slot-index.ts";
@@ -158,12 +161,16 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
   using lazyPages = new LazyPages(images, () => host.sparePager.take());
   if (sleep.memoryBytes >= FILL_LATER_FROM_BYTES) lazyPages.begin();
   await using place = await step("start CRIU", () => RestorePlace.open(host, runtime, record, admission));
+  let segments: AnonymousSegment[] = [];
   const received = await step("read the dump and the tmpfs mounts", async () => {
     const spaces = decodeSlotIndex(await collect(contentOf(files.index), MAX_INDEX_BYTES));
     return await receiveStream(
       {
         ...{ record, runtime, lazyPages, cached: undefined, isPostcopy: false },
-        saved: (later) => listSavedPages(images, { file: files.pages, spaces }, later, signal),
+        saved: (later) => {
+          segments = allowedOf(lateSegmentsIn(images, spaces), inputs);
+          return listSavedPages(images, { file: files.pages, spaces, segments }, later, signal);
+        },
       },
       readRecords(contentOf(files.stream)),
       signal,
@@ -189,12 +196,27 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
     {
       hold: runtime.sleeper,
       isWake: true,
+      shareWithPager:
+        segments.length > 0 ? (initPid) => lazyPages.handOver({ initPid, segments }) : undefined,
       // CRIU changes the times of folders in which it makes sockets and deleted files.
       verifiesFiles: sleep.wasTried !== true,
       took: () => void (ranAtMs = performance.now()),
     },
   );
   return { init, ranAtMs, steps: [...before, ...progress.steps] };
+}
+
+/** Returns the segments, or none if they have to be filled before the container runs. */
+function allowedOf(segments: AnonymousSegment[], { host, sleep }: WakeInputs): AnonymousSegment[] {
+  if (segments.length === 0 || host.config.withoutShortcuts?.includes("late-segments") === true) return [];
+  // The kernel could make a huge page of present and missing ones, and would fill the missing ones with zeros.
+  const hasHugePages = /\[(?!never|deny)/.test(readText("/sys/kernel/mm/transparent_hugepage/shmem_enabled"));
+  if (!hasHugePages && sleep.wasTried !== true) return segments;
+  const why = hasHugePages
+    ? "shared memory can have transparent huge pages here"
+    : "a wake has failed before";
+  logMissed(host.logger, "late-segments", why);
+  return [];
 }
 
 /** The saved memory is not to blame if the host cannot give the container its image, network or storage. */

@@ -4,10 +4,11 @@ import { existsSync, readFileSync } from "node:fs";
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
+import { SHARING_STEP } from "../../agent/migration/steps.ts";
 import { longTest } from "../ci/test-if.ts";
 import { leftovers } from "../faults/host-view.ts";
 import { TestCluster, until } from "./cluster.ts";
-import { loggedOf, QuietRedis, reboot, sleepFolderOf } from "./sleepers.ts";
+import { loggedOf, QuietRedis, reboot, runSharer, sleepFolderOf } from "./sleepers.ts";
 import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
 
 let cluster: TestCluster;
@@ -49,6 +50,31 @@ test("a redis sleeps without processes, and a request on its open connection wak
     return true;
   });
 });
+
+/** Wakes a program with shared memory once for each of the deeds in workload/late-segment.py. */
+async function wakeFor(deeds: readonly string[], ...flags: string[]): Promise<void> {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", "sharer"])));
+  await using sharer = await runSharer(cluster, "sharer", ...flags);
+  for (const deed of deeds) {
+    await becomes("sharer", "running");
+    await cluster.must("sleep", "sharer");
+    expect(await sharer.say(deed), deed).toBe("ok");
+  }
+  const wakes = loggedOf<{ steps: { name: string }[] }>(cluster, sharer.container, "woke");
+  const late = wakes.filter(({ steps }) => steps.some(({ name }) => name === SHARING_STEP));
+  expect(late).toHaveLength(deeds.length);
+}
+
+test("shared memory is right although the container runs before it has it", () =>
+  wakeFor(["read", "overwrite", "remove", "forget", "duplicate"], "--no-verify-moves"));
+
+longTest("shared memory is right whatever a woken program does with its mapping", () =>
+  wakeFor(["pipe", "protect", "move", "regrow", "unmap", "withhold"], "--no-verify-moves"),
+);
+
+longTest("a system container has its shared memory in a verified wake", () =>
+  wakeFor(["read", "overwrite"], "--system", "--stop-grace", "1s"),
+);
 
 for (const [kind, flags] of Object.entries({
   "a container with a quota and a volume": ["--disk", "300m", "--volume", "kept:/kept:size=300m"],

@@ -1,4 +1,4 @@
-/** Runs a redis that can fall asleep, with a client that is quiet unless it is asked. */
+/** Runs servers that can fall asleep, with clients that are quiet unless they are asked. */
 
 import { existsSync, readdirSync, readFileSync, rmdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -8,6 +8,7 @@ import { signal } from "../faults/faults.ts";
 import { endFrozen } from "../faults/host-faults.ts";
 import { hostProcesses, PAGER_PROGRAM } from "../faults/host-view.ts";
 import { type ContainerRow, REDIS_COMMAND, type TestCluster, until } from "./cluster.ts";
+import { LATE_SEGMENT, PYTHON_IMAGE } from "./workload-program.ts";
 
 const CLIENT = fileURLToPath(new URL("quiet-redis.ts", import.meta.url));
 /** A key with this much takes about a kilobyte of redis's memory. */
@@ -40,6 +41,27 @@ export class QuietRedis extends LoadClient {
   async fill(megabytes: number): Promise<void> {
     await this.say(`debug populate ${megabytes * 1024} key ${VALUE_BYTES}`);
   }
+}
+
+export interface Sleeper extends AsyncDisposable {
+  readonly container: ContainerRow;
+  say(command: string): Promise<string>;
+}
+
+/** Starts workload/late-segment.py on n1. Each request is a new connection from the last host. */
+export async function runSharer(cluster: TestCluster, name: string, ...flags: string[]): Promise<Sleeper> {
+  await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
+  await cluster.must("run", "--node", "n1", ...flags, name, "python", "--", "python3", "-c", LATE_SEGMENT);
+  const container = await cluster.container(name);
+  const ended = new AbortController();
+  const say = async (command: string): Promise<string> => {
+    const argv = ["bash", "-c", `exec 3<>/dev/tcp/${container.address}/7000; echo ${command} >&3; cat <&3`];
+    const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(90_000)]);
+    const { stderr, stdout } = await cluster.dev.run(cluster.dev.nodes.at(-1)?.name ?? "", argv, signal);
+    return (stdout + stderr).trim();
+  };
+  await until(`${name} to listen`, async () => (await say("pipe")) === "ok");
+  return { container, say, [Symbol.asyncDispose]: async () => ended.abort() };
 }
 
 export const sleepFolderOf = (cluster: TestCluster, { id, node }: ContainerRow): string =>

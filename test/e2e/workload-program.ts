@@ -55,3 +55,6 @@ export function writtenBy(
 
 /** The text of a Python program that counts in shared memory. */
 export const SHARER = readFileSync(new URL("workload/sharer.py", import.meta.url), "utf8");
+
+/** The text of a Python program that tries what can be done with shared memory. */
+export const LATE_SEGMENT = sourceOf("late-segment");

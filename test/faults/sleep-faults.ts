@@ -4,7 +4,7 @@ import { closeSync, cpSync, openSync, rmSync, statSync, writeSync } from "node:f
 import { setTimeout as delay } from "node:timers/promises";
 
 import { until } from "../e2e/cluster.ts";
-import { QuietRedis, reboot, sleepFolderOf } from "../e2e/sleepers.ts";
+import { QuietRedis, reboot, runSharer, type Sleeper, sleepFolderOf } from "../e2e/sleepers.ts";
 import { criuOf, signal, whole } from "./faults.ts";
 import { heldAt, type Outcome } from "./held-at.ts";
 import { leftovers, movers, PAGER_PROGRAM } from "./host-view.ts";
@@ -25,8 +25,10 @@ export async function sleepUnder(laboratory: Laboratory, row: SleepRow): Promise
   await laboratory.discard();
   const flags = ["--failover", "never", ...(row.unverified === true ? ["--no-verify-moves"] : [])];
   try {
-    await using client = await QuietRedis.run(cluster, NAME, ...flags);
-    await client.fill(KEYS_MB);
+    await using client = await (row.shared === true
+      ? runSharer(cluster, NAME, ...flags)
+      : QuietRedis.run(cluster, NAME, ...flags));
+    if (client instanceof QuietRedis) await client.fill(KEYS_MB);
     const digest = await client.say("debug digest");
     await cluster.sh(NAME, "echo kept >/file");
     const scene = new Scene(laboratory, client);
@@ -53,11 +55,11 @@ export async function sleepUnder(laboratory: Laboratory, row: SleepRow): Promise
 
 class Scene {
   readonly #laboratory: Laboratory;
-  readonly #client: QuietRedis;
+  readonly #client: Sleeper;
   /** The answer to the one request that must wake the container, or keep it awake. */
   #answer: Promise<string> | undefined;
 
-  constructor(laboratory: Laboratory, client: QuietRedis) {
+  constructor(laboratory: Laboratory, client: Sleeper) {
     this.#laboratory = laboratory;
     this.#client = client;
   }

@@ -1,6 +1,12 @@
 /** The rows of the fault matrix for a container that falls asleep, sleeps and wakes. Pure. */
 
-import { SLEEP_STEPS, SOURCE_STEPS, TARGET_STEPS, WAKE_STEPS } from "../../agent/migration/steps.ts";
+import {
+  SHARING_STEP,
+  SLEEP_STEPS,
+  SOURCE_STEPS,
+  TARGET_STEPS,
+  WAKE_STEPS,
+} from "../../agent/migration/steps.ts";
 import type { When } from "./points.ts";
 
 export type SleepFault =
@@ -26,9 +32,11 @@ export interface SleepRow {
   readonly loses?: RegExp;
   /** The container runs while the pager is still filling its memory. */
   readonly unverified?: true;
+  /** In place of redis, the container has a program with much shared memory. */
+  readonly shared?: true;
 }
 
-type Extra = Pick<SleepRow, "loses" | "unverified">;
+type Extra = Pick<SleepRow, "loses" | "shared" | "unverified">;
 
 const rowsAt =
   (during: SleepRow["during"]) =>
@@ -44,6 +52,7 @@ const asleep = (fault: SleepFault, extra: Extra = {}): SleepRow => ({
 });
 
 const LAZY = { unverified: true } as const;
+const SHARED = { ...LAZY, shared: true } as const;
 const MAY_HAVE_RUN = { loses: /it may have run since it was saved/ };
 /** A wake has neither of the target's first two steps. */
 const RESTORE_STEPS = TARGET_STEPS.slice(TARGET_STEPS.indexOf("receive") + 1);
@@ -80,7 +89,13 @@ export const SLEEP_ROWS: readonly SleepRow[] = [
   ...waking("before", "status running", ["kill agent"], LAZY),
   ...waking("before", "status running", ["reboot"], MAY_HAVE_RUN),
   ...waking("after", "status running", ["kill agent"], LAZY),
+
+  asleep("pages are damaged", { ...SHARED, loses: /saved memory is damaged/ }),
+  ...waking("after", "step CRIU restores", ["kill pager"], SHARED),
+  ...waking("after", `step ${SHARING_STEP}`, ["kill agent", "kill criu", "kill pager"], SHARED),
+  ...waking("after", "criu pre-resume", ["kill agent"], SHARED),
+  ...waking("before", "status running", ["kill agent"], SHARED),
 ];
 
-export const sleepRowName = ({ at, during, fault }: SleepRow): string =>
-  `${during}${at === undefined ? "" : `, ${at.when} ${at.point}`}: ${fault}`;
+export const sleepRowName = ({ at, during, fault, shared }: SleepRow): string =>
+  `${during}${shared === true ? " with shared memory" : ""}${at === undefined ? "" : `, ${at.when} ${at.point}`}: ${fault}`;

@@ -56,12 +56,15 @@ function writeField(image: Buffer, at: number, field: number, value: number): nu
   return end;
 }
 
+const MAP_SHARED = 0x01;
 const MAP_PRIVATE = 0x02;
 const MAP_ANONYMOUS = 0x20;
 const MAP_LOCKED = 0x2000;
 const MAP_HUGETLB = 0x40000;
 /** Status bits of mappings that the kernel itself provides: vsyscall, vdso and vvar. */
 const KERNEL_AREAS = (1 << 2) | (1 << 3) | (1 << 12);
+/** Status bit of a mapping of a memfd. CRIU takes anonymous shared memory for one, too. */
+const MEMFD_AREA = 1 << 14;
 
 /**
  * Bits of MADV_DONTFORK and MADV_WIPEONFORK in a mapping's advice, numbered as in madvise(2). A forked child
@@ -91,7 +94,18 @@ export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
 export const kernelRanges = (mmImage: Uint8Array): AddressRange[] =>
   mappingsIn(mmImage).filter(({ status }) => (status & KERNEL_AREAS) !== 0);
 
-type Mapping = AddressRange & { flags: number; status: number; advice: number };
+/** `isPlain` says that a mapping is shared, goes to children, and gets no pages by being made. */
+export const memfdMappings = (mmImage: Uint8Array): (Mapping & { isPlain: boolean })[] =>
+  mappingsIn(mmImage)
+    .filter(({ status }) => (status & MEMFD_AREA) !== 0)
+    .map((mapping) => ({
+      ...mapping,
+      isPlain:
+        (mapping.flags & (MAP_SHARED | MAP_LOCKED | MAP_HUGETLB)) === MAP_SHARED &&
+        (mapping.advice & NOT_FOR_CHILDREN) === 0,
+    }));
+
+type Mapping = AddressRange & Record<"advice" | "fileId" | "flags" | "offset" | "status", number>;
 const MAPPINGS_TAG = (14 << 3) | Wire.bytes;
 
 function mappingsIn(mmImage: Uint8Array): Mapping[] {
@@ -109,11 +123,13 @@ function mappingsIn(mmImage: Uint8Array): Mapping[] {
 
 /** Reads CRIU's vma_entry. */
 function decodeMapping(cursor: Cursor): Mapping {
-  const mapping = { start: 0, end: 0, flags: 0, status: 0, advice: 0 };
+  const mapping = { start: 0, end: 0, offset: 0, fileId: 0, flags: 0, status: 0, advice: 0 };
   while (cursor.at < cursor.end) {
     const tag = cursor.varint();
     if (tag === 1 << 3) mapping.start = cursor.varint();
     else if (tag === 2 << 3) mapping.end = cursor.varint();
+    else if (tag === 3 << 3) mapping.offset = cursor.varint();
+    else if (tag === 4 << 3) mapping.fileId = cursor.varint();
     else if (tag === 6 << 3) mapping.flags = cursor.varint();
     else if (tag === 7 << 3) mapping.status = cursor.varint();
     else if (tag === 9 << 3) mapping.advice = cursor.varint();

@@ -54,6 +54,8 @@ export interface RestoreOptions {
   readonly hold?: Hold;
   /** Resolves when the pager is ready. */
   readonly filling?: Promise<void>;
+  /** Hands the shared memory that CRIU has restored empty to the pager. */
+  readonly shareWithPager?: ((initPid: number) => Promise<void>) | undefined;
   /** Aborts when the pager has died. */
   readonly pagerDied?: AbortSignal;
   /** Resolves when the container's files are on the disk. The switch waits for that. */

@@ -183,7 +183,14 @@ export async function restoreReceived(
   { description, digests, lazy, processes, receivedAt, synced }: Received,
   options: Pick<
     RestoreOptions,
-    "closesConnections" | "hold" | "isMounted" | "isWake" | "meetGroup" | "segments" | "took"
+    | "closesConnections"
+    | "hold"
+    | "isMounted"
+    | "isWake"
+    | "meetGroup"
+    | "segments"
+    | "shareWithPager"
+    | "took"
   > & {
     /** If this is false, a verification compares only the memory. */
     readonly verifiesFiles?: boolean;
@@ -275,7 +282,7 @@ async function restoreDump(
   description: CheckpointDescription,
   options: RestoreOptions,
 ): Promise<InitProcess> {
-  const { check, pagerDied, receivedAt } = options;
+  const { check, pagerDied, receivedAt, shareWithPager } = options;
   const { step } = inputs.progress;
   inputs.progress.beginTrace(receivedAt);
   await using dump = new Restoration(inputs, place, description, options);
@@ -285,6 +292,7 @@ async function restoreDump(
     if (check) await step("verify the files", () => check.files());
     await step("restore translated connections, and wait for the pager", () => dump.prepareSurroundings());
     await step("CRIU restores", () => dump.restore());
+    if (shareWithPager) await step("leave shared memory to the pager", () => shareWithPager(dump.init.pid));
     if (check) await step("put all memory in place for the verification", () => check.fill());
     await step("make the crowd", () => dump.makeCrowd());
     if (check) await step("verify the memory", () => check.memory(dump.pids));
