@@ -52,7 +52,7 @@ test("a redis sleeps without processes, and a request on its open connection wak
 });
 
 /** Wakes a program with shared memory once for each of the deeds in workload/late-segment.py. */
-async function wakeFor(deeds: readonly string[], ...flags: string[]): Promise<void> {
+async function expectRightAfter(deeds: readonly string[], ...flags: string[]): Promise<void> {
   onTestFinished(async () => void (await cluster.cli(["rm", "-f", "sharer"])));
   await using sharer = await runSharer(cluster, "sharer", ...flags);
   for (const deed of deeds) {
@@ -66,14 +66,14 @@ async function wakeFor(deeds: readonly string[], ...flags: string[]): Promise<vo
 }
 
 test("shared memory is right although the container runs before it has it", () =>
-  wakeFor(["read", "overwrite", "remove", "forget", "duplicate"], "--no-verify-moves"));
+  expectRightAfter(["read", "overwrite", "remove", "forget", "duplicate"], "--no-verify-moves"));
 
 longTest("shared memory is right whatever a woken program does with its mapping", () =>
-  wakeFor(["pipe", "protect", "move", "regrow", "unmap", "withhold"], "--no-verify-moves"),
+  expectRightAfter(["pipe", "protect", "move", "regrow", "unmap", "withhold"], "--no-verify-moves"),
 );
 
 longTest("a system container has its shared memory in a verified wake", () =>
-  wakeFor(["read", "overwrite"], "--system", "--stop-grace", "1s"),
+  expectRightAfter(["read", "overwrite"], "--system", "--stop-grace", "1s"),
 );
 
 for (const [kind, flags] of Object.entries({

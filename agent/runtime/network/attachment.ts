@@ -1,6 +1,6 @@
 /** Makes and removes the network namespaces of containers. */
 
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
@@ -158,8 +158,12 @@ async function makeLink(attachment: Attachment, address: AttachmentAddress, isAg
   });
 }
 
+const INTERFACES = "/proc/sys/net/ipv4/conf";
+
+export const hostInterfaces = (): Set<string> => new Set(readdirSync(INTERFACES));
+
 export const hasHostInterface = ({ hostInterface }: Attachment): boolean =>
-  existsSync(`/proc/sys/net/ipv4/conf/${hostInterface}`);
+  existsSync(`${INTERFACES}/${hostInterface}`);
 
 async function removeLink(attachment: Attachment): Promise<void> {
   if (hasHostInterface(attachment)) await runCommand("ip", ["link", "del", attachment.hostInterface]);

@@ -25,7 +25,7 @@ import { listContainers } from "../container/record-store.ts";
 import {
   type AttachmentAddress,
   attachmentOf,
-  hasHostInterface,
+  hostInterfaces,
   prepareAttachment,
   removeAttachment,
 } from "./attachment.ts";
@@ -380,7 +380,10 @@ export class HostNetwork implements Disposable {
     const { directory } = this.#reader;
     const allocations = this.#allocations;
     const hosts = [...this.peers.map((peer) => peer.underlayAddress), ...this.#natsAddresses];
-    const links = new Map(this.#links.entries().filter(([id]) => hasHostInterface(attachmentOf(id))));
+    const present = hostInterfaces();
+    const links = new Map(
+      this.#links.entries().filter(([id]) => present.has(attachmentOf(id).hostInterface)),
+    );
     const view = {
       nodeAddress,
       directory,

@@ -41,12 +41,13 @@ export function usageOf(
   status: RecordStatus,
   cgroup: ContainerCgroup,
 ): Omit<Used, "healthOutput" | "memoryKills"> {
+  if (status.kind === "asleep") return { memoryBytes: 0, residentBytes: 0, cpuUsageUsec: 0, pids: 0 };
   const io = cgroup.blockIoBytes();
   const resident = cgroup.residentBytes();
   const network = status.kind === "running" ? networkBytes(status.init.pid) : undefined;
   const pressure = cgroup.pressureFolder === undefined ? undefined : groupPressure(cgroup.pressureFolder);
   return {
-    memoryBytes: status.kind === "asleep" ? 0 : counted(cgroup.memoryBytes()),
+    memoryBytes: counted(cgroup.memoryBytes()),
     ...(resident === undefined ? {} : { residentBytes: counted(resident) }),
     cpuUsageUsec: counted(cgroup.cpuUsageUsec()),
     pids: cgroup.pidsCount(),

@@ -22,6 +22,7 @@ import type { AgentContext } from "../agent-context.ts";
 import { measureLoad } from "./host-info.ts";
 import type { HostLeaving } from "../../leaving/host-leaving.ts";
 import { NatsRights } from "../../nats/rights.ts";
+import type { Allocation } from "../allocation/allocation.ts";
 import type { Node } from "./node.ts";
 import { OwnLimits } from "../own-limits.ts";
 import { groupPressure, hostPressure } from "../pressure.ts";
@@ -143,6 +144,8 @@ export class Reporter implements AsyncDisposable {
 
   async #report(node: Node): Promise<"anew" | "done"> {
     const fenceMs = this.#host.fence.armedMs;
+    // A host can have hundreds of sleepers, and reading their empty cgroups would delay every wake.
+    const awake = [...node.containers].filter(({ record }) => record?.status.kind !== "asleep");
     const report = Report.fromPartial({
       ...this.#book.next({
         info: { ...this.#info, leasePort: this.#host.fence.port, tunnelKey: this.#host.network.tunnelKey },
@@ -155,7 +158,7 @@ export class Reporter implements AsyncDisposable {
       migrations: node.migrationReports(),
       desiredRevision: node.revision,
       desiredEpoch: node.leaderEpoch,
-      load: measureLoad(this.#host, this.#cpuMillisUsed(node), this.#pressure(node)),
+      load: measureLoad(this.#host, this.#cpuMillisUsed(awake), this.#pressure(awake)),
       ...(fenceMs === undefined ? {} : { fenceMs }),
       fenceFault: this.#host.fence.fault,
       fenceClosed: this.#host.fence.isClosed,
@@ -227,23 +230,23 @@ export class Reporter implements AsyncDisposable {
     else this.#logger.warn({ why }, "the scheduler does not accept reports");
   }
 
-  #cpuMillisUsed(node: Node): number {
+  #cpuMillisUsed(awake: readonly Allocation[]): number {
     const atMs = performance.now();
     let usageUsec = 0;
-    for (const container of node.containers) usageUsec += container.runtime.cgroup.cpuUsageUsec();
+    for (const container of awake) usageUsec += container.runtime.cgroup.cpuUsageUsec();
     const previous = this.#previousCpu;
     this.#previousCpu = { atMs, usageUsec };
     if (previous === undefined || usageUsec < previous.usageUsec) return 0;
     return (usageUsec - previous.usageUsec) / Math.max(1, atMs - previous.atMs);
   }
 
-  #pressure(node: Node): Pressure | undefined {
+  #pressure(awake: readonly Allocation[]): Pressure | undefined {
     const { cgroups, config } = this.#host;
     const own =
       config.enforceCapacity === true ? cgroups.container(CONTAINERS_CGROUP).pressureFolder : undefined;
     const pressure = own === undefined ? hostPressure(cgroups.v2Root) : groupPressure(own);
     if (pressure === undefined) return undefined;
-    const containers = Array.from(node.containers, ({ id, runtime: { cgroup } }) => ({
+    const containers = awake.map(({ id, runtime: { cgroup } }) => ({
       id,
       throttledUsec: () => cgroup.throttledUsec(),
       usedUsec: () => cgroup.cpuUsageUsec(),
