@@ -8,6 +8,7 @@ import { scheduleOutage } from "./outage.ts";
 import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
 import { scheduleSleep } from "./sleep/events.ts";
+import { loseSleeper } from "./sleep/lost-sleeper.ts";
 import { hasShutdowns } from "./seed-kind.ts";
 import { scheduleShutdowns } from "./shutdowns.ts";
 import { scheduleSplits } from "./splits.ts";
@@ -37,6 +38,18 @@ export interface Outcome {
   /** The last lines of the trace before the violation. */
   readonly lines: readonly string[];
 }
+
+/** Runs until the cluster has settled. Returns what is still missing if it does not. */
+const settle = async (cluster: SimCluster): Promise<string | undefined> => {
+  const { world } = cluster;
+  let open: string | undefined = "it has not begun";
+  const untilMs = world.nowMs + SETTLES_WITHIN_MS;
+  while (open !== undefined && world.violation === undefined && world.nowMs < untilMs) {
+    await world.runUntil(world.nowMs + LOOK_MS);
+    open = unsettled(cluster);
+  }
+  return open;
+};
 
 export const simulate = async (
   seed: number,
@@ -70,12 +83,9 @@ export const simulate = async (
   await world.runUntil(troubledMs);
   cluster.heal();
   const checkNobodyWaited = await cluster.power?.end(operator);
-  let open: string | undefined = "it has not begun";
-  const untilMs = world.nowMs + SETTLES_WITHIN_MS;
-  while (open !== undefined && world.violation === undefined && world.nowMs < untilMs) {
-    await world.runUntil(world.nowMs + LOOK_MS);
-    open = unsettled(cluster);
-  }
+  let open = await settle(cluster);
+  if (open === undefined && cluster.hasSleep && (await loseSleeper(cluster, operator)))
+    open = await settle(cluster);
   if (open !== undefined) world.violated(`not settled after ${SETTLES_WITHIN_MS / 1_000} s: ${open}`);
   for (const { id, replica } of cluster.schedulers.values())
     if (open === undefined && replica !== undefined) cluster.referee.compare(id, replica);

@@ -36,6 +36,15 @@ test("each container has a key of its own, which never changes and which old age
   expect(world.startMove(8, 2, "old")?.message).toContain("cannot have containers that sleep");
 });
 
+test("a request to sleep ends when the container moves to an old agent", () => {
+  const world = setUp();
+  world.must(command("nodeJoined", { info: sampleNode("old"), incarnation: "i" }));
+  world.ask(1, false);
+  expect(world.startMove(9, 1, "old")).toBeUndefined();
+  world.must(command("migrationSwitched", { id: idOf(9) }));
+  expect(world.container(1).sleepRequests?.open).toBe(false);
+});
+
 test("a sleeper reserves its disk and its quota, and its memory only while it is to wake", () => {
   const world = setUp();
   world.sleeps(1);
