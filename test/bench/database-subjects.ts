@@ -114,7 +114,9 @@ export async function postgres(
         "bbalance), 0) from pgbench_branches",
         "delta), 0) from pgbench_history",
       ];
-      const found = await client(`psql -Atc 'select ${sums.map((sum) => `(select coalesce(sum(${sum})`).join()}'`);
+      const found = await client(
+        `psql -Atc 'select ${sums.map((sum) => `(select coalesce(sum(${sum})`).join()}'`,
+      );
       assert.equal(new Set(found.trim().split("|")).size, 1, `the balances differ: ${found}`);
     },
   };
