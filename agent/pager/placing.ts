@@ -9,8 +9,8 @@ import type { DumpPages } from "./dump-pages.ts";
 import type { PendingRange } from "./pending-pages.ts";
 
 /**
- * Largest number of pages that are put in place in one step while no thread waits. It takes about a millisecond, which is
- * the longest that a page fault then has to wait.
+ * Largest number of pages that are put in place in one step while no thread waits. It takes less than a millisecond, and
+ * about three from a sleeper's sealed file. That is the longest that a page fault then has to wait.
  */
 export const BLOCK_PAGES = 256;
 /** The answer to a page fault brings the aligned block of this size around the page. */

@@ -5,17 +5,15 @@
 
 import { edited } from "./edited-message.ts";
 import {
-  fieldsOf,
   FILES_MAGIC,
-  FileType,
   imageEntries,
   imageOf,
-  isOfType,
   readMessages,
+  REGULAR_FILE,
+  regularFileOf,
 } from "./image-entries.ts";
 
-/** Field numbers of CRIU's messages (fdinfo.proto, regfile.proto). */
-const REGULAR_FILE = 3;
+/** Field numbers of CRIU's regfile.proto. */
 const RegularFile = { name: 6, size: 8 } as const;
 
 /** Returns the list of open files without the sizes of those with these paths; the same list if it has none of them. */
@@ -23,8 +21,7 @@ export function withoutSizesOf(files: Uint8Array, paths: readonly string[]): Uin
   const text = Buffer.from(files.buffer, files.byteOffset, files.byteLength);
   if (!paths.some((path) => text.includes(path))) return files;
   const corrected = (entry: Uint8Array): Uint8Array => {
-    const regular = isOfType(entry, FileType.regular) ? fieldsOf(entry).bytes.get(REGULAR_FILE) : undefined;
-    const name = regular && fieldsOf(regular).bytes.get(RegularFile.name);
+    const name = regularFileOf(entry)?.bytes.get(RegularFile.name);
     const isMeant = name !== undefined && paths.includes(Buffer.from(name).toString("latin1"));
     return isMeant ? edited(entry, [REGULAR_FILE, RegularFile.size], []) : entry;
   };

@@ -87,3 +87,12 @@ export const FileType = { regular: 1, unixSocket: 5, terminal: 11, timer: 17, me
 
 /** Checks an entry's type without decoding it. CRIU writes the type field first. */
 export const isOfType = (entry: Uint8Array, type: number): boolean => entry[1] === type;
+
+/** The field of an entry in the list of open files that describes a regular file (fdinfo.proto). */
+export const REGULAR_FILE = 3;
+
+/** Returns the fields of a regular file (regfile.proto), or undefined for an entry of another type. */
+export function regularFileOf(entry: Uint8Array): Fields | undefined {
+  const regular = isOfType(entry, FileType.regular) ? fieldsOf(entry).bytes.get(REGULAR_FILE) : undefined;
+  return regular && fieldsOf(regular);
+}

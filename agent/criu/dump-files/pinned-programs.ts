@@ -6,25 +6,22 @@
 import { O_PATH } from "../../../shared/linux/kernel-constants.ts";
 import { edited } from "./edited-message.ts";
 import {
-  fieldsOf,
   FILES_MAGIC,
-  FileType,
   imageEntries,
   imageOf,
-  isOfType,
   readMessages,
+  REGULAR_FILE,
+  regularFileOf,
 } from "./image-entries.ts";
 
-/** Field numbers of CRIU's messages (fdinfo.proto, regfile.proto). */
-const REGULAR_FILE = 3;
+/** Field numbers of CRIU's regfile.proto. */
 const RegularFile = { flags: 2, mode: 10 } as const;
 /** A regular file that everybody may read and execute, so that opening it gives no process a new right. */
 const isPublicProgram = (mode: number): boolean => (mode & 0o170_555) === 0o100_555;
 
 function opened(entry: Uint8Array): Uint8Array {
-  const regular = isOfType(entry, FileType.regular) ? fieldsOf(entry).bytes.get(REGULAR_FILE) : undefined;
-  if (regular === undefined) return entry;
-  const { numbers } = fieldsOf(regular);
+  const numbers = regularFileOf(entry)?.numbers;
+  if (numbers === undefined) return entry;
   const flags = numbers.get(RegularFile.flags) ?? 0;
   const isPinned = (flags & O_PATH) !== 0 && isPublicProgram(numbers.get(RegularFile.mode) ?? 0);
   return isPinned ? edited(entry, [REGULAR_FILE, RegularFile.flags], flags & ~O_PATH) : entry;
