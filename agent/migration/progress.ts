@@ -26,7 +26,7 @@ export class MigrationProgress {
   #copy: CopyProgress | undefined;
   #errorCode: ErrorCode | undefined;
   #steps: BlackoutStep[] = [];
-  #stepBeganAt = 0;
+  #tracedUntil = 0;
 
   constructor(id: string, containerId: string, role: Role, phase: MigrationPhase, changed: () => void) {
     this.id = id;
@@ -47,6 +47,11 @@ export class MigrationProgress {
   /** The steps since the trace began. */
   get steps(): readonly BlackoutStep[] {
     return this.#steps;
+  }
+
+  /** When the last step ended, by performance.now(). A blackout ends there, so that its steps add up to it. */
+  get tracedUntil(): number {
+    return this.#tracedUntil;
   }
 
   enter(phase: MigrationPhase): void {
@@ -72,7 +77,7 @@ export class MigrationProgress {
   /** @param at when this host's part of the blackout began, by performance.now() */
   beginTrace(at: number): void {
     this.#steps = [];
-    this.#stepBeganAt = at;
+    this.#tracedUntil = at;
   }
 
   /** Runs a step. Its duration is all the time since the previous step, so that the trace has no gaps. */
@@ -84,8 +89,8 @@ export class MigrationProgress {
 
   stepDone(name: Step): void {
     const at = performance.now();
-    this.#steps.push({ name, ms: at - this.#stepBeganAt });
-    this.#stepBeganAt = at;
+    this.#steps.push({ name, ms: at - this.#tracedUntil });
+    this.#tracedUntil = at;
   }
 
   /** Records the forecast that was made before the first byte was sent. */

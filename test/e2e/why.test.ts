@@ -56,7 +56,8 @@ describe("why a container is where it is", () => {
       id,
       "--trace",
     );
-    expect(steps.reduce((sum, { ms }) => sum + ms, 0)).toBeCloseTo(blackoutMs, 0);
+    // The command rounds the blackout to microseconds.
+    expect(steps.reduce((sum, { ms }) => sum + ms, 0)).toBeCloseTo(blackoutMs, 2);
     expect(steps).toContainEqual(
       expect.objectContaining({ node: "n2", name: "wait for the switch in the log" }),
     );

@@ -203,15 +203,15 @@ export class FrozenCopy implements AsyncDisposable {
   /** Reports the figures, updates the learned costs, and lets CRIU finish. */
   async end(figures: Partial<MigrationFigures>): Promise<void> {
     const { pilot, progress } = this.#copy;
-    const [nowMs, verifyMs] = [performance.now(), this.#verifyMs];
-    const blackoutMs = nowMs - this.#at.freezeBegan;
+    const [sentAt, verifyMs] = [progress.tracedUntil, this.#verifyMs];
+    const blackoutMs = sentAt - this.#at.freezeBegan;
     const changedPages =
       (this.#parts["private memory"].last?.changedPages ?? 0) + this.#parts["shared memory"].lastPages;
     pilot.sent(
       { changedPages, hashedPages: this.#parts["shared memory"].segments?.hashedPages ?? 0 },
       blackoutMs - verifyMs,
     );
-    progress.figures({ ...figures, transferMs: nowMs - this.#at.dumped - verifyMs, verifyMs, blackoutMs });
+    progress.figures({ ...figures, transferMs: sentAt - this.#at.dumped - verifyMs, verifyMs, blackoutMs });
     await this.#criu.end();
     logMissedIn(this.#copy.host.logger, this.#copy.runtime.paths.images);
   }

@@ -273,7 +273,7 @@ export class Restoration implements AsyncDisposable {
   async adopt(): Promise<InitProcess> {
     const { host, migrationId, progress, record, runtime } = this.#inputs;
     const { receivedAt, took } = this.#options;
-    const runningAt = performance.now();
+    const runningAt = progress.tracedUntil;
     progress.figures({ resumeMs: runningAt - this.#switchedAt, blackoutMs: runningAt - receivedAt });
     took?.(runningAt - receivedAt);
     host.logger.info(
