@@ -381,9 +381,7 @@ export class HostNetwork implements Disposable {
     const allocations = this.#allocations;
     const hosts = [...this.peers.map((peer) => peer.underlayAddress), ...this.#natsAddresses];
     const present = hostInterfaces();
-    const links = new Map(
-      this.#links.entries().filter(([id]) => present.has(attachmentOf(id).hostInterface)),
-    );
+    const links = new Map(this.#links.entries().filter(([, name]) => present.has(name)));
     const view = {
       nodeAddress,
       directory,
