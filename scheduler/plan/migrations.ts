@@ -228,10 +228,9 @@ const sourceDone = (
   // A lost source deletes its copy when it is back, because its Desired no longer names the container.
   if (lost(cluster, migration.from) !== undefined) return true;
   const node = observed.nodes.get(migration.from);
-  // A sleeper's source can still report the phase DUMPED when it has removed its copy.
   return (
     node?.current === true &&
-    (seen?.source === undefined || hasFailed(seen.source) || migration.asleep === true) &&
+    (seen?.source === undefined || hasFailed(seen.source)) &&
     observedOn(node, migration.containerId) === undefined &&
     sinceSwitchMs > RELEASE_SILENCE_MS
   );

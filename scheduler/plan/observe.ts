@@ -80,6 +80,15 @@ const isHeldAtTarget = (
   container.allocation?.state === AllocationState.STARTING &&
   cluster.state.migrations[container.migrationId]?.state === MigrationState.SWITCHED;
 
+/**
+ * Whether a container that has run on its target starts there once more before its move has ended. The log must not
+ * say "starting" a second time, because that would mean that the source's copy, outdated or deleted by now, is good.
+ */
+const startsAgainInMove = ({ state }: Cluster, container: Container, observed: ObservedAllocation): boolean =>
+  observed.state === AllocationState.STARTING &&
+  container.allocation?.state !== AllocationState.STARTING &&
+  state.migrations[container.migrationId]?.state === MigrationState.SWITCHED;
+
 /** The agent's message or, for a running but unhealthy container, the output of its health check. */
 const messageOf = ({ health, healthOutput, message }: ObservedAllocation): string =>
   message === "" && health === HealthState.UNHEALTHY ? healthOutput : message;
@@ -128,6 +137,7 @@ const compare = (
   if (observed.state === AllocationState.UNSPECIFIED) return "agreed";
   if (isMigrationFreeze(cluster, container, observed, current)) return "later";
   if (isHeldAtTarget(cluster, container, observed, report.fenceClosed)) return "later";
+  if (startsAgainInMove(cluster, container, observed)) return "later";
   // A restored container may exit before it is seen running, and the log must still learn of the restore.
   const endsRestore = allocation.restoreFrom !== undefined && isOver(observed.state);
   if (

@@ -124,6 +124,23 @@ describe("observations", () => {
     observed.report("n2", [seen({ epoch: 2, restarts: 1 })], true, { fenceClosed: true });
     expect(round()).toHaveLength(1);
   });
+
+  test.each([AllocationState.RUNNING, AllocationState.EXITED, AllocationState.FAILED])(
+    "of another start are recorded only after the move, once the target has reported %s",
+    (state) => {
+      const { drive, round, observed } = setup("n1", "n2");
+      drive.run(1, "web", "n1");
+      drive.startMove(7, 1, "n2");
+      drive.must(command("migrationSwitched", { id: idOf(7) }));
+      drive.observe(1, state);
+      observed.report("n2", [seen({ epoch: 2, restarts: 1, state: AllocationState.STARTING })]);
+      expect(round()).toEqual([]);
+      drive.must(command("migrationFinished", { id: idOf(7), figures: undefined }));
+      expect(round()).toMatchObject([
+        { $case: "allocationObserved", value: { state: AllocationState.STARTING } },
+      ]);
+    },
+  );
 });
 
 describe("removal", () => {

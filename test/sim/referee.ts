@@ -24,7 +24,7 @@ import type { Kernel, Ruling } from "./kernel.ts";
 import { Refusals } from "./refusals.ts";
 import { rebootBreach } from "./shutdowns.ts";
 import { sleepBreach } from "./sleep/rules.ts";
-import { isClosed, neighbourFault, stateFault } from "./state-rules.ts";
+import { isClosed, neighbourFault, outdatedCopyBreach, stateFault } from "./state-rules.ts";
 import type { World } from "./world.ts";
 import { ZoneRule } from "./zone-rule.ts";
 
@@ -133,7 +133,10 @@ export class Referee implements Ruling {
       if (command.command?.$case === "nodeFenced")
         for (const [id, how] of this.#explain()) if (!explained.has(id)) explained.set(id, how);
       breaches.push(
-        this.#breach(command) ?? this.#zones.breach(this.state, command) ?? sleepBreach(this.state, command),
+        this.#breach(command) ??
+          this.#zones.breach(this.state, command) ??
+          sleepBreach(this.state, command) ??
+          outdatedCopyBreach(this.state, command),
       );
       if (this.#requests.has(command.requestId ?? "")) this.#repeated = this.#contentHash();
     });

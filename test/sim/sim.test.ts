@@ -15,8 +15,8 @@ const WITH_SLEEP = 5;
 const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
 const WITH_POWER = 2;
 const WITH_SHUTDOWNS = 7;
-/** In this one, the source of a sleeper's move never says that it has let go. */
-const STALE_SOURCE_SEED = 2_500_145;
+/** In this one, a sleeper wakes, exits and starts again on its target before its move has ended. */
+const RESTART_SEED = 2_500_145;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
 const FIRST_SEED = 50_001;
 /** Only one seed in hundreds stops a restore. If a change of timing takes that from this one, look for another. */
@@ -132,7 +132,7 @@ describe("simulation", () => {
 
   test(`${WITH_SHUTDOWNS} seeds with shutdowns break no rule`, { timeout: 300_000 }, async () => {
     const ran = await run(
-      [...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at), STALE_SOURCE_SEED],
+      [...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at), RESTART_SEED],
       2,
     );
     expect(faultsOf(ran)).toEqual([]);

@@ -1,6 +1,13 @@
 /** Checks rules that must hold in every state of the cluster, computed from the state alone. */
 
-import { MigrationState, NodeState, type Container, type State } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  AllocationState,
+  MigrationState,
+  NodeState,
+  type Command,
+  type Container,
+  type State,
+} from "../../proto/gen/godwit/v1/log.ts";
 import { powerFault } from "./power/rules.ts";
 
 interface Sum {
@@ -91,6 +98,17 @@ const drainFault = (state: State): string | undefined => {
 
 export const stateFault = (state: State): string | undefined =>
   capacityFault(state) ?? migrationFault(state) ?? nameFault(state) ?? drainFault(state) ?? powerFault(state);
+
+/** Returns the rule that the command breaks if it makes the outdated copy on a move's source count again. */
+export const outdatedCopyBreach = (state: State, { command }: Command): string | undefined => {
+  if (command?.$case !== "allocationObserved" || command.value.state !== AllocationState.STARTING)
+    return undefined;
+  const { allocation, id, migrationId = "" } = state.containers[command.value.containerId] ?? {};
+  const isSwitched = state.migrations[migrationId]?.state === MigrationState.SWITCHED;
+  return isSwitched && allocation?.state !== AllocationState.STARTING
+    ? `${id} has run on its target, and is said to be starting there for the first time`
+    : undefined;
+};
 
 /** Returns true if the node takes no new containers. */
 export const isClosed = (state: State, node: string): boolean =>
