@@ -78,7 +78,8 @@ async function short(): Promise<void> {
 
 /** Sends a datagram every few milliseconds, each of which must be answered. */
 async function datagrams(): Promise<void> {
-  const socket = createSocket("udp4");
+  // The answers to all datagrams of a blackout arrive at once, and the default buffer holds fewer than 300.
+  const socket = createSocket({ type: "udp4", recvBufferSize: 4 << 20 });
   const answered = new Set<string>();
   socket.on("message", (data) => answered.add(data.toString()));
   socket.on("error", (error) => problems.push(`datagrams: ${error.message}`));
