@@ -124,7 +124,8 @@ def live_as_sibling(n, arena, inherited, address):
     readable = change_memory(arena, chance, "/data/mapped")
     if n == 7:
         libc.madvise(ctypes.c_void_p(arena), PAGE, mmap.MADV_DONTFORK)
-    if n % 9 == 0:
+    # The middle one is among these. It would be a bad model, because its forks could not get the file back.
+    if n % 9 == 6:
         os.close(inherited)
     if n % 4 < 2:
         (os.setsid if n % 4 else os.setpgrp)()

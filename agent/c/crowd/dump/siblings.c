@@ -16,16 +16,42 @@ static int is_family(const struct process *one, const struct process *other)
 	       memcmp(&one->probe->settings, &other->probe->settings, sizeof(one->probe->settings)) == 0;
 }
 
+static size_t shared_files(const struct process *process)
+{
+	size_t count = 0;
+	EACH_FILE(file, process)
+		count += !file->is_own;
+	return count;
+}
+
+/* A fork can close a shared file, but cannot get one that its model has closed. */
+static int lacks_usual_files(const struct process *process, struct process **family, size_t count)
+{
+	const size_t own = shared_files(process);
+	size_t richer = 0;
+	for (size_t at = 0; at < count; at += 1)
+		richer += shared_files(family[at]) > own;
+	return richer > count / 2;
+}
+
 /*
  * The oldest and the youngest are the likeliest to differ from the others, so the search begins in the middle. Group
  * leaders are avoided: a fork can leave its model's process group, but cannot rejoin its parent's.
  */
 static struct process *model_among(struct process **family, size_t count)
 {
-	for (size_t at = count / 2; at < count / 2 + count; at += 1)
-		if (family[at % count]->group != family[at % count]->pid)
-			return family[at % count];
-	return family[count / 2];
+	struct process *leader = NULL;
+	for (size_t at = count / 2; at < count / 2 + count; at += 1) {
+		struct process *one = family[at % count];
+		const int leads = one->group == one->pid;
+		if ((leads && leader != NULL) || lacks_usual_files(one, family, count))
+			continue;
+		if (!leads)
+			return one;
+		leader = one;
+	}
+	/* The one with the most shared files lacks none, so there is a leader if there is no other. */
+	return leader;
 }
 
 static void find_families(void)
