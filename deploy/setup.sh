@@ -90,7 +90,7 @@ if ! (cd "$repo" && "$node" -e 'require("zstd-napi")' 2>/dev/null); then
   say "compiling zstd-napi, which takes a minute or two"
   # node-gyp comes with npm, and Node's headers come with the Node installed above.
   zstd=$(cd "$repo" && "$node" -p 'require.resolve("zstd-napi")') headers=$(dirname "$(dirname "$(readlink -f "$node")")")
-  npm explore --prefix "${zstd%/node_modules/zstd-napi/*}" zstd-napi -- node-gyp rebuild "--nodedir=$headers" </dev/null >"$scratch/npm.log" 2>&1 ||
+  npm explore --prefix "${zstd%/node_modules/zstd-napi/*}" zstd-napi -- node-gyp rebuild --jobs max "--nodedir=$headers" </dev/null >"$scratch/npm.log" 2>&1 ||
     die "zstd-napi does not compile: $(grep -m1 -i 'error' "$scratch/npm.log" || tail -n 1 "$scratch/npm.log")"
 fi
 if $is_checkout; then printf '%s' "$lock" >"$stamp"; fi
