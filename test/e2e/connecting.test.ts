@@ -3,8 +3,9 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
 
@@ -19,9 +20,8 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-test(
+longTest(
   "every client that connects while a container moves gets an answer, however often it moves",
-  { timeout: 600_000 },
   async () => {
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "256m", "server", "python", "--"],

@@ -5,9 +5,10 @@ import { cpSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 
 import { CODE_CACHE } from "../../services/dev/mod.ts";
+import { longTest } from "../ci/test-if.ts";
 import { CLI } from "./cluster-user.ts";
 import { TestCluster } from "./cluster.ts";
 import { define, expectDefined } from "./definitions.ts";
@@ -24,7 +25,7 @@ function copyRepository(from: string, to: string): void {
     cpSync(`${from}/${name}`, `${to}/${name}`, { recursive: true });
 }
 
-test("projects, networks, configs, secrets and services outlive their cluster", async () => {
+longTest("projects, networks, configs, secrets and services outlive their cluster", async () => {
   using safe = mkdtempDisposableSync(`${tmpdir()}/godwit-definitions-`);
   {
     await using lost = await TestCluster.start(1, { rehearsals: false });

@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { cutOff } from "../faults/partition.ts";
 import { signal } from "../faults/faults.ts";
 import { CONTROL_ADDRESS, netnsPrefix } from "../../services/dev/plan.ts";
@@ -202,7 +203,7 @@ describe("lost hosts", () => {
     await until("nothing to be kept", () => ["n1", "n2", "n3"].every((node) => kept(node).length === 0));
   });
 
-  test("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
+  longTest("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
     await cluster.must("image", "import", "python", PYTHON_IMAGE);
     await cluster.must(
       "run",
@@ -309,59 +310,64 @@ describe("lost hosts", () => {
     await cluster.must("rm", "--force", "odd");
   });
 
-  test("a container's own files in a volume at / move, are committed, and outlive their host", async () => {
-    const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
-    const RUN = `run --stop-signal KILL --node n2 --volume root:/:size=64m${FS},copies=2 --volume own:/own:size=64m${FS},copies=2`;
-    const LOOK = "cat /own/file /etc/issue; ls /etc /media; stat -c %u /nap";
-    await godwit(`${RUN} first redis -- sleep 9999`);
-    await cluster.sh(
-      "first",
-      `echo bob:x:1234:1234::/:/bin/sh >>/etc/passwd; echo changed >>/etc/issue; echo own >/own/file; rm /etc/group
+  longTest(
+    "a container's own files in a volume at / move, are committed, and outlive their host",
+    async () => {
+      const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
+      const RUN = `run --stop-signal KILL --node n2 --volume root:/:size=64m${FS},copies=2 --volume own:/own:size=64m${FS},copies=2`;
+      const LOOK = "cat /own/file /etc/issue; ls /etc /media; stat -c %u /nap";
+      await godwit(`${RUN} first redis -- sleep 9999`);
+      await cluster.sh(
+        "first",
+        `echo bob:x:1234:1234::/:/bin/sh >>/etc/passwd; echo changed >>/etc/issue; echo own >/own/file; rm /etc/group
       mkdir -p /media; touch /media/new; echo '#!/bin/sh
       exec 3>/tmp/held; rm /tmp/held; while :; do echo $(id -u) >/dev/stdout; sleep 0.2; done' >/nap
       chmod 755 /nap; chown 1234 /nap; mkdir -p /tmp; chmod 1777 /tmp`,
-    );
-    const files = await cluster.sh("first", LOOK);
-    await godwit("rm -f first");
-
-    // The image has neither this user nor this command.
-    await godwit(`${RUN} --user bob server redis -- /nap`);
-    await godwit("move --verify server");
-    await godwit("move server n2");
-    const logged = (await godwit("logs server")).length;
-    await until("more output", async () => (await godwit("logs server")).length > logged);
-    expect(await godwit("logs server")).toMatch(/^(1234\n)+$/);
-    expect(await cluster.sh("server", `${LOOK}; cat /etc/hostname`)).toBe(`${files}server\n`);
-    await godwit("commit server committed");
-    await godwit("run --stop-signal KILL --node n1 plain committed -- /nap");
-    expect(await cluster.sh("plain", "test ! -e /etc/group && tail -n 1 /etc/issue")).toBe("changed\n");
-
-    await cluster.sh("server", "echo last >/tmp/last");
-    const writtenAtMs = Date.now();
-    await until("the replica to catch up", async () => {
-      const { replica } = await cluster.json<{ replica?: { copiedAt?: string } }>(
-        "volume",
-        "inspect",
-        "root",
       );
-      return Date.parse(replica?.copiedAt ?? "") > writtenAtMs;
-    });
-    {
-      const addresses = cluster.dev.nodes.map(({ underlayAddress }) => underlayAddress);
-      await using _ = await cutOff(cluster, "n2", [CONTROL_ADDRESS, ...addresses]);
-      await until(
-        "it to run elsewhere",
-        async () => {
-          const { node, state } = await row("server");
-          return node !== "n2" && state === "running";
-        },
-        ELSEWHERE_WITHIN_MS,
+      const files = await cluster.sh("first", LOOK);
+      await godwit("rm -f first");
+
+      // The image has neither this user nor this command.
+      await godwit(`${RUN} --user bob server redis -- /nap`);
+      await godwit("move --verify server");
+      await godwit("move server n2");
+      const logged = (await godwit("logs server")).length;
+      await until("more output", async () => (await godwit("logs server")).length > logged);
+      expect(await godwit("logs server")).toMatch(/^(1234\n)+$/);
+      expect(await cluster.sh("server", `${LOOK}; cat /etc/hostname`)).toBe(`${files}server\n`);
+      await godwit("commit server committed");
+      await godwit("run --stop-signal KILL --node n1 plain committed -- /nap");
+      expect(await cluster.sh("plain", "test ! -e /etc/group && tail -n 1 /etc/issue")).toBe("changed\n");
+
+      await cluster.sh("server", "echo last >/tmp/last");
+      const writtenAtMs = Date.now();
+      await until("the replica to catch up", async () => {
+        const { replica } = await cluster.json<{ replica?: { copiedAt?: string } }>(
+          "volume",
+          "inspect",
+          "root",
+        );
+        return Date.parse(replica?.copiedAt ?? "") > writtenAtMs;
+      });
+      {
+        const addresses = cluster.dev.nodes.map(({ underlayAddress }) => underlayAddress);
+        await using _ = await cutOff(cluster, "n2", [CONTROL_ADDRESS, ...addresses]);
+        await until(
+          "it to run elsewhere",
+          async () => {
+            const { node, state } = await row("server");
+            return node !== "n2" && state === "running";
+          },
+          ELSEWHERE_WITHIN_MS,
+        );
+        expect(await cluster.sh("server", `${LOOK}; cat /tmp/last`)).toBe(`${files}last\n`);
+      }
+      await godwit("rm -f server plain");
+      await until("n2 to be back", async () =>
+        (await cluster.nodes()).every(({ state }) => state === "ready"),
       );
-      expect(await cluster.sh("server", `${LOOK}; cat /tmp/last`)).toBe(`${files}last\n`);
-    }
-    await godwit("rm -f server plain");
-    await until("n2 to be back", async () => (await cluster.nodes()).every(({ state }) => state === "ready"));
-  });
+    },
+  );
 
   test("containers of a host that vanishes run elsewhere, with their memory if they have checkpoints", async () => {
     const names = ["one", "two", "cache"];

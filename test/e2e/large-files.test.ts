@@ -1,5 +1,6 @@
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 
 const FILE_MEGABYTES = 300;
@@ -41,7 +42,7 @@ describe("a container that writes into a few places of a large file", () => {
   const shell = async (script: string): Promise<string> =>
     (await cluster.must("exec", "db", "--", "sh", "-c", script)).trim();
 
-  test("moves without sending the whole file a second time", async () => {
+  longTest("moves without sending the whole file a second time", async () => {
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "512m", "db", "redis", "--", "sh", "-c"],
       `while [ ! -e /start ]; do usleep 20000; done; ${WRITER}`,

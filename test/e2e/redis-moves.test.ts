@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { IS_LONG_RUN } from "../ci/test-if.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster } from "./cluster.ts";
+
+/** Three moves are one round over the hosts. */
+const MOVES = IS_LONG_RUN ? 6 : 3;
 
 describe("redis under constant load", () => {
   let cluster: TestCluster;
@@ -12,13 +16,13 @@ describe("redis under constant load", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test("is moved six times in a row: one TCP connection, no wrong, repeated or lost answer", async () => {
+  test(`is moved ${MOVES} times in a row: one TCP connection, no wrong, repeated or lost answer`, async () => {
     await cluster.must("run", "--node", "n1", "--memory", "512m", "cache", "redis", "--", ...REDIS_COMMAND);
     const { address, id } = await cluster.container("cache");
     await using client = new RedisClient(redisClientArgv(cluster, "n3", address, 0));
     await client.fill(100);
     const felt: number[] = [];
-    for (let round = 0; round < 6; round += 1) {
+    for (let round = 0; round < MOVES; round += 1) {
       await client.mark();
       const target = `n${((round + 1) % 3) + 1}`;
       const move = await cluster.json<MoveRow>("move", "cache", target);

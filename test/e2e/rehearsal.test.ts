@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
 import { longTest } from "../ci/test-if.ts";
@@ -101,7 +101,7 @@ describe("a rehearsal of the dump", () => {
     },
   );
 
-  test("is not noticed by redis under load, which can move afterwards", async () => {
+  longTest("is not noticed by redis under load, which can move afterwards", async () => {
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", "cache"])));
     // This runs on a host that no container has left yet. On a busy machine, slow moves would teach the host
     // not to rehearse.

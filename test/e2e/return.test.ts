@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect } from "vitest";
 
 import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
@@ -78,7 +78,7 @@ describe("a container that is moved back to a host that it left a minute ago", (
     },
   );
 
-  test("leaves nothing in the hosts' page caches when it is removed", async () => {
+  longTest("leaves nothing in the hosts' page caches when it is removed", async () => {
     await move("n2");
     await until("the memory that n1 holds", () => heldOn("n1").length > 0);
     await cluster.must("rm", "--force", "there");

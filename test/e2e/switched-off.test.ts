@@ -89,7 +89,7 @@ async function startEntry(): Promise<RedisClient> {
   return await loadOn(ENTRY);
 }
 
-test("an address of the LAN moves with its container, and needs its former host no more", async () => {
+longTest("an address of the LAN moves with its container, and needs its former host no more", async () => {
   await cluster.must(
     "run",
     "--node",

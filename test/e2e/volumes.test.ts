@@ -98,51 +98,54 @@ test("a volume moves with its container, sends only differences on the way back,
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(restored.id));
 });
 
-test("a volume is converted to XFS, and is copied, moved and replicated while its container writes", async () => {
-  await run("first", `--node n1 --volume data:/data:size=200m,copies=2`);
-  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; echo old >/data/file");
-  await godwit("volume snapshot create data old");
-  const sum = await cluster.sh("first", "md5sum /data/big");
-  expect(await refusal("volume convert data zfs")).toContain("use btrfs or xfs");
-  expect(await refusal("volume convert data xfs")).toContain('run "godwit stop first" first');
-  await godwit("rm -f first");
-  expect(await godwit("volume convert data xfs")).toBe("data has 200 MiB of xfs and a replica\n");
+longTest(
+  "a volume is converted to XFS, and is copied, moved and replicated while its container writes",
+  async () => {
+    await run("first", `--node n1 --volume data:/data:size=200m,copies=2`);
+    await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; echo old >/data/file");
+    await godwit("volume snapshot create data old");
+    const sum = await cluster.sh("first", "md5sum /data/big");
+    expect(await refusal("volume convert data zfs")).toContain("use btrfs or xfs");
+    expect(await refusal("volume convert data xfs")).toContain('run "godwit stop first" first');
+    await godwit("rm -f first");
+    expect(await godwit("volume convert data xfs")).toBe("data has 200 MiB of xfs and a replica\n");
 
-  // In a copy of one moment, the first file has as many lines as the second, or one more.
-  const writer = "cd /data; echo new >file; while :; do echo >>a; echo >>z; sleep 0.01; done";
-  await cluster.must(
-    ..."run --stop-signal KILL --volume data:/data second redis -- sh -c".split(" "),
-    writer,
-  );
-  const mounted = "grep -o ' /data [a-z]*' /proc/mounts";
-  // The replica's copy from before the conversion is no base for a move.
-  const startedAtMs = Date.now();
-  const replica = await until("a new copy on its replica", async () => {
-    const { copiedAt, node } = (await volume("data")).replica ?? {};
-    return copiedAt && Date.parse(copiedAt) > startedAtMs ? node : undefined;
-  });
-  for (const node of [replica, replica === "n2" ? "n3" : "n2"]) {
-    const { filesystemBytes } = await move(`second ${node}`);
-    expect(filesystemBytes < MIB).toBe(node === replica);
-    expect(await cluster.sh("second", `${mounted}; md5sum /data/big`)).toBe(` /data xfs\n${sum}`);
-  }
-  await godwit("volume snapshot create data busy");
-  await godwit(`volume export data ${scratch}/busy.tar`);
-  await godwit(`volume create copy --size 100m --fs xfs --from ${scratch}/busy.tar`);
-  await run("reader", "--volume copy:/data");
-  const lead = "echo $(($(wc -l </data/a) - $(wc -l </data/z))); cat /data/file";
-  expect(await cluster.sh("reader", lead)).toMatch(/^[01]\nnew\n$/);
+    // In a copy of one moment, the first file has as many lines as the second, or one more.
+    const writer = "cd /data; echo new >file; while :; do echo >>a; echo >>z; sleep 0.01; done";
+    await cluster.must(
+      ..."run --stop-signal KILL --volume data:/data second redis -- sh -c".split(" "),
+      writer,
+    );
+    const mounted = "grep -o ' /data [a-z]*' /proc/mounts";
+    // The replica's copy from before the conversion is no base for a move.
+    const startedAtMs = Date.now();
+    const replica = await until("a new copy on its replica", async () => {
+      const { copiedAt, node } = (await volume("data")).replica ?? {};
+      return copiedAt && Date.parse(copiedAt) > startedAtMs ? node : undefined;
+    });
+    for (const node of [replica, replica === "n2" ? "n3" : "n2"]) {
+      const { filesystemBytes } = await move(`second ${node}`);
+      expect(filesystemBytes < MIB).toBe(node === replica);
+      expect(await cluster.sh("second", `${mounted}; md5sum /data/big`)).toBe(` /data xfs\n${sum}`);
+    }
+    await godwit("volume snapshot create data busy");
+    await godwit(`volume export data ${scratch}/busy.tar`);
+    await godwit(`volume create copy --size 100m --fs xfs --from ${scratch}/busy.tar`);
+    await run("reader", "--volume copy:/data");
+    const lead = "echo $(($(wc -l </data/a) - $(wc -l </data/z))); cat /data/file";
+    expect(await cluster.sh("reader", lead)).toMatch(/^[01]\nnew\n$/);
 
-  await godwit("rm -f second");
-  await godwit("volume snapshot restore data old");
-  await godwit("volume convert data btrfs");
-  await run("third", "--volume data:/data");
-  expect(await cluster.sh("third", `${mounted}; cat /data/file`)).toBe(" /data btrfs\nold\n");
-  expect(await volume("data")).toMatchObject({
-    fileSystem: "btrfs",
-    snapshots: [{ name: "old" }, { name: "busy" }, { name: "before-restore" }],
-  });
-});
+    await godwit("rm -f second");
+    await godwit("volume snapshot restore data old");
+    await godwit("volume convert data btrfs");
+    await run("third", "--volume data:/data");
+    expect(await cluster.sh("third", `${mounted}; cat /data/file`)).toBe(" /data btrfs\nold\n");
+    expect(await volume("data")).toMatchObject({
+      fileSystem: "btrfs",
+      snapshots: [{ name: "old" }, { name: "busy" }, { name: "before-restore" }],
+    });
+  },
+);
 
 test("a full volume without a container moves with its snapshots, and back", async () => {
   await run("first", `--node n1 --volume data:/data:size=100m${FS}`);
@@ -325,7 +328,7 @@ test("shared storage is not copied, has one writer, and a lock on it prevents a 
   await move("locker n2 --mode cold");
 });
 
-test("removed files on shared storage move, unless their only other name is out of reach", async () => {
+longTest("removed files on shared storage move, unless their only other name is out of reach", async () => {
   mkdirSync(`${scratch}/spool/new`, { recursive: true });
   const program = `
 import mmap, os, time
@@ -424,8 +427,10 @@ test("a drain with --all takes stopped containers and unused volumes along, and 
 test("a replica changes places with its volume in a move, and takes over when the host is lost", () =>
   expectTakeOver(cluster));
 
-test("the replicas of two volumes follow during a slow move, and take over with files of one moment", () =>
-  expectGroupToFollowInMove(cluster));
+longTest(
+  "the replicas of two volumes follow during a slow move, and take over with files of one moment",
+  () => expectGroupToFollowInMove(cluster),
+);
 
 test("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
   expectHolesAndFullVolume(cluster));

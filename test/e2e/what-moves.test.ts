@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
+import { IS_LONG_RUN } from "../ci/test-if.ts";
 import { type ContainerRow, type MoveRow, TestCluster, until } from "./cluster.ts";
 import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
 
@@ -24,10 +25,10 @@ const GROUPS = [
   "many",
 ] as const;
 const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
-  processes: ["n2", "n1"],
+  processes: IS_LONG_RUN ? ["n2", "n1"] : ["n2"],
   settings: ["n2", "n1"],
   times: ["n2", "n1"],
-  memory: ["n2", "n1", "n2"],
+  memory: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
   channels: ["n2", "n1"],
   files: ["n2", "n1"],
   network: ["n2", "n1", "n2"],
@@ -44,10 +45,12 @@ const CHECKPOINTS = 4;
 
 const MIN_IN_CROWD: Record<string, number> = { threads: 120, siblings: 20, connections: 400 };
 
-const only = process.env["GODWIT_KINDS"]?.split(",");
+/** The move of "many" takes over a minute. */
+const USUAL = ["refused", ...GROUPS.filter((group) => IS_LONG_RUN || group !== "many")];
+const only = process.env["GODWIT_KINDS"]?.split(",") ?? USUAL;
 const chosen = GROUPS.map((group) => ({
   group,
-  kinds: kindsOf(group).filter((kind) => only === undefined || only.includes(kind) || only.includes(group)),
+  kinds: kindsOf(group).filter((kind) => only.includes(kind) || only.includes(group)),
 })).filter(({ kinds }) => kinds.length > 0);
 
 describe("what a container may hold while it moves", () => {
@@ -60,7 +63,7 @@ describe("what a container may hold while it moves", () => {
     await cluster[Symbol.asyncDispose]();
   });
 
-  test.each(only === undefined || only.includes("refused") ? REFUSED : [])(
+  test.each(only.includes("refused") ? REFUSED : [])(
     "%s keeps a container from moving, and continues on the source host",
     async (kind, words) => {
       const name = kind.replaceAll("_", "-");

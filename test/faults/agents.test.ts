@@ -4,12 +4,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { IS_LONG_RUN } from "../ci/test-if.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
 
-/** Phases of a migration with the names that the API uses, in their order. */
-const SOURCE_PHASES = ["copying", "frozen", "dumped"];
-const TARGET_PHASES = ["preparing", "ready", "receiving"];
+/** Phases of a migration with the names that the API uses, in their order. matrix.test.ts kills agents at later ones. */
+const SOURCE_PHASES = IS_LONG_RUN ? ["copying", "frozen", "dumped"] : ["copying"];
+const TARGET_PHASES = IS_LONG_RUN ? ["preparing", "ready", "receiving"] : ["receiving"];
 const KEYS_MB = 20;
 /** At this rate the copy takes two seconds, which is long enough to strike during it. */
 const BYTES_PER_SECOND = 10e6;
@@ -113,7 +114,7 @@ describe("faults around a move", () => {
     expect(await cluster.container("cache")).toMatchObject({ node: "n2" });
   });
 
-  test.each(["n1", "n2"])(
+  test.each(IS_LONG_RUN ? ["n1", "n2"] : ["n1"])(
     "the agent of %s is killed between the restore and the switch: exactly one copy runs",
     async (node) => {
       const { migration, api } = await holdRestored();
