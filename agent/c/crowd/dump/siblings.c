@@ -27,10 +27,10 @@ static size_t shared_files(const struct process *process)
 /* A fork can close a shared file, but cannot get one that its model has closed. */
 static int lacks_usual_files(const struct process *process, struct process **family, size_t count)
 {
-	const size_t own = shared_files(process);
+	const size_t shared = shared_files(process);
 	size_t richer = 0;
 	for (size_t at = 0; at < count; at += 1)
-		richer += shared_files(family[at]) > own;
+		richer += shared_files(family[at]) > shared;
 	return richer > count / 2;
 }
 
