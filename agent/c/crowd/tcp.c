@@ -233,18 +233,27 @@ static int set_negotiated(int socket, const struct connection *it)
 	       ((it->negotiated & TCPI_OPT_TIMESTAMPS) == 0 || set(socket, SOL_TCP, TCP_TIMESTAMP, (int)it->timestamp));
 }
 
+/*
+ * The send buffer stays ample for the bytes that were not sent yet. The receive buffer must not: the first segment would
+ * offer the peer a window of that size, which TCP cannot take back.
+ */
+static int fill_queues(int socket, const struct connection *it)
+{
+	return set_buffers(socket, AMPLE_BUFFER, AMPLE_BUFFER) && fill_queue(socket, TCP_RECV_QUEUE, unread_of(it), it->unread_bytes) &&
+	       fill_queue(socket, TCP_SEND_QUEUE, unread_of(it) + it->unread_bytes, it->unacknowledged_bytes - it->unsent_bytes) &&
+	       set_buffers(socket, AMPLE_BUFFER, it->receive_buffer);
+}
+
+/* The buffers come before connect(), which derives the largest window from them. */
 int make_connection(const struct connection *it)
 {
 	const int made = socket(it->own.any.sa_family, SOCK_STREAM | (it->is_blocking ? 0 : SOCK_NONBLOCK), IPPROTO_TCP);
-	const int is_made = made >= 0 && set_options(made, it) && set(made, SOL_TCP, TCP_REPAIR, 1) &&
-			    (!has_data(it) || set_buffers(made, AMPLE_BUFFER, AMPLE_BUFFER)) &&
+	const int is_made = made >= 0 && set_options(made, it) && set(made, SOL_TCP, TCP_REPAIR, 1) && set_own_buffers(made, it) &&
 			    begin_queue(made, TCP_RECV_QUEUE, it->next_received - it->unread_bytes) &&
 			    begin_queue(made, TCP_SEND_QUEUE, it->next_written - it->unacknowledged_bytes) &&
 			    bind(made, &it->own.any, sizeof(it->own)) == 0 && connect(made, &it->peer.any, sizeof(it->peer)) == 0 &&
-			    set_negotiated(made, it) && fill_queue(made, TCP_RECV_QUEUE, unread_of(it), it->unread_bytes) &&
-			    fill_queue(made, TCP_SEND_QUEUE, unread_of(it) + it->unread_bytes, it->unacknowledged_bytes - it->unsent_bytes) &&
-			    setsockopt(made, SOL_TCP, TCP_REPAIR_WINDOW, it->window, sizeof(it->window)) == 0 &&
-			    (has_data(it) || set_own_buffers(made, it));
+			    set_negotiated(made, it) && (!has_data(it) || fill_queues(made, it)) &&
+			    setsockopt(made, SOL_TCP, TCP_REPAIR_WINDOW, it->window, sizeof(it->window)) == 0;
 	return is_made ? made : -1;
 }
 

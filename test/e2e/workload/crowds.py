@@ -1,5 +1,5 @@
 """Has so many threads, sibling processes and connections that a move takes them aside. Each of them differs from the others."""
-import ctypes, fcntl, mmap, random, re, select, socket, struct, threading
+import ctypes, fcntl, mmap, random, re, select, socket, struct, termios, threading
 from harness import *
 
 libc = ctypes.CDLL(None)
@@ -203,11 +203,15 @@ def connections():
         near.setblocking(False)
         queued[n] = queued[n][: near.send(queued[n])]
     first = [portrait(end) for end in chosen]
+    room = {far: far.getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF) for _, far in pairs}
     while (yield):
         near, far = chance.choice(pairs)
         far.sendall(b"back")
         assert wait_for(near) == b"back"
     assert (differing := [pair for pair in zip(first, map(portrait, chosen)) if pair[0] != pair[1]]) == [], differing[:2]
+    # An end that does not read must go on holding its peer back.
+    unread = {far: struct.unpack("i", fcntl.ioctl(far, termios.FIONREAD, bytes(4)))[0] for far in room}
+    assert (flooded := [(unread[far], room[far]) for far in room if unread[far] > 2 * room[far]]) == [], flooded
     for sent, (near, far) in zip(queued, pairs):
         near.close()
         assert far.makefile("rb").read() == sent
