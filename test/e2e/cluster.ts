@@ -115,6 +115,17 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     );
   }
 
+  /** Kills a host's agent, and resolves when the shim has started another. */
+  async restartAgent(name: string): Promise<void> {
+    // The same shim would wait twice as long each time.
+    await this.dev.killShim(name);
+    await this.dev.startShim(name);
+    const node = this.dev.node(name);
+    const pid = await node.agentPid();
+    process.kill(pid, "SIGKILL");
+    await until("another agent", async () => (await node.agentPid()) !== pid);
+  }
+
   /** Returns how many threads, siblings and connections the source has taken aside, if any. */
   crowdOf({ from, id }: MoveRow): Record<string, number> | undefined {
     const line = readFileSync(this.dev.node(from).logPath, "utf8")

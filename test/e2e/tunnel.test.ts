@@ -30,12 +30,6 @@ afterEach(async () => {
 const on = async (node: string, ...words: string[]): Promise<string> =>
   (await cluster.dev.run(node, words)).stdout.trim();
 
-async function restartAgent(node: string): Promise<void> {
-  const pid = await cluster.dev.node(node).agentPid();
-  process.kill(pid, "SIGKILL");
-  await until("another agent", async () => (await cluster.dev.node(node).agentPid()) !== pid);
-}
-
 /** Whether somebody who listens on n1's cable can read a download of the client. */
 async function isReadable(): Promise<boolean> {
   const words = [`${import.meta.dirname}/workload/listen-in.py`, "eth0", "for my eyes only"];
@@ -74,7 +68,7 @@ test("encryption is turned on and off, and a key replaced, under a connection th
     file,
     JSON.stringify(stored().map((key) => ({ ...key, madeAtMs: key.madeAtMs - KEY_LIFE_MS }))),
   );
-  await restartAgent("n3");
+  await cluster.restartAgent("n3");
   await until("another key", async () => ![first, "", "(none)"].includes(await keyOf()));
   expect(await client.again("kept")).toBe(answer);
   expect(await isReadable()).toBe(false);
@@ -117,7 +111,7 @@ longTest("a path that swallows large packets is found, and kept to with and with
   expect(await client.ask("downloaded")).toBe("0");
 
   // A new agent probes at once, and the others within a minute.
-  await Promise.all(["n1", "n2"].map(restartAgent));
+  await Promise.all(["n1", "n2"].map((node) => cluster.restartAgent(node)));
   const routesOf = (node: string): Promise<string> => on(node, "ip", "route", "show", "table", "4789");
   await expect
     .poll(() => routesOf("n1"), { timeout: 150_000 })
