@@ -81,7 +81,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.5, deviation: 0.3 }, // each further thread of a process
   { weight: 0.12, deviation: 0.1 }, // each TCP socket
   { weight: 0.04, deviation: 0.05 }, // each descriptor
-  { weight: 30, deviation: 15 }, // the agent's first time
+  { weight: 10, deviation: 15 }, // the agent's first time
   { weight: 0.008, deviation: 0.005 }, // each file that is scanned
   { weight: 0.4, deviation: 0.2 }, // each MB that is compared
   { weight: 0.08, deviation: 0.08 }, // each MB that is hashed
@@ -96,7 +96,7 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 0.4, deviation: 0.3 }, // each further thread of a process
   { weight: 0.06, deviation: 0.1 }, // each TCP socket
   { weight: 0.03, deviation: 0.05 }, // each descriptor
-  { weight: 30, deviation: 15 }, // the agent's first time
+  { weight: 10, deviation: 15 }, // the agent's first time
   { weight: 15, deviation: 15 }, // each volume
 ];
 /** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
@@ -127,7 +127,7 @@ export interface MoveCosts {
   readonly peers: readonly (readonly [node: string, bytesPerSecond: number])[];
   /**
    * Whether the agent has sent a container since it started, and whether it has received one. The first time
-   * takes longer, because Node compiles the code on the way. Neither is stored.
+   * takes a little longer, because Node has not optimized that code yet. Neither is stored.
    */
   readonly hasSent: boolean;
   readonly hasReceived: boolean;
