@@ -30,12 +30,18 @@ const INTERVAL_MS = 12_000;
  */
 const BLOCKED_INTERVAL_MS = 2_000;
 const TICK_MS = 500;
-/** An inspection that has waited for shared storage must not put off those of other containers for long. */
+/** The agent's other work during an inspection counts as well, and must not put off the next one for long. */
 const LONGEST_PAUSE_MS = 30_000;
 /**
- * Largest share of the time that inspections may take. If there are many containers, each is inspected less often.
+ * Largest share of a core that inspections may take. If there are many containers, each is inspected less often. Waiting
+ * does not count: on a busy host, an obstacle that has gone would otherwise go on refusing moves.
  */
 const SHARE = 0.02;
+
+function cpuMs(): number {
+  const { system, user } = process.threadCpuUsage();
+  return (system + user) / 1000;
+}
 
 export class Inspector implements AsyncDisposable {
   readonly #containers: () => Iterable<Inspected>;
@@ -68,13 +74,13 @@ export class Inspector implements AsyncDisposable {
   async #run(): Promise<void> {
     const { signal } = this.#abort;
     while (!signal.aborted) {
-      const beganMs = performance.now();
+      const [beganMs, cpuBeforeMs] = [performance.now(), cpuMs()];
       try {
         while (performance.now() - beganMs < TICK_MS * SHARE && (await this.#lookAtOne()));
       } catch (error) {
         this.#logger.error({ err: error }, "could not check whether containers can be moved");
       }
-      const pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(TICK_MS, (performance.now() - beganMs) / SHARE));
+      const pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(TICK_MS, (cpuMs() - cpuBeforeMs) / SHARE));
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);
     }
   }

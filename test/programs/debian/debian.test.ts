@@ -44,6 +44,8 @@ test.each(PROGRAMS)("$name", async (program) => {
   if (shape !== undefined) await buildShaped(cluster, program, shape);
   await using server = await start(program);
   const first = await server.transactions("the first transactions");
+  // Tomcat listens long before it accepts, which counts as an obstacle until the next inspection.
+  await until("it to be movable", async () => (await cluster.info("server")).blockers.length === 0, 60_000);
   const blackouts: number[] = [];
   for (const to of ROUTE) {
     const move = await cluster.json<MoveRow>("move", "server", to);
