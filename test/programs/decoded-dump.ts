@@ -20,6 +20,8 @@ const LEFT_OUT = new Set([
   ..."files.3.7 files.9.4.5 mountpoints.2 mountpoints.3 mountpoints.4 mountpoints.6 mountpoints.9".split(" "),
   // This is the time until a timer expires, and the clock of a connection's timestamps.
   ..."core.3.7.1.3 core.3.7.1.4 tcp-stream.9".split(" "),
+  // This is the number of the segment that last told the peer's window. That of a probe is one less.
+  "tcp-stream.13",
   // The kernel's flags note whether a task has ever used root's powers, as CRIU does in the tasks that it builds.
   "core.3.4",
 ]);

@@ -32,15 +32,18 @@ async function dump(): Promise<ReadonlyMap<string, string>> {
     .filter(({ fileSystem, mountPoint }) => mountPoint !== "/" && !OWN_FILE_SYSTEMS.has(fileSystem))
     .map(({ mountPoint }) => `mnt[${mountPoint}]:${mountPoint}`);
   const folder = mkdtempSync(`${cluster.dev.dataDir}/dump-`);
+  // Without the lock, the answer to a window probe would make the kernel count a dumped socket's whole queue as sent.
   const { code, stderr } = await cluster.dev.run(node, [
     `${PREFIX}/tools/bin/criu`,
-    ..."dump --leave-running --tcp-established --network-lock skip --manage-cgroups=ignore".split(" "),
+    ..."dump --leave-running --tcp-established --network-lock nftables --manage-cgroups=ignore".split(" "),
     ...["-t", `${pid}`, "-D", folder, "--root", `${cluster.dev.node(node).stateDir}/containers/${id}/root`],
     ...[`net[${statSync(`/proc/${pid}/ns/net`).ino}]:net`, ...provided].flatMap((one) => ["--external", one]),
   ]);
   expect(code, stderr).toBe(0);
   const values = decodedDump(folder);
   rmSync(folder, { recursive: true });
+  // The agent may have taken that CRIU for a debugger.
+  await until("it to be movable", async () => (await cluster.info("still")).blockers.length === 0);
   return values;
 }
 
@@ -50,9 +53,10 @@ async function expectPlainDump(): Promise<void> {
     (path) => plain.get(path) !== values.get(path),
   );
   const brief = (value = "nothing"): string => value.slice(0, 40);
-  expect(
-    paths.slice(0, 20).map((path) => `${path}: ${brief(values.get(path))}, not ${brief(plain.get(path))}`),
-  ).toEqual([]);
+  const differences = paths
+    .slice(0, 20)
+    .map((path) => `${path}: ${brief(values.get(path))}, not ${brief(plain.get(path))}`);
+  expect(differences, differences.join("\n")).toEqual([]);
 }
 
 async function turnOff(withoutShortcuts: readonly Shortcut[]): Promise<void> {
