@@ -9,8 +9,12 @@
  *
  * This is a program in C because a container may have thousands of sockets, each with some seventy options,
  * which take a tenth of a millisecond. Therefore `save` reads two lines of pids. After the first, it looks at
- * all sockets and prints "ready". After the second, while clients wait, it looks at new sockets and again at
- * MAX_TWICE of the others, and writes FILE. If there is no second line, it ends.
+ * all sockets but the first MOST_IN_FREEZE, and prints "ready". After the second, while clients wait, it looks at
+ * those, at new ones and at unix sockets, and writes FILE. If there is no second line, it ends.
+ *
+ * It must never hold a socket while the container runs. If the program closed its descriptor meanwhile, epoll would
+ * go on reporting it. So the first pass works in turns: it prints "turn", and reads an empty line when the
+ * container has been frozen for it. A turn ends with the next line of output.
  *
  * Only options that differ from a new socket of the same kind are written. Each line of FILE begins with a
  * letter:
@@ -46,12 +50,13 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../criu/terminal-queues.h"
 #include "../crowd/hidden.h"
 
-enum { LONGEST_VALUE = 256, MAX_KINDS = 64, MAX_GROUPS = 4096, MAX_SOURCES = 64, MAX_TWICE = 128 };
+enum { LONGEST_VALUE = 256, MAX_KINDS = 64, MAX_GROUPS = 4096, MAX_SOURCES = 64, MOST_IN_FREEZE = 128, TURN_MS = 10 };
 enum { LEVEL_SOCKET = 1, LEVEL_TCP = 6, LEVEL_UDP = 17, LEVEL_IPV6 = 41, LEVEL_PACKET = 263, LEVEL_NETLINK = 270 };
 enum { STATE_CONNECTED = 1, TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11, TCP_REPAIR_OPTION = 19 };
 enum { REFUSED = 3, QUEUE_BYTES = 32768, MAX_PASSED = 253 };
@@ -524,17 +529,34 @@ static void save_terminal(FILE *file, int process, int inner, const char *descri
   close(master);
 }
 
+static int64_t now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void await_turn(void) {
+  static int64_t until;
+  if (now_ms() < until) return;
+  puts("turn");
+  fflush(stdout);
+  if (getchar() != '\n') exit(0);
+  until = now_ms() + TURN_MS;
+}
+
 static void save_socket(FILE *file, int look, struct holder *holder, const char *descriptor, ino_t inode) {
-  static int again;
+  static int left_out, in_freeze;
   struct known *known = place_of(inode);
   if (known->look == look) return;
-  const int is_new = known->look == 0;
   known->look = look;
-  if (!is_new && !known->is_local && known->length == 0 && again >= MAX_TWICE) return;
+  if (file == NULL && left_out++ < MOST_IN_FREEZE) return;
+  if (file == NULL) await_turn();
+  const int is_new = known->settings == NULL;
+  if (!is_new && !known->is_local && known->length == 0 && in_freeze >= MOST_IN_FREEZE) return;
   const int socket = take(holder->process, atoi(descriptor));
   const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
   if (kind != NULL) {
-    if (is_new || again++ < MAX_TWICE) look_at(known, socket, kind);
+    if (file == NULL || in_freeze++ < MOST_IN_FREEZE || is_new) look_at(known, socket, kind);
     known->is_local = kind->domain == AF_UNIX;
     const int is_passed_to = file != NULL && known->is_local && look_at_queue(socket, kind, holder->pid, descriptor);
     if (file != NULL && (known->length > 0 || is_passed_to))

@@ -3,6 +3,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
+import { createInterface } from "node:readline";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { DumpRefused } from "../dump-refused.ts";
@@ -61,29 +62,31 @@ class Run implements AsyncDisposable {
 
 /**
  * Reads the socket options that a container's programs have set and CRIU leaves out. Most of the work is done
- * while the container still runs, because there may be thousands of sockets.
+ * before the blackout, because there may be thousands of sockets.
  */
 export class SocketSettings implements AsyncDisposable {
   readonly #run: Run;
   readonly #processes: Processes;
-  readonly #ready: Promise<unknown>;
-
-  private constructor(run: Run, processes: Processes) {
-    this.#run = run;
-    this.#processes = processes;
-    this.#ready = Promise.race([once(run.child.stdout, "data"), run.exited]);
-    this.#ready.catch(() => undefined); // `ready` awaits it
-    run.child.stdin.write(inLine(processes.pids(), processes.initPid));
-  }
 
   /** @param program The program that deploy/setup.sh has built. */
-  static begin(program: string, imagesDir: string, processes: Processes): SocketSettings {
-    return new SocketSettings(new Run(program, "save", imagesDir), processes);
+  constructor(program: string, imagesDir: string, processes: Processes) {
+    this.#run = new Run(program, "save", imagesDir);
+    this.#processes = processes;
   }
 
-  /** Resolves when the part of the work is done that takes long and can be done before the freeze. */
-  async ready(): Promise<void> {
-    await this.#ready;
+  /**
+   * Does the part of the work that takes long, in turns of some milliseconds. The caller freezes the container at
+   * each yield, and may thaw it at the next one. A container with few sockets needs no turn.
+   */
+  async *turns(): AsyncGenerator<void> {
+    const { stdin, stdout } = this.#run.child;
+    const lines = createInterface(stdout);
+    stdin.write(inLine(this.#processes.pids(), this.#processes.initPid));
+    for await (const line of lines) {
+      if (line !== "turn") break;
+      yield;
+      stdin.write("\n");
+    }
   }
 
   /** Finishes the work. The container must be frozen, and CRIU must not have touched its sockets yet. */

@@ -3,6 +3,8 @@
  * and the packets that arrive meanwhile. After a checkpoint or a sleep the container gets those on this host.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import type { Amounts } from "../../model/forecast.ts";
@@ -15,6 +17,9 @@ import type { Copy } from "../source/copy-job.ts";
 import { settleConnections } from "../source/freeze-processes.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
+
+/** The container runs for twice as long as a turn freezes it. */
+const BETWEEN_TURNS_MS = 20;
 
 export class Sockets implements Part {
   readonly plug: NetworkPlug;
@@ -31,7 +36,7 @@ export class Sockets implements Part {
     this.stragglers = stragglers;
     const processes = { initPid: running.init.pid, pids: () => runtime.cgroup.processes() };
     if (host.socketsProgram !== undefined)
-      this.#settings = SocketSettings.begin(host.socketsProgram, runtime.paths.images, processes);
+      this.#settings = new SocketSettings(host.socketsProgram, runtime.paths.images, processes);
   }
 
   static estimate({ runtime }: Subject): Amounts {
@@ -43,8 +48,22 @@ export class Sockets implements Part {
     return new Sockets(copy, plug, await plug.openStragglers(copy.purpose.kind !== "move"));
   }
 
+  /** Reads the settings of many sockets in short freezes. If this throws, the record has the container thawed. */
   async settle(): Promise<void> {
-    await this.#settings?.ready();
+    const { order, running, runtime, setStatus, signal } = this.#copy;
+    const { init, startedAtMs } = running;
+    let isFrozen = false;
+    for await (const _ of this.#settings?.turns() ?? []) {
+      if (isFrozen) {
+        runtime.cgroup.thaw();
+        await delay(BETWEEN_TURNS_MS, undefined, { signal });
+      } else setStatus({ kind: "frozen", init, startedAtMs, migrationId: order.id, sent: "no" });
+      isFrozen = true;
+      await runtime.cgroup.freeze(signal);
+    }
+    if (!isFrozen) return;
+    runtime.cgroup.thaw();
+    setStatus(running);
   }
 
   /** New connections wait from now on, and then reach the target. */

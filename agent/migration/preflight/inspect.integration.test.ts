@@ -172,6 +172,14 @@ test("sockets that CRIU would refuse or change are blockers if they stay that wa
   expect(Object.fromEntries(found)).toEqual(cases);
 });
 
+test("an inspection does not hold the sockets of a process that uses epoll", async () => {
+  const pid = await program(`${LIBC}import select
+u = socket.socket(type=2); u.setsockopt(17, 1, 1); watcher = select.epoll()`);
+  // Only its holder can tell that a socket is corked.
+  const { blockers } = await inspect(subject(pid), await inspect(subject(pid)));
+  expect(blockers.map(({ kind }) => kind)).not.toContain("corked");
+});
+
 test("a process whose main thread has ended is a blocker only if its other threads live on", async () => {
   const pid = await program(`${LIBC}import signal, threading, time
 threading.Thread(target=time.sleep, args=(600,)).start()

@@ -23,7 +23,7 @@ import { queuesInside } from "../../native/read-inside.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { isForbiddenPolicy } from "../admission/tasks.ts";
 import { connectionBlocker } from "./shared-state.ts";
-import { SocketLook } from "./sockets.ts";
+import { type HeldSocket, SocketLook } from "./sockets.ts";
 import { isOnStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
@@ -267,10 +267,29 @@ class Look {
       const limitBytes = canScanPagemap() ? Infinity : MAX_RESERVED_BYTES;
       this.add(reservationBlocker(who, { longestBytes, allBytes }, limitBytes));
     }
+    yield* this.#files(pid, who);
+  }
+
+  *#files(pid: number, who: string): Generator<void> {
+    const sockets: HeldSocket[] = [];
+    let usesEpoll = false;
     for (const descriptor of namesIn(`/proc/${pid}/fd`)) {
       this.#descriptors += 1;
       if (this.isFull) return;
-      this.#descriptor(pid, who, descriptor);
+      const path = `/proc/${pid}/fd/${descriptor}`;
+      const link = readLink(path);
+      const protocol = link.startsWith("socket:") ? socketProtocol(path) : undefined;
+      usesEpoll ||= link === "anon_inode:[eventpoll]";
+      if (protocol === undefined) this.#descriptor(pid, who, descriptor, link);
+      else {
+        const socket = { who, pid, descriptor: Number(descriptor), link, protocol };
+        this.add(protocolBlocker(who, protocol));
+        if (this.sockets.register(socket)) sockets.push(socket);
+      }
+      yield;
+    }
+    for (const socket of usesEpoll ? [] : sockets) {
+      this.add(this.sockets.look(socket));
       yield;
     }
   }
@@ -337,16 +356,9 @@ class Look {
     return this.#queueDevice === (statOf(path)?.dev ?? -1);
   }
 
-  #descriptor(pid: number, who: string, descriptor: string): void {
+  #descriptor(pid: number, who: string, descriptor: string, target: string): void {
     const path = `/proc/${pid}/fd/${descriptor}`;
-    const target = readLink(path);
-    if (target.startsWith("socket:")) {
-      const protocol = socketProtocol(path);
-      if (protocol !== undefined)
-        this.add(
-          protocolBlocker(who, protocol) ?? this.sockets.look(who, pid, Number(descriptor), target, protocol),
-        );
-    } else if (target.startsWith("anon_inode:")) {
+    if (target.startsWith("anon_inode:")) {
       this.add(anonymousBlocker(who, target));
       this.#closer(who, target, `/proc/${pid}/fdinfo/${descriptor}`);
     } else if (target.startsWith("/dev/")) {

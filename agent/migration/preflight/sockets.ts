@@ -30,6 +30,15 @@ export function lostSenders(sockets: readonly LocalSocket[]): LocalSocket[] {
   return senders.filter(({ peer }) => peer === 0 || byPeer.get(peer)?.length !== 1);
 }
 
+export interface HeldSocket {
+  readonly who: string;
+  readonly pid: number;
+  readonly descriptor: number;
+  /** What /proc/PID/fd/N points to. */
+  readonly link: string;
+  readonly protocol: string;
+}
+
 /** Inspects the sockets of one container. */
 export class SocketLook {
   readonly #ifLasting: Map<string, Blocker>;
@@ -42,13 +51,20 @@ export class SocketLook {
     this.#ifLasting = ifLasting;
   }
 
+  /** Returns whether `look` has anything to find out about this socket. */
+  register({ link, protocol, who }: HeldSocket): boolean {
+    if (protocol.startsWith("UNIX")) this.#local.set(Number(/\d+/.exec(link)?.[0]), who);
+    return /^(UDP|NETLINK|UNIX)/.test(protocol);
+  }
+
   /**
    * Returns an obstacle that counts immediately, without a second inspection.
    *
-   * @param link what /proc/PID/fd/N points to
+   * This holds the socket for a moment. If the process closed it meanwhile, epoll would go on reporting it, so leave
+   * out processes that use epoll. A dump refuses the same states.
    */
-  look(who: string, pid: number, descriptor: number, link: string, protocol: string): Blocker | undefined {
-    if (!/^(UDP|NETLINK|UNIX)/.test(protocol) || this.#seen.has(link)) return undefined;
+  look({ descriptor, link, pid, protocol, who }: HeldSocket): Blocker | undefined {
+    if (this.#seen.has(link)) return undefined;
     this.#seen.add(link);
     let socket: number;
     try {
@@ -85,14 +101,13 @@ export class SocketLook {
   }
 
   #unix(who: string, socket: number, link: string): void {
-    this.#local.set(Number(/\d+/.exec(link)?.[0]), who);
     if (readsEmptyMessage(socket))
       this.#unread(link, `${who} does not read an empty datagram in a unix socket`);
     else if (hasUnread(socket) && ABOUT_SENDERS.some((name) => isSet(optionOf(socket, SOL_SOCKET, name))))
       this.#unread(link, `${who} does not read messages that carry their sender's credentials (SO_PASSCRED)`);
   }
 
-  /** Checks how the unix sockets that `look` has seen relate to each other. */
+  /** Checks how the unix sockets that were registered relate to each other. */
   finish(initPid: number): void {
     const all = this.#local.size === 0 ? [] : listLocal(initPid);
     const sockets = all.filter(({ inode }) => this.#local.has(inode));
