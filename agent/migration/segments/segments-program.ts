@@ -40,7 +40,8 @@ export class SegmentsProgram implements Disposable {
       });
     });
     child.stdin?.on("error", () => undefined); // the write that has failed reports it
-    child.stderr?.on("data", (text: Buffer) => (this.#complaint = String(text).trim()));
+    // err(3) writes its line in several pieces.
+    child.stderr?.on("data", (text: Buffer) => (this.#complaint += String(text)));
   }
 
   get pid(): number | undefined {
@@ -95,7 +96,7 @@ export class SegmentsProgram implements Disposable {
     await this.#ended;
     return new GodwitError(
       "internal",
-      `cannot copy its shared memory: ${this.#complaint || "the copier was killed"}`,
+      `cannot copy its shared memory: ${this.#complaint.trim() || "the copier was killed"}`,
     );
   }
 
