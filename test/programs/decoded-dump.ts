@@ -179,5 +179,8 @@ function joined(mappings: readonly Message[]): Message[] {
   return found;
 }
 
-/** Returns everything in a dump but the content of memory, by paths such as `thread 12.2.2.6`. */
+/**
+ * Returns the values of a dump by paths such as `thread 12.2.2.6`. It leaves out the content of memory and of pipes,
+ * the clocks, the cgroups, and which processes share a table of descriptors or a namespace.
+ */
 export const decodedDump = (folder: string): ReadonlyMap<string, string> => new Dump(folder).values;

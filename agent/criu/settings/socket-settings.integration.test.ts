@@ -10,7 +10,7 @@ import { readText } from "../../../shared/linux/proc.ts";
 import { findOwnProgram } from "../../config.ts";
 import { savedSockets, SocketSettings } from "./socket-settings.ts";
 
-/** Replaces its readable sockets all the time. Like nginx, it leaves it to `close` to end their watches. */
+/** This program replaces its sockets all the time. Like nginx, it leaves it to `close` to end their watches. */
 const PROGRAM = `
 import select, socket
 watcher = select.epoll()

@@ -34,7 +34,7 @@ export interface HeldSocket {
   readonly who: string;
   readonly pid: number;
   readonly descriptor: number;
-  /** What /proc/PID/fd/N points to. */
+  /** This is the target of /proc/PID/fd/N, such as "socket:[123]". */
   readonly link: string;
   readonly protocol: string;
 }
