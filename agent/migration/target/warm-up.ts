@@ -8,19 +8,16 @@ import { setImmediate } from "node:timers/promises";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 
 import { Wire } from "../../criu/dump-files/cursor.ts";
-import { fieldsOf, imageOf, words } from "../../criu/dump-files/image-entries.ts";
+import { fieldsOf, imageOf } from "../../criu/dump-files/image-entries.ts";
 import { lazyRanges, MM_MAGIC } from "../../criu/dump-files/pagemap-image.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { fileFactsAt } from "../../native/files.ts";
 import { Memory, OpenFile } from "../admission/criu-messages.ts";
 import { readMessage } from "../admission/strict-message.ts";
-import { isStrict } from "../admission/system-calls.ts";
 
 const PROCESSES = 40;
 const MAPPINGS = 120;
 const FILES = 30;
-const FILTERS = 8;
-const FILTER_STEPS = 1_000;
 /** V8 compiles different code for such large numbers than for small ones. */
 const FIRST_ADDRESS = 0x7f00_0000_0000;
 
@@ -38,12 +35,6 @@ function mappingAt(at: number): Uint8Array {
   const start = FIRST_ADDRESS + at * PAGE_BYTES;
   const values = [start, start + PAGE_BYTES, at * PAGE_BYTES, at, 3, at % 4 === 0 ? 0x22 : 2, 0x41, 2 ** 53];
   return encoded(values.map((value, index) => [index + 1, value]));
-}
-
-/** A seccomp filter of the usual length: it loads the call's number, compares it with one after the other, and kills. */
-function filterFrom(first: number): Buffer {
-  const comparisons = Array.from({ length: FILTER_STEPS }, (_, at) => words(0x15, first + at));
-  return Buffer.concat([words(0x20, 0), ...comparisons, words(0x06, 0)]);
 }
 
 let hasRun = false;
@@ -64,10 +55,6 @@ export async function warmUpOnce(): Promise<void> {
       fieldsOf(file);
     }
     fileFactsAt("/");
-    await setImmediate();
-  }
-  for (let filter = 0; filter < FILTERS; filter += 1) {
-    isStrict(filterFrom(filter), { hasUserNamespace: false, ioUring: false, mayMount: false });
     await setImmediate();
   }
 }
