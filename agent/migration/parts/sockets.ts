@@ -13,7 +13,7 @@ import { saveFlows } from "../../runtime/network/moving-flows.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { connectionsOf } from "../forecast/contents.ts";
-import type { Copy } from "../source/copy-job.ts";
+import { type Copy, recordFrozen } from "../source/copy-job.ts";
 import { settleConnections } from "../source/freeze-processes.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
@@ -50,14 +50,13 @@ export class Sockets implements Part {
 
   /** Reads the settings of many sockets in short freezes. If this throws, the record has the container thawed. */
   async settle(): Promise<void> {
-    const { order, running, runtime, setStatus, signal } = this.#copy;
-    const { init, startedAtMs } = running;
+    const { running, runtime, setStatus, signal } = this.#copy;
     let isFrozen = false;
     for await (const _ of this.#settings?.turns() ?? []) {
       if (isFrozen) {
         runtime.cgroup.thaw();
         await delay(BETWEEN_TURNS_MS, undefined, { signal });
-      } else setStatus({ kind: "frozen", init, startedAtMs, migrationId: order.id, sent: "no" });
+      } else recordFrozen(this.#copy, "no");
       isFrozen = true;
       await runtime.cgroup.freeze(signal);
     }

@@ -66,5 +66,11 @@ export interface Copy extends CopyJob {
   readonly afterwards: DisposableStack;
 }
 
+/** An agent that finds this status after a crash thaws the container, unless the other end may have all of it. */
+export function recordFrozen({ order, running, setStatus }: CopyJob, sent: "no" | "maybe" | "yes"): void {
+  const { init, startedAtMs } = running;
+  setStatus({ kind: "frozen", init, startedAtMs, migrationId: order.id, sent });
+}
+
 export const baseOf = ({ purpose }: CopyJob): Copied | undefined =>
   purpose.kind === "checkpoint" ? purpose.base : undefined;

@@ -22,7 +22,7 @@ import type { Described } from "../parts/part.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
 import { droppedPages, takeDigests } from "../verify/verification.ts";
-import type { Copy } from "./copy-job.ts";
+import { type Copy, recordFrozen } from "./copy-job.ts";
 import { dumpOptionsOf } from "./dump-options.ts";
 import { finishStream } from "./finish-stream.ts";
 import { type AtRest, freezeAtRest, unplug } from "./freeze-processes.ts";
@@ -77,8 +77,8 @@ export class FrozenCopy implements AsyncDisposable {
     this.#chooseArchive();
     await this.#criu.until("begun");
     await this.#parts.volumes.meet("settled");
-    // From here on this host changes things that a thaw reverts, and an agent that finds this status thaws the container.
-    this.#record("no");
+    // From here on this host changes things that a thaw reverts.
+    recordFrozen(this.#copy, "no");
     await this.#parts.sockets.hold();
     if (this.#copy.order.verify) this.#droppedPages = droppedPages();
   }
@@ -194,7 +194,7 @@ export class FrozenCopy implements AsyncDisposable {
     const { pilot, sender, signal, writer } = this.#copy;
     await this.#parts.sockets.sendPackets();
     const sent = (state: "maybe" | "yes"): void => {
-      this.#record(state);
+      recordFrozen(this.#copy, state);
       if (state === "maybe") pilot.committed();
     };
     await finishStream(writer, sender, { ...this.#description, frozenAtMs: Date.now() }, { signal, sent });
@@ -220,17 +220,6 @@ export class FrozenCopy implements AsyncDisposable {
   abort(error: unknown): void {
     const { running, runtime, sender, signal } = this.#copy;
     sender.abort(messageForPeer(reasonOf(error, signal, runtime, running.init)));
-  }
-
-  #record(sent: "no" | "maybe" | "yes"): void {
-    const { order, running, setStatus } = this.#copy;
-    setStatus({
-      kind: "frozen",
-      init: running.init,
-      startedAtMs: running.startedAtMs,
-      migrationId: order.id,
-      sent,
-    });
   }
 
   /** Resolves when CRIU has let go of the container, and no part is at work any more. */
