@@ -11,7 +11,7 @@ import { ProcessMemory } from "../../memory/process-memory.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { innerId, readLink } from "../../../shared/linux/proc.ts";
 import { writeMemory } from "../../native/write-memory.ts";
-import { heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
+import { type HeldFile, heldFile, openFilesOf, withInodeFirst } from "./held-files.ts";
 import { listerFor, searchMemory } from "./small-programs.ts";
 import { hasDatabase, isSqliteLibrary, mappingsOf, searchSqlite } from "./sqlite.ts";
 
@@ -53,11 +53,16 @@ export async function programsWithSqlite(
   mounts: readonly VolumeMount[] = [],
 ): Promise<SqliteUsers> {
   const [found, seen] = [new Set<string>(), new Set<string>()];
+  // A server's workers hold the same files, and what the container writes during this search is left for the freeze.
+  const tried = new Set<string>();
   const isComplete = await eachProcess(pids, async (pid, program, step) => {
     if (!seen.has(program) && (await mappingsOf(pid, step)).some(isSqliteLibrary)) found.add(program);
     seen.add(program);
-    if (!found.has(program) && (await hasDatabase(await openFilesOf(pid, step), mounts, step)))
-      found.add(program);
+    if (found.has(program)) return;
+    const keyOf = ({ id }: HeldFile): string => `${id.toString("hex")} ${program}`;
+    const files = (await openFilesOf(pid, step)).filter((file) => !tried.has(keyOf(file)));
+    if (await hasDatabase(files, mounts, step)) found.add(program);
+    for (const file of files) tried.add(keyOf(file));
   });
   return { programs: found, isComplete };
 }
