@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 
 import { findFence } from "../config.ts";
-import { bootTimeNs } from "../native/boot-clock.ts";
+import { bootTimeNs } from "../native/clocks.ts";
 import { HostFence } from "./host-fence.ts";
 import { until } from "../../test/support/until.ts";
 

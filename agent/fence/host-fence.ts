@@ -9,7 +9,7 @@ import { connect, type Socket } from "node:net";
 
 import { messageOf } from "../../shared/error.ts";
 import type { FreezerFiles } from "../runtime/container/cgroup.ts";
-import { bootTimeNs } from "../native/boot-clock.ts";
+import { bootTimeNs } from "../native/clocks.ts";
 import { decodeAnswers, encodeOrder, type FenceAnswer, NO_DEADLINE, Order, type OrderWord } from "./wire.ts";
 
 const AGAIN_MS = 50;

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 
 import { ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import { until } from "../../test/support/until.ts";
-import { bootTimeNs } from "../native/boot-clock.ts";
+import { bootTimeNs } from "../native/clocks.ts";
 import { generateIdentity } from "../stream/identity.ts";
 import { LeaseKeeper } from "./keeper.ts";
 

@@ -12,7 +12,7 @@ import { STREAM_KEY_BYTES } from "../../proto/contract/stream-key.ts";
 import type { LeaseKnown, Peer, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
 import { FreezeLog } from "./freeze-log.ts";
-import { bootTimeNs } from "../native/boot-clock.ts";
+import { bootTimeNs } from "../native/clocks.ts";
 import type { LeasePeer } from "./line.ts";
 import {
   NS_PER_MS,

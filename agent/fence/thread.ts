@@ -18,7 +18,7 @@ import { CgroupTree } from "../runtime/container/cgroup.ts";
 import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
 import { HostFence } from "./host-fence.ts";
 import { NO_DEADLINE } from "./wire.ts";
-import { bootTimeNs } from "../native/boot-clock.ts";
+import { bootTimeNs } from "../native/clocks.ts";
 import { BRIDGE, TUNNEL } from "../runtime/network/names.ts";
 import { connectToNats } from "../nats/connection.ts";
 import { type Grant, Lease, type LeaseMemory } from "./lease.ts";

@@ -122,7 +122,8 @@ export interface ProcessStat {
 export function processStat(pid: number): ProcessStat | undefined {
   let text: string;
   try {
-    text = readFileSync(`/proc/${pid}/stat`, "latin1");
+    // Node reads UTF-8 in one native call, which is several times faster. It can only garble the name, which is skipped.
+    text = readFileSync(`/proc/${pid}/stat`, "utf8");
   } catch {
     return undefined;
   }

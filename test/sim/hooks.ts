@@ -29,7 +29,7 @@ const REPLACED: Readonly<Record<string, string>> = {
   "agent/migration/forecast/subject-sampler.ts": here("subject-sampler"),
   "agent/migration/preflight/inspector.ts": here("inspector"),
   "agent/supervisor/node/host-info.ts": here("host-info"),
-  "agent/native/boot-clock.ts": here("boot-clock"),
+  "agent/native/clocks.ts": here("boot-clock"),
   "agent/supervisor/allocation/health-probe.ts": here("health-probe"),
   "agent/native/network-bytes.ts": here("network-bytes"),
 };

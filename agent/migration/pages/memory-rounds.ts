@@ -2,11 +2,16 @@
  * Copies a container's memory in rounds. Each round sends only content that the target lacks. It looks only
  * at the pages that the kernel reports as written. If the kernel reports none, it looks at all pages, and
  * sends those whose hash has changed since they were sent.
+ *
+ * A round skips processes that have not run since the previous one, such as the idle backends of a database. Their marks
+ * stay as they are, so the freeze still finds what another process or a device has written to their memory.
  */
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
+import { pagesOf } from "../../memory/page-runs.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
+import { cpuTimeNs } from "../../native/clocks.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { borrowsMemory } from "../../../shared/linux/process.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
@@ -14,9 +19,10 @@ import type { ImageSender } from "../../stream/sender.ts";
 import type { SiblingPages } from "../crowd/crowd-note.ts";
 import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
+import type { TrackedProcess } from "../../memory/tracking/tracked-process.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { type DumpToServe, LastRound } from "./last-round.ts";
-import { PageCopier } from "./page-copier.ts";
+import { PageCopier, spaceOf } from "./page-copier.ts";
 import type { PageLedger } from "./page-ledger.ts";
 import { PageWriter } from "./page-writer.ts";
 import type { RoundFigures } from "./round-figures.ts";
@@ -42,6 +48,8 @@ export class MemoryRounds {
   readonly #copier: PageCopier;
   readonly #tracker: WriteTracker;
   readonly #recording: Recording | undefined;
+  /** The CPU time that each process had used when the last round began that left none of its pages in doubt. */
+  readonly #copiedAtNs = new WeakMap<TrackedProcess, bigint | undefined>();
   #last: LastRound | undefined;
   rounds = 0;
   /** Pages that were sent as references to the target's cache, in all rounds. */
@@ -70,8 +78,9 @@ export class MemoryRounds {
     using opened = new DisposableStack();
     const turn = fairTurns(signal);
     const all = new Set(pids);
+    const seen = [];
     const begun = [];
-    let trackingMs = 0;
+    let [skippedPages, trackingMs] = [0, 0];
     for (const pid of all) {
       // A vfork child shares its parent's memory, so resetting its dirty marks would lose the parent's.
       const memory = borrowsMemory(pid) ? undefined : opened.use(ProcessMemory.open(pid));
@@ -79,7 +88,10 @@ export class MemoryRounds {
       const [isNew, askedAt] = [this.#tracker.find(memory) === undefined, performance.now()];
       const tracked = await this.#tracker.track(memory);
       trackingMs += performance.now() - askedAt;
-      begun.push({ memory, tracked, isNew, runs: await tracked.beginRound(memory, turn) });
+      seen.push({ memory, tracked });
+      const ranNs = cpuTimeNs(pid);
+      if (ranNs === this.#copiedAtNs.get(tracked)) skippedPages += pagesOf(this.ledger.runs(spaceOf(memory)));
+      else begun.push({ memory, tracked, isNew, ranNs, runs: await tracked.beginRound(memory, turn) });
     }
     const waitedFrom = performance.now();
     const isSettled =
@@ -87,14 +99,15 @@ export class MemoryRounds {
     trackingMs += performance.now() - waitedFrom;
     this.#copier.inherits = this.#copier.sender.takesInherited && this.ledger.pages === 0;
     let [forkedPages, comparedPages] = [0, 0];
-    for (const { memory, tracked, isNew, runs } of begun) {
+    for (const { memory, tracked, isNew, ranNs, runs } of begun) {
       const pagesBefore = writer.contentPages;
       const unread = await this.#copier.send(memory, runs, writer, signal);
       tracked.endRound(isSettled ? unread : runs);
+      if (isSettled || !tracked.knowsWrites) this.#copiedAtNs.set(tracked, ranNs);
       if (isNew && this.rounds > 0) forkedPages += writer.contentPages - pagesBefore;
     }
     this.#copier.inherits = false;
-    for (const { memory, tracked } of begun) comparedPages += await tracked.comparedPages(memory, turn);
+    for (const { memory, tracked } of seen) comparedPages += await tracked.comparedPages(memory, turn);
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     const tookMs = performance.now() - startedAt;
     this.rounds += 1;
@@ -102,7 +115,7 @@ export class MemoryRounds {
     if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
     const { contentPages: changedPages, cachedPages } = writer;
     const { pages } = this.#copier.ledger;
-    return { pages, changedPages, cachedPages, forkedPages, comparedPages, trackingMs, tookMs };
+    return { pages, changedPages, cachedPages, forkedPages, comparedPages, skippedPages, trackingMs, tookMs };
   }
 
   /**

@@ -7,6 +7,8 @@ export interface RoundFigures {
   readonly cachedPages: number;
   /** The changed pages that belong to processes which no earlier round has seen. */
   readonly forkedPages?: number;
+  /** The pages of processes that have not run since the previous round, which this one has not scanned. */
+  readonly skippedPages?: number;
   /** Pages that a freeze after this round would have to read and compare, changed or not. */
   readonly comparedPages?: number;
   /** The same for shared memory; see MoveSize. */

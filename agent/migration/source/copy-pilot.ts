@@ -190,6 +190,7 @@ export class CopyPilot implements Disposable {
       comparedPages = 0,
       forkedPages = 0,
       hashedPages = 0,
+      skippedPages = 0,
       trackingMs = 0,
       tookMs,
     } = round;
@@ -199,8 +200,8 @@ export class CopyPilot implements Disposable {
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
     const size = this.#size();
-    const memoryBytes = size.memoryBytes + (size.sharedBytes ?? 0);
-    const looking = scanMs(host.costs.costs, memoryBytes);
+    const scannedBytes = Math.max(0, size.memoryBytes - skippedPages * PAGE_BYTES) + (size.sharedBytes ?? 0);
+    const looking = scanMs(host.costs.costs, scannedBytes);
     if (cachedPages > 0) {
       // A round that refers to cached pages measures neither the link nor the scan.
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
@@ -211,7 +212,7 @@ export class CopyPilot implements Disposable {
         host.costs.learn((costs) => learnRate(costs, order.peerNode, measured));
     } else if (this.#rounds.length > 1) {
       const sendingMs = (changedBytes / this.#rate()) * 1000;
-      host.costs.learn((costs) => learnScan(costs, memoryBytes, tookMs - trackingMs - sendingMs));
+      host.costs.learn((costs) => learnScan(costs, scannedBytes, tookMs - trackingMs - sendingMs));
     }
     this.#tell();
   }

@@ -14,7 +14,7 @@ import {
   Report,
   ReportReply,
 } from "../../../proto/gen/godwit/v1/agent.ts";
-import { bootTimeNs } from "../../native/boot-clock.ts";
+import { bootTimeNs } from "../../native/clocks.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";

@@ -1,4 +1,4 @@
-/** Replaces agent/native/boot-clock.ts. */
+/** Replaces agent/native/clocks.ts. */
 
 import { world } from "../world.ts";
 
