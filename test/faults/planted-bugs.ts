@@ -19,7 +19,7 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/source/frozen-copy.ts",
-        line: 'this.#record("no");',
+        line: 'recordFrozen(this.#copy, "no");',
         instead: "",
       },
     ],
@@ -43,8 +43,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/source/frozen-copy.ts",
-        line: 'this.#record("no");',
-        instead: 'this.#parts.sockets.plug.holdConnections(); this.#record("no");',
+        line: 'recordFrozen(this.#copy, "no");',
+        instead: 'this.#parts.sockets.plug.holdConnections(); recordFrozen(this.#copy, "no");',
       },
     ],
   },
