@@ -15,7 +15,7 @@ import { GodwitError } from "../error.ts";
 import { failed } from "./errno.ts";
 import { WNOHANG } from "./kernel-constants.ts";
 import { syscall } from "./system-call.ts";
-import { fieldsOfStat } from "./proc.ts";
+import { fieldsOfStat, listFolder, readText } from "./proc.ts";
 
 const libc = koffi.load(null);
 const prctl = libc.func(
@@ -158,10 +158,20 @@ export function hardLimit(name: "nice priority" | "open files" | "realtime prior
   return value === "unlimited" ? Infinity : Number(value ?? 0);
 }
 
-/** Tells whether the process with this pid and these start ticks is still alive. A zombie is not. */
+const isDead = (state = ""): boolean => ["", "Z", "X"].includes(state);
+
+/**
+ * Tells whether the process with this pid and these start ticks is still alive. It looks like a zombie as soon as its main
+ * thread has ended, but it keeps its files and sockets until the last thread has.
+ */
 export function isAlive(pid: number, startTicks: number): boolean {
   const stat = processStat(pid);
-  return stat !== undefined && stat.startTicks === startTicks && stat.state !== "Z" && stat.state !== "X";
+  if (stat?.startTicks !== startTicks) return false;
+  const threads = `/proc/${pid}/task`;
+  return (
+    !isDead(stat.state) ||
+    listFolder(threads).some((tid) => !isDead(fieldsOfStat(readText(`${threads}/${tid}/stat`))[0]))
+  );
 }
 
 /**

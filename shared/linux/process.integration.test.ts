@@ -1,0 +1,23 @@
+import { spawn } from "node:child_process";
+
+import { expect, onTestFinished, test } from "vitest";
+
+import { isAlive, processStat, signalExactly } from "./process.ts";
+
+const MAIN_THREAD_ENDS = `import ctypes, threading, time
+threading.Thread(target=time.sleep, args=(600,)).start()
+ctypes.CDLL(None).pthread_exit(None)`;
+
+test("a process lives, and can be signalled, until its last thread has ended", async () => {
+  const child = spawn("python3", ["-c", MAIN_THREAD_ENDS]);
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const { pid = 0 } = child;
+  await expect.poll(() => processStat(pid)?.state).toBe("Z");
+  const startTicks = processStat(pid)?.startTicks ?? 0;
+  expect([isAlive(pid, startTicks), isAlive(pid, startTicks + 1)]).toEqual([true, false]);
+  expect(signalExactly(pid, startTicks, "SIGKILL")).toBe(true);
+  // Node cannot reap the child while this loop runs, so it stays a zombie.
+  const untilMs = performance.now() + 30_000;
+  while (isAlive(pid, startTicks) && performance.now() < untilMs);
+  expect([isAlive(pid, startTicks), processStat(pid)?.state]).toEqual([false, "Z"]);
+});
