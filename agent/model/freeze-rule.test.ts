@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 
 import { DirtyCurve } from "./dirty-curve.ts";
-import { type CopiedRound, type CopyView, decideAfterRound, MAX_ROUNDS } from "./freeze-rule.ts";
+import {
+  type CopiedRound,
+  type CopyView,
+  decideAfterRound,
+  leastCpuPercent,
+  MAX_ROUNDS,
+} from "./freeze-rule.ts";
 
 const round = (changedPages: number, more: Partial<CopiedRound> = {}): CopiedRound => ({
   pages: 100_000,
@@ -109,4 +115,14 @@ test("a container that keeps forking is slowed down only for a budget", () => {
   expect(kind([round(100_000), forking, forking])).toBe("freeze");
   expect(kind([round(100_000), forking, forking], { budgetMs: 200 })).toBe("throttle");
   expect(kind([round(100_000), round(20_000), forking])).toBe("throttle");
+});
+
+test("without a budget, each busy process keeps a hundredth of a core", () => {
+  const rounds = [round(100_000), round(90_000), round(90_000)];
+  const decide = (busyProcesses: number, budgetMs = 0): object =>
+    decideAfterRound(view(rounds, { budgetMs, leastCpuPercent: leastCpuPercent(busyProcesses, 500) }));
+  expect(decide(1)).toMatchObject({ kind: "throttle", cpuPercent: 9 });
+  expect(decide(10)).toMatchObject({ kind: "throttle", cpuPercent: 20 });
+  expect(decide(100)).toMatchObject({ kind: "freeze" });
+  expect(decide(100, 200)).toMatchObject({ kind: "throttle", cpuPercent: 5 });
 });

@@ -33,6 +33,8 @@ export interface CopyView {
   readonly budgetMs: number;
   /** False if the move's mode does not allow to slow the container down, or the host cannot do it. */
   readonly canThrottle: boolean;
+  /** The CPU share that its busy processes need to keep answering; see leastCpuPercent. */
+  readonly leastCpuPercent?: number;
 }
 
 export type CopyDecision =
@@ -56,6 +58,15 @@ const CAUTION = 0.85;
  * all.
  */
 const MIN_CPU_PERCENT = 5;
+/**
+ * Thousandths of a core for each busy process: one millisecond in each period of the kernel's quota. With less, the
+ * processes queue for whole periods, also those that hold a lock, and a database's clients wait for many seconds.
+ */
+const BUSY_PROCESS_MILLIS = 10;
+
+/** @param usedCpuMillis what the container uses when it is not slowed down */
+export const leastCpuPercent = (busyProcesses: number, usedCpuMillis: number): number =>
+  Math.ceil((100 * busyProcesses * BUSY_PROCESS_MILLIS) / Math.max(1, usedCpuMillis));
 
 export function decideAfterRound(view: CopyView): CopyDecision {
   const { rounds, standstillMs, pageMs, budgetMs } = view;
@@ -77,13 +88,14 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   if (fits && left <= SMALL_CHANGE_PAGES) return { kind: "freeze", expectedMs };
   if (isShrinking(rounds, left) && atThisPace.length < MAX_ROUNDS) return { kind: "copy" };
   if (fits) return { kind: "freeze", expectedMs };
-  // With a budget, slowing down is tried even for a forking container, because the move might be refused otherwise.
+  // With a budget, even a container with many forks or busy processes is slowed down, or the move might be refused.
   if (budgetMs === 0 && keepsForking(rounds)) return { kind: "freeze", expectedMs };
-  if (view.canThrottle && cpuPercent > MIN_CPU_PERCENT) {
+  const least = Math.max(MIN_CPU_PERCENT, budgetMs === 0 ? (view.leastCpuPercent ?? 0) : 0);
+  if (view.canThrottle && cpuPercent > least) {
     const room = (goalMs - standstillMs) / Math.max(pageMs, Number.EPSILON);
     // Cut the CPU time at least by half: a cut that turns out slightly too small would cost a round for nothing.
     const wanted = Math.floor(cpuPercent * Math.min(0.5, (CAUTION * room) / Math.max(1, left)));
-    return { kind: "throttle", cpuPercent: Math.max(MIN_CPU_PERCENT, wanted), expectedMs };
+    return { kind: "throttle", cpuPercent: Math.max(least, wanted), expectedMs };
   }
   if (budgetMs > 0 && expectedMs > budgetMs) return { kind: "refuse", expectedMs };
   return { kind: "freeze", expectedMs };

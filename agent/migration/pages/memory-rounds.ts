@@ -94,6 +94,7 @@ export class MemoryRounds {
       else begun.push({ memory, tracked, isNew, ranNs, runs: await tracked.beginRound(memory, turn) });
     }
     const waitedFrom = performance.now();
+    let askingMs = waitedFrom - startedAt - trackingMs;
     const isSettled =
       begun.some(({ tracked }) => tracked.knowsWrites) && (await pinnedWritesEnded(all, signal));
     trackingMs += performance.now() - waitedFrom;
@@ -107,7 +108,9 @@ export class MemoryRounds {
       if (isNew && this.rounds > 0) forkedPages += writer.contentPages - pagesBefore;
     }
     this.#copier.inherits = false;
+    const sentAt = performance.now();
     for (const { memory, tracked } of seen) comparedPages += await tracked.comparedPages(memory, turn);
+    askingMs += performance.now() - sentAt;
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     const tookMs = performance.now() - startedAt;
     this.rounds += 1;
@@ -115,7 +118,8 @@ export class MemoryRounds {
     if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
     const { contentPages: changedPages, cachedPages } = writer;
     const { pages } = this.#copier.ledger;
-    return { pages, changedPages, cachedPages, forkedPages, comparedPages, skippedPages, trackingMs, tookMs };
+    const counts = { pages, changedPages, cachedPages, forkedPages, comparedPages, skippedPages };
+    return { ...counts, busyProcesses: begun.length, trackingMs, askingMs, tookMs };
   }
 
   /**

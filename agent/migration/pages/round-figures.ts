@@ -9,6 +9,8 @@ export interface RoundFigures {
   readonly forkedPages?: number;
   /** The pages of processes that have not run since the previous round, which this one has not scanned. */
   readonly skippedPages?: number;
+  /** The number of processes that have run since the previous round. */
+  readonly busyProcesses?: number;
   /** Pages that a freeze after this round would have to read and compare, changed or not. */
   readonly comparedPages?: number;
   /** The same for shared memory; see MoveSize. */
@@ -17,5 +19,7 @@ export interface RoundFigures {
   readonly unsentFileBytes?: number;
   /** The part of `tookMs` spent on starting to track new processes, and on waiting for direct I/O. */
   readonly trackingMs?: number;
+  /** The part of `tookMs` spent on asking the kernel for the written pages of private memory. */
+  readonly askingMs?: number;
   readonly tookMs: number;
 }

@@ -31,7 +31,12 @@ import {
   unmeasuredRate,
 } from "../../model/move-costs.ts";
 import type { ContainerRecord } from "../../model/record.ts";
-import { type CopiedRound, type CopyDecision, decideAfterRound } from "../../model/freeze-rule.ts";
+import {
+  type CopiedRound,
+  type CopyDecision,
+  decideAfterRound,
+  leastCpuPercent,
+} from "../../model/freeze-rule.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
@@ -86,7 +91,8 @@ export class CopyPilot implements Disposable {
   /** Measured by the last round. Until there is one, the sample's values are used. */
   #measured: Pick<MoveSubject, "comparedBytes" | "hashedBytes"> = {};
   #unsentFileBytes = 0;
-  #usedCpuMillis: number | undefined;
+  #busyProcesses = 0;
+  #usedCpuMillis = 0;
   #ticker: NodeJS.Timeout | undefined;
   #overrunTimer: NodeJS.Timeout | undefined;
 
@@ -192,16 +198,19 @@ export class CopyPilot implements Disposable {
       hashedPages = 0,
       skippedPages = 0,
       trackingMs = 0,
+      askingMs = 0,
       tookMs,
     } = round;
     this.#measured = { comparedBytes: comparedPages * PAGE_BYTES, hashedBytes: hashedPages * PAGE_BYTES };
     this.#unsentFileBytes = round.unsentFileBytes ?? 0;
+    this.#measureCpu(round);
     this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
     const size = this.#size();
     const scannedBytes = Math.max(0, size.memoryBytes - skippedPages * PAGE_BYTES) + (size.sharedBytes ?? 0);
-    const looking = scanMs(host.costs.costs, scannedBytes);
+    // The learned cost goes by bytes alone, and is far too low for many small processes.
+    const looking = Math.max(askingMs, scanMs(host.costs.costs, scannedBytes));
     if (cachedPages > 0) {
       // A round that refers to cached pages measures neither the link nor the scan.
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
@@ -279,7 +288,16 @@ export class CopyPilot implements Disposable {
       standstillMs: standstillMs + (this.#unsentFileBytes / PAGE_BYTES) * pageMs,
       budgetMs,
       canThrottle: runtime.cgroup.canLimitCpu,
+      leastCpuPercent: leastCpuPercent(this.#busyProcesses, this.#usedCpuMillis),
     });
+  }
+
+  /** Only rounds at full speed show what the container needs. */
+  #measureCpu({ busyProcesses = 0 }: RoundFigures): void {
+    if (this.#cpuPercent < 100) return;
+    const usedUsec = this.#inputs.runtime.cgroup.cpuUsageUsec() - this.#cpuAtBegin;
+    this.#usedCpuMillis = usedUsec / Math.max(1, this.elapsedMs);
+    this.#busyProcesses = busyProcesses;
   }
 
   #freezeCosts(): { standstillMs: number; pageMs: number } {
@@ -307,7 +325,6 @@ export class CopyPilot implements Disposable {
 
   #slowDown(cpuPercent: number): void {
     const { host, order, runtime } = this.#inputs;
-    this.#usedCpuMillis ??= (runtime.cgroup.cpuUsageUsec() - this.#cpuAtBegin) / Math.max(1, this.elapsedMs);
     const cpuMillis = Math.ceil((this.#usedCpuMillis * cpuPercent) / 100);
     host.logger.info(
       { migration: order.id, cpuPercent, cpuMillis },
