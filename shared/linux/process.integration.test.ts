@@ -6,7 +6,7 @@ import { isAlive, processStat, signalExactly } from "./process.ts";
 
 const MAIN_THREAD_ENDS = `import ctypes, threading, time
 threading.Thread(target=time.sleep, args=(600,)).start()
-ctypes.CDLL(None).pthread_exit(None)`;
+ctypes.CDLL(None).syscall(60, 0)`;
 
 test("a process lives, and can be signalled, until its last thread has ended", async () => {
   const child = spawn("python3", ["-c", MAIN_THREAD_ENDS]);
