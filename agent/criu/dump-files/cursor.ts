@@ -3,8 +3,6 @@
  * slow, because it makes bigints. Pure.
  */
 
-import assert from "node:assert/strict";
-
 export const Wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
 const MAX_VARINT_BYTES = 10;
 
@@ -15,12 +13,19 @@ export interface Reader {
   readonly passesUnknown: boolean;
 }
 
+export const LENIENT: Reader = {
+  fail: (what) => {
+    throw new RangeError(`a message has ${what}`);
+  },
+  passesUnknown: true,
+};
+
 export class Cursor {
   /**
    * Without a live instance, a full garbage collection frees the class's hidden shape, and with it all optimized code that reads
    * dumps. Each blackout would then compile that code again.
    */
-  static readonly kept = new Cursor(Buffer.alloc(0), { fail: () => assert.fail(), passesUnknown: false });
+  static readonly kept = new Cursor(Buffer.alloc(0), LENIENT);
 
   readonly bytes: Uint8Array;
   at: number;

@@ -4,7 +4,7 @@
  */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { Cursor, type Reader, Wire } from "./cursor.ts";
+import { Cursor, LENIENT, Wire } from "./cursor.ts";
 
 export const COMMON_MAGIC = 0x54564319;
 /** Second magic number of the file that lists all open files. */
@@ -60,13 +60,6 @@ export interface Fields {
   readonly numbers: ReadonlyMap<number, number>;
   readonly bytes: ReadonlyMap<number, Uint8Array>;
 }
-
-const LENIENT: Reader = {
-  fail: (what) => {
-    throw new RangeError(`a message has ${what}`);
-  },
-  passesUnknown: true,
-};
 
 export const cursorIn = (message: Uint8Array): Cursor => new Cursor(message, LENIENT);
 
