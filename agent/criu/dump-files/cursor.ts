@@ -22,7 +22,7 @@ export const LENIENT: Reader = {
 
 export class Cursor {
   /**
-   * Without a live instance, a full garbage collection frees the class's hidden shape, and with it all optimized code that reads
+   * Without a live instance, a full garbage collection frees V8's hidden class, and with it all optimized code that reads
    * dumps. Each blackout would then compile that code again.
    */
   static readonly kept = new Cursor(Buffer.alloc(0), LENIENT);
