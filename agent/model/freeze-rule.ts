@@ -33,7 +33,7 @@ export interface CopyView {
   readonly budgetMs: number;
   /** False if the move's mode does not allow to slow the container down, or the host cannot do it. */
   readonly canThrottle: boolean;
-  /** The CPU share that its busy processes need to keep answering; see leastCpuPercent. */
+  /** The CPU share that its busy processes need to keep answering. It counts only without a budget. */
   readonly leastCpuPercent?: number;
 }
 
@@ -93,7 +93,7 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   const least = Math.max(MIN_CPU_PERCENT, budgetMs === 0 ? (view.leastCpuPercent ?? 0) : 0);
   if (view.canThrottle && cpuPercent > least) {
     const room = (goalMs - standstillMs) / Math.max(pageMs, Number.EPSILON);
-    // Cut the CPU time at least by half: a cut that turns out slightly too small would cost a round for nothing.
+    // Aim at half or less: a cut that turns out slightly too small would cost a round for nothing.
     const wanted = Math.floor(cpuPercent * Math.min(0.5, (CAUTION * room) / Math.max(1, left)));
     return { kind: "throttle", cpuPercent: Math.max(least, wanted), expectedMs };
   }
