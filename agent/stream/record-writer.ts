@@ -30,6 +30,7 @@ export async function writePieces(
 
 export class RecordWriter {
   readonly #sender: ImageSender;
+  #piece: Buffer | undefined;
 
   constructor(sender: ImageSender) {
     this.#sender = sender;
@@ -49,7 +50,7 @@ export class RecordWriter {
    * waiting, so small files are joined before they are sent.
    */
   async writeFiles(folder: string, names: readonly string[]): Promise<void> {
-    const piece = Buffer.allocUnsafe(PIECE_BYTES);
+    const piece = (this.#piece ??= Buffer.allocUnsafe(PIECE_BYTES));
     const kind = RecordKind.IMAGE_FILE;
     let together: Uint8Array[] = [];
     let bytes = 0;

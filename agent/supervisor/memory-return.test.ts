@@ -11,7 +11,7 @@ test("memory is returned once after a move that has used much, and never during 
   let now = { isMoving: false, megabytes: 150 };
   const done: string[] = [];
   using _ = returnMemoryAfterMoves(() => now.isMoving, {
-    residentBytes: () => now.megabytes * 2 ** 20,
+    usedBytes: () => now.megabytes * 2 ** 20,
     collect: () => done.push("collect"),
     trim: () => done.push("trim"),
   });

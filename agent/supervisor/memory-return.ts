@@ -8,17 +8,21 @@ const trimHeap = koffi.load("libc.so.6").func("int malloc_trim(size_t pad)");
 
 const LOOK_MS = 250;
 /** A full garbage collection stops the agent for about 100 ms, so it is not worth running for less than this. */
-const WORTH_BYTES = 32 * 1024 * 1024;
+const WORTH_BYTES = 24 * 1024 * 1024;
 
 export interface OwnMemory {
-  readonly residentBytes: () => number;
+  readonly usedBytes: () => number;
   readonly collect: () => void;
   /** Returns freed memory to the kernel. By itself, glibc does that only at the end of its heap. */
   readonly trim: () => void;
 }
 
 const THIS_PROCESS: OwnMemory = {
-  residentBytes: () => process.memoryUsage.rss(),
+  usedBytes: () => {
+    // Buffers bring the next collection nearer, also those that were hardly touched.
+    const { external, rss } = process.memoryUsage();
+    return rss + external;
+  },
   collect: () => findCollect()({ type: "major" }),
   trim: () => void trimHeap(0),
 };
@@ -28,17 +32,17 @@ const THIS_PROCESS: OwnMemory = {
  * may be in its blackout.
  */
 export function returnMemoryAfterMoves(isMoving: () => boolean, memory = THIS_PROCESS): Disposable {
-  let restingBytes = memory.residentBytes();
+  let restingBytes = memory.usedBytes();
   let next: "collect" | "trim" | undefined;
   const timer = setInterval(() => {
     if (isMoving()) next = "collect";
     else if (next === "collect") {
       // Another thread frees the collected buffers, so the trim waits for the next tick.
-      next = memory.residentBytes() - restingBytes >= WORTH_BYTES ? "trim" : undefined;
+      next = memory.usedBytes() - restingBytes >= WORTH_BYTES ? "trim" : undefined;
       if (next === "trim") memory.collect();
     } else if (next === "trim") {
       memory.trim();
-      restingBytes = memory.residentBytes();
+      restingBytes = memory.usedBytes();
       next = undefined;
     }
   }, LOOK_MS).unref();

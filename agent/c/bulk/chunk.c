@@ -3,6 +3,7 @@
  * proto/godwit/v1/stream.proto has the format. Each call works on one chunk, in place where it can, on any thread.
  */
 #define _GNU_SOURCE
+#include <endian.h>
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -21,6 +22,7 @@ unsigned ZSTD_isError(size_t result);
 void *EVP_CIPHER_CTX_new(void);
 void EVP_CIPHER_CTX_free(void *context);
 const void *EVP_aes_256_gcm(void);
+const void *EVP_aes_256_ctr(void);
 int EVP_CipherInit_ex(void *context, const void *cipher, void *engine, const uint8_t *key, const uint8_t *nonce, int encrypts);
 int EVP_CipherUpdate(void *context, uint8_t *out, int *out_length, const uint8_t *in, int length);
 int EVP_CipherFinal_ex(void *context, uint8_t *out, int *out_length);
@@ -298,4 +300,17 @@ int godwit_unpack_chunk(const uint8_t *payload, size_t size, int is_compressed, 
 		payload += bytes;
 	}
 	return 1;
+}
+
+/* Encrypts a part of a file in place, for agent/migration/page-cache/cache-file.ts. Its position is a multiple of 16. Returns 1 or 0. */
+int godwit_encrypt_at(const uint8_t *key, uint64_t position, uint8_t *bytes, size_t length)
+{
+	const uint64_t counter[2] = { 0, htobe64(position / sizeof(counter)) };
+	void *cipher = EVP_CIPHER_CTX_new();
+	int done = 0;
+
+	if (cipher && EVP_CipherInit_ex(cipher, EVP_aes_256_ctr(), NULL, key, (const uint8_t *)counter, 1) == 1)
+		EVP_CipherUpdate(cipher, bytes, &done, bytes, (int)length);
+	EVP_CIPHER_CTX_free(cipher);
+	return (size_t)done == length;
 }

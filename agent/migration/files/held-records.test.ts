@@ -28,3 +28,16 @@ test("the maker of records that are never released fails", async () => {
   await expect(sent).rejects.toThrow("the copy has ended");
   expect(written).toEqual([]);
 });
+
+test("a held record keeps its content when its maker reuses the buffer", async () => {
+  const written: string[] = [];
+  const records = new HeldRecords({ write: async (_kind, body) => void written.push(String(body)) });
+  records.hold();
+  const buffer = Buffer.alloc(2);
+  await records.writePieces(
+    RecordKind.LAYER,
+    ["a", "b"].values().map((letter) => buffer.fill(letter)),
+  );
+  await records.release();
+  expect(written.join("")).toBe("aabb");
+});

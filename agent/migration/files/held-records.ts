@@ -8,6 +8,7 @@ import type { TreeSink } from "./tree-copy.ts";
 const MAX_BYTES = 32 * 1024 * 1024;
 
 export class HeldRecords implements TreeSink, Disposable {
+  readonly copiesBodies = true;
   readonly #writer: Pick<TreeSink, "write">;
   readonly #mostBytes: number;
   /** Undefined while records pass through. */
@@ -33,10 +34,9 @@ export class HeldRecords implements TreeSink, Disposable {
     this.#released.resolve();
   }
 
-  /** The body must not be changed afterwards. */
   async write(kind: RecordKind, body: Uint8Array, name = ""): Promise<void> {
     if (this.#held === undefined) return await this.#writer.write(kind, body, name);
-    this.#held.push([kind, body, name]);
+    this.#held.push([kind, Buffer.from(body), name]);
     if ((this.#bytes += body.byteLength) > this.#mostBytes) await this.#released.promise;
   }
 

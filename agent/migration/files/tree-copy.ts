@@ -43,7 +43,10 @@ export interface TreeState {
 }
 
 /** Takes the paths that were deleted with `write`, and tars with `writePieces`. */
-export type TreeSink = Pick<RecordWriter, "write" | "writePieces">;
+export interface TreeSink extends Pick<RecordWriter, "write" | "writePieces"> {
+  /** It does not refer to a piece once it has asked for the next. */
+  readonly copiesBodies?: boolean;
+}
 
 export interface TreeCopyOptions {
   /** The other end has this state of the tree already. */
@@ -209,6 +212,7 @@ export class TreeCopy implements Disposable {
       written: this.#written,
       isCompared: (path, { inode }) => isAlwaysCompared || this.#open?.isUnsteady(path, inode) === true,
       lookedAtMs: writers?.lookedAtMs,
+      lendsPieces: this.#writer.copiesBodies === true,
     });
     return await this.#writer.writePieces(RecordKind.LAYER, pack, name);
   }

@@ -1,28 +1,19 @@
 /**
  * Records the pages that a move sends while the container runs, so that they need not be sent back if it
- * returns. A thread of its own encrypts and writes them. A failure here never affects the move: fewer
+ * returns. A failure here never affects the move: fewer
  * pages are cached then, or none.
  */
 
-import { randomBytes } from "node:crypto";
-import { once } from "node:events";
-import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { Worker } from "node:worker_threads";
 
 import type { Logger } from "pino";
 
-import { GodwitError } from "../../../shared/error.ts";
+import { messageOf } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS } from "../../native/block-hash.ts";
+import { CacheFile } from "./cache-file.ts";
 import type { CachedRun } from "./cache-index.ts";
 import { CachedMemory } from "./cached-memory.ts";
-import {
-  type FromCacheWriter,
-  CACHE_KEY_BYTES,
-  type CacheWriterSetup,
-  type ToCacheWriter,
-} from "./cache-writer-messages.ts";
 
 const SLAB_PAGES = 256;
 /** Number of slabs, which limits the data on its way to the disk. */
@@ -44,65 +35,49 @@ export interface CacheWriterOptions {
 
 export class Recording implements AsyncDisposable {
   readonly #options: CacheWriterOptions;
-  readonly #key = randomBytes(CACHE_KEY_BYTES);
-  readonly #worker: Worker;
-  readonly #ended: Promise<unknown>;
+  readonly #file: CacheFile;
+  /** Resolves when all work on the file that was asked for so far has ended. */
+  #written = Promise.resolve();
   readonly #runs: CachedRun[] = [];
   readonly #digests: Uint32Array[] = [];
-  readonly #free: ArrayBuffer[] = Array.from(
-    { length: SLABS },
-    () => new ArrayBuffer(SLAB_PAGES * PAGE_BYTES),
+  readonly #free: Buffer[] = Array.from({ length: SLABS }, () =>
+    Buffer.allocUnsafeSlow(SLAB_PAGES * PAGE_BYTES),
   );
-  #slab: ArrayBuffer | undefined;
+  #slab: Buffer | undefined;
   #slabPages = 0;
   #pages = 0;
   readonly #beganAt = performance.now();
   #waitedMs = 0;
   #closed = false;
-  #ending = false;
   #failed = false;
   #answered = Promise.withResolvers<void>();
   #memory: CachedMemory | undefined;
-  /** How much the thread has encrypted and written, and in what time. */
+  /** How much was encrypted and written, and in what time. */
   readonly writing = { bytes: 0, ms: 0 };
 
   constructor(options: CacheWriterOptions) {
     this.#options = options;
-    const workerData: CacheWriterSetup = { path: options.path, key: this.#key };
-    this.#worker = new Worker(new URL("cache-writer-thread.ts", import.meta.url), {
-      workerData,
-      resourceLimits: { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 4 },
+    this.#file = new CacheFile(options.path);
+  }
+
+  /** Does this after the earlier work on the file, unless that has failed. */
+  #queue(work: () => Promise<void>): void {
+    this.#written = this.#written.then(async () => {
+      if (!this.#failed) await work().catch((error: unknown) => this.#fail(error));
+      this.#answered.resolve();
+      this.#answered = Promise.withResolvers();
     });
-    this.#worker.unref();
-    this.#worker.on("message", (message: FromCacheWriter) => this.#hear(message));
-    this.#worker.on("error", (error) => this.#fail(GodwitError.from(error).message));
-    this.#ended = once(this.#worker, "exit").catch(() => undefined);
   }
 
-  #hear(message: FromCacheWriter): void {
-    if (message.kind === "failed") {
-      this.#fail(message.reason);
-      return;
-    }
-    this.writing.bytes += message.pages * PAGE_BYTES;
-    this.writing.ms += message.ms;
-    this.#free.push(message.slab);
-    this.#wake();
-  }
-
-  #fail(reason: string): void {
-    this.#options.logger.warn(
-      { container: this.#options.containerId, reason },
+  async #fail(error: unknown): Promise<void> {
+    const { containerId, logger } = this.#options;
+    logger.warn(
+      { container: containerId, reason: messageOf(error) },
       "stopped caching the container's memory",
     );
-    this.#failed = true;
-    this.#closed = true;
-    this.#wake();
-  }
-
-  #wake(): void {
-    this.#answered.resolve();
-    this.#answered = Promise.withResolvers();
+    this.#failed = this.#closed = true;
+    // Free the space at once and not after the move: a full disk may be the reason for the failure.
+    await this.#file.remove().catch(() => undefined); // disposal tries again
   }
 
   /** Records consecutive pages, with whose digests `digests` begins. `bytes` may be reused when this resolves. */
@@ -112,7 +87,7 @@ export class Recording implements AsyncDisposable {
       if (this.#slab === undefined) return;
       const pages = Math.min(SLAB_PAGES - this.#slabPages, (bytes.byteLength - offset) / PAGE_BYTES);
       const part = bytes.subarray(offset, offset + pages * PAGE_BYTES);
-      new Uint8Array(this.#slab).set(part, this.#slabPages * PAGE_BYTES);
+      this.#slab.set(part, this.#slabPages * PAGE_BYTES);
       this.#runs.push({ space, first: (address + offset) / PAGE_BYTES, pages });
       const at = (offset / PAGE_BYTES) * DIGEST_WORDS;
       this.#digests.push(digests.slice(at, at + pages * DIGEST_WORDS));
@@ -122,7 +97,7 @@ export class Recording implements AsyncDisposable {
     }
   }
 
-  async #freeSlab(): Promise<ArrayBuffer | undefined> {
+  async #freeSlab(): Promise<Buffer | undefined> {
     if ((this.#pages + SLAB_PAGES) * PAGE_BYTES > this.#options.limitBytes) this.#closed = true;
     if (this.#free.length === 0 && !this.#closed) {
       const beganAt = performance.now();
@@ -138,13 +113,16 @@ export class Recording implements AsyncDisposable {
     const slab = this.#slab;
     if (slab === undefined) return;
     this.#pages += this.#slabPages;
-    this.#post({ kind: "record", slab, pages: this.#slabPages }, [slab]);
+    const pages = slab.subarray(0, this.#slabPages * PAGE_BYTES);
     this.#slab = undefined;
     this.#slabPages = 0;
-  }
-
-  #post(message: ToCacheWriter, transfer: ArrayBuffer[] = []): void {
-    if (!this.#failed) this.#worker.postMessage(message, transfer);
+    this.#queue(async () => {
+      const beganAt = performance.now();
+      await this.#file.append(pages);
+      this.writing.bytes += pages.byteLength;
+      this.writing.ms += performance.now() - beganAt;
+      this.#free.push(slab);
+    });
   }
 
   /**
@@ -154,13 +132,12 @@ export class Recording implements AsyncDisposable {
   async close(): Promise<void> {
     if (this.#slabPages > 0) this.#send();
     this.#end();
-    await Promise.race([this.#ended, delay(CLOSE_MS, undefined, { ref: false })]);
+    await Promise.race([this.#written, delay(CLOSE_MS, undefined, { ref: false })]);
   }
 
   #end(): void {
     this.#closed = true;
-    if (!this.#ending) this.#post({ kind: "end" });
-    this.#ending = true;
+    this.#queue(() => this.#file.close());
   }
 
   /**
@@ -168,19 +145,18 @@ export class Recording implements AsyncDisposable {
    * before. The file then belongs to the result.
    */
   async memory(): Promise<CachedMemory | undefined> {
-    await this.#ended;
-    const { containerId, path } = this.#options;
+    await this.#written;
     if (this.#failed || this.#pages === 0) return undefined;
+    const { key, path } = this.#file;
     const pages = { runs: this.#runs, digests: this.#digests };
-    this.#memory = new CachedMemory(containerId, { path, key: this.#key }, pages);
+    this.#memory = new CachedMemory(this.#options.containerId, { path, key }, pages);
     return this.#memory;
   }
 
   /** Ends the recording, and deletes the file unless `memory` has handed it out. */
   async [Symbol.asyncDispose](): Promise<void> {
-    // The thread is not terminated: stopping it while it loads or calls native code would crash the whole agent.
     this.#end();
-    await this.#ended;
-    if (this.#memory === undefined) await rm(this.#options.path, { force: true });
+    await this.#written;
+    if (this.#memory === undefined) await this.#file.remove();
   }
 }

@@ -9,7 +9,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS, hashBlocksNow } from "../../native/block-hash.ts";
 import { GarbageMeter } from "../../stream/garbage.ts";
 import { CacheIndex, type CachedRun } from "./cache-index.ts";
-import { CACHE_CIPHER } from "./cache-writer-messages.ts";
+import { CACHE_CIPHER } from "./cache-file.ts";
 
 /** Largest number of pages in one read. */
 const READ_PAGES = 256;

@@ -24,6 +24,7 @@ const RUN_BLOCKS = 128;
 const THREADS = Math.min(4, availableParallelism());
 /** Up to this many blocks are read synchronously: a trip to the thread pool would take longer. */
 const FEW_BLOCKS = 4;
+const fewBlocks = Buffer.allocUnsafeSlow(FEW_BLOCKS * BLOCK_BYTES);
 
 /** An open file of a layer. */
 export interface OpenFile {
@@ -91,18 +92,11 @@ export class BlockReader {
     const { descriptor } = file;
     const position = block * BLOCK_BYTES;
     const length = Math.min(count * BLOCK_BYTES, file.sizeBytes - position);
-    if (isHere) {
-      const [bytes] = this.#bothBuffers();
-      if (readSync(descriptor, bytes, 0, length, position) === length)
-        return hashBlocksNow(bytes.subarray(0, length), BLOCK_BYTES);
-    }
+    if (isHere && readSync(descriptor, fewBlocks, 0, length, position) === length)
+      return hashBlocksNow(fewBlocks.subarray(0, length), BLOCK_BYTES);
     const { bytesRead, digests } = await hashFileBlocks({ descriptor, position, length }, BLOCK_BYTES);
     if (bytesRead < length) noteShrinking(file);
     return digests;
-  }
-
-  #bothBuffers(): readonly [Buffer, Buffer] {
-    return (this.#buffers ??= [windowBuffer(), windowBuffer()]);
   }
 
   /**
@@ -124,7 +118,7 @@ export class BlockReader {
   }
 
   async *#windows(file: OpenFile, segments: readonly Segment[]): AsyncGenerator<ReadWindow, void, undefined> {
-    let [filling, spare] = this.#bothBuffers();
+    let [filling, spare] = (this.#buffers ??= [windowBuffer(), windowBuffer()]);
     let coming: Promise<ReadWindow> | undefined;
     try {
       for (const window of windowsOf(segments, WINDOW_BLOCKS)) {

@@ -67,10 +67,15 @@ export interface PackOptions {
    * that has changed since may have become one, so its stamp is not settled. Default: when the file is read.
    */
   readonly lookedAtMs?: number | undefined;
+  /**
+   * Each piece is valid only until the next one is requested. Otherwise gigabytes of files are as much garbage, and V8
+   * collects its whole heap several times a second.
+   */
+  readonly lendsPieces?: boolean;
 }
 
 /**
- * Yields the entries of a layer as tar bytes. The pieces belong to the caller. The path of a directory stands
+ * Yields the entries of a layer as tar bytes. The path of a directory stands
  * for the directory alone, without its content. "all" means the whole layer.
  */
 export async function* packLayer(
@@ -79,7 +84,7 @@ export async function* packLayer(
   options: PackOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const root = realpathSync(upperDir, "buffer");
-  const pieces = new Pieces();
+  const pieces = new Pieces(options.lendsPieces);
   /** First path that was sent of each inode with several links. */
   const links = new Map<bigint, string>();
   const reader = new BlockReader();
@@ -317,6 +322,11 @@ function segmentsOf(descriptor: number, stats: BigIntStats): Segment[] {
 export class Pieces {
   #piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
   #used = 0;
+  readonly #lends: boolean;
+
+  constructor(lends = false) {
+    this.#lends = lends;
+  }
 
   /** Returns the place for up to `maximum` more bytes. Call `filled` when they are there. */
   room(maximum: number): Buffer {
@@ -327,7 +337,7 @@ export class Pieces {
     this.#used += bytes;
     if (this.#used < PIECE_BYTES) return;
     yield this.#piece;
-    this.#piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    if (!this.#lends) this.#piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
     this.#used = 0;
   }
 
