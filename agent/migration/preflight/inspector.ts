@@ -47,6 +47,7 @@ export class Inspector implements AsyncDisposable {
   readonly #containers: () => Iterable<Inspected>;
   readonly #changed: () => void;
   readonly #logger: Logger;
+  readonly #shouldChoresWait: () => boolean;
   readonly #known = new Map<string, { initPid: number; atMs: number; findings: Findings }>();
   readonly #abort = new AbortController();
   #loop: Promise<void> = Promise.resolve();
@@ -56,7 +57,9 @@ export class Inspector implements AsyncDisposable {
     /** Called when the blockers of a container have changed. */
     readonly changed: () => void;
     readonly logger: Logger;
+    readonly shouldChoresWait?: () => boolean;
   }) {
+    this.#shouldChoresWait = options.shouldChoresWait ?? (() => false);
     this.#containers = options.containers;
     this.#changed = options.changed;
     this.#logger = options.logger;
@@ -87,6 +90,7 @@ export class Inspector implements AsyncDisposable {
 
   /** Inspects the container that is most overdue. Returns false if none is due. */
   async #lookAtOne(): Promise<boolean> {
+    if (this.#shouldChoresWait()) return false;
     const nowMs = performance.now();
     const present = new Set<string>();
     let next: (Inspected & { readonly initPid: number }) | undefined;

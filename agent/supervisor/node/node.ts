@@ -55,6 +55,7 @@ export class Node implements AsyncDisposable {
     this.#logger = host.logger;
     this.#changed = changed;
     this.#inspector = new Inspector({
+      shouldChoresWait: () => host.blackouts.shouldChoresWait(),
       containers: () =>
         [...this.#allocations.values()].map((allocation) => ({
           id: allocation.id,
