@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { basename, dirname, join } from "node:path";
 
 import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
-import { processStat } from "../../shared/linux/process.ts";
+import { isAlive, processStat } from "../../shared/linux/process.ts";
 import { cgroupPaths } from "../../agent/runtime/container/cgroup-layout.ts";
 import { GodwitError } from "../../shared/error.ts";
 
@@ -162,9 +162,7 @@ export async function killGroups(roots: readonly string[], timeoutMs = 20_000): 
   const killed = new Set<number>();
   const endMs = Date.now() + timeoutMs;
   for (;;) {
-    const alive = [...processesIn(roots)].filter(
-      (pid) => !["Z", "X", undefined].includes(processStat(pid)?.state),
-    );
+    const alive = [...processesIn(roots)].filter((pid) => isAlive(pid, processStat(pid)?.startTicks ?? 0));
     if (alive.length === 0) return killed.size;
     if (alive.includes(process.pid)) {
       throw new GodwitError("refused", "this process is inside a host of that cluster; run it from outside");

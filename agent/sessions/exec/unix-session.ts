@@ -4,7 +4,7 @@ import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { fieldsOfStat, readBootId } from "../../../shared/linux/proc.ts";
-import { processStat } from "../../../shared/linux/process.ts";
+import { isAlive, processStat } from "../../../shared/linux/process.ts";
 
 /**
  * The first process of an exec. runc makes it the leader of a Unix session, whose number is the leader's pid.
@@ -81,8 +81,8 @@ async function sessionProcesses(session: number): Promise<{ pid: number; pidName
     const pid = Number(name);
     if (!Number.isInteger(pid)) continue;
     const text = await readFile(`/proc/${pid}/stat`, "latin1").catch(() => "");
-    const [state, , , number] = fieldsOfStat(text);
-    if (Number(number) !== session || state === "Z" || state === "X") continue;
+    const [, , , number] = fieldsOfStat(text);
+    if (Number(number) !== session || !isAlive(pid, processStat(pid)?.startTicks ?? 0)) continue;
     const pidNamespace = await pidNamespaceOf(pid);
     if (pidNamespace !== undefined) found.push({ pid, pidNamespace });
   }
