@@ -41,14 +41,17 @@ export function pageServerHeader(criuVersion: string): PageServerHeader {
     bytes: wide ? 32 : 24,
     decode: (view) => {
       const command = view.getUint32(0, true);
-      const destination = view.getBigUint64(wide ? 24 : 16, true);
+      const wordAt = (at: number): number =>
+        view.getUint32(at, true) + view.getUint32(at + 4, true) * 2 ** 32;
+      // The lowest byte is the kind of address space. Its number is a pid or an inode.
+      const destination = wordAt(wide ? 24 : 16);
       return {
         operation: command & COMMAND_MASK,
         hasContent: ((command >>> 16) & PRESENT) !== 0,
         inParent: ((command >>> 16) & PARENT) !== 0,
-        pages: wide ? Number(view.getBigUint64(8, true)) : view.getUint32(4, true),
-        address: Number(view.getBigUint64(wide ? 16 : 8, true)),
-        space: `${destination & 0xffn}-${destination >> 8n}`,
+        pages: wide ? wordAt(8) : view.getUint32(4, true),
+        address: wordAt(wide ? 16 : 8),
+        space: `${destination % 256}-${Math.floor(destination / 256)}`,
       };
     },
   };

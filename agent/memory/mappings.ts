@@ -43,12 +43,13 @@ export function parseMapping(line: string): AnyMapping | undefined {
   const end = parseInt(line.slice(dash + 1, flags - 1), 16);
   if (end > HIGHEST_ADDRESS) return undefined;
   const name = line.slice(line.indexOf(" ", inode)).trimStart();
+  const anonymous = line.startsWith("0 ", inode);
   return {
     start: parseInt(line.slice(0, dash), 16),
     end,
-    anonymous: line.startsWith("0 ", inode),
+    anonymous,
     executable: line[flags + 2] === "x",
-    own: line[flags + 3] === "p" && !KERNEL_MAPPINGS.has(name),
+    own: line[flags + 3] === "p" && !(anonymous && KERNEL_MAPPINGS.has(name)),
     usable: line[flags] === "r" || line[flags + 1] === "w",
     writable: line[flags + 1] === "w",
     name,

@@ -120,6 +120,7 @@ export function without(a: readonly Pages[], b: readonly Pages[]): readonly Page
 /** Returns the parts of the sorted runs that lie between two addresses. */
 export function clipped(runs: readonly Pages[], start: number, end: number): Pages[] {
   const from = firstBehind(runs, start, 0);
+  if ((runs[from]?.address ?? end) >= end) return [];
   const last = firstBehind(runs, end, from);
   const parts = runs.slice(from, (runs[last]?.address ?? end) < end ? last + 1 : last);
   for (const at of [0, parts.length - 1]) {

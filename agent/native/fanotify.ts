@@ -1,6 +1,7 @@
 /** Watches which files change on a whole file system (fanotify(7), Linux 5.9). */
 
-import { close, closeSync, constants, readSync } from "node:fs";
+import { close, closeSync, constants } from "node:fs";
+import { constants as system } from "node:os";
 
 import koffi from "koffi";
 
@@ -12,6 +13,7 @@ const fanotify_init = libc.func("int fanotify_init(unsigned int flags, unsigned 
 const fanotify_mark = libc.func(
   "int fanotify_mark(int group, unsigned int flags, uint64_t mask, int folder, const char *path)",
 );
+const read = libc.func("intptr_t read(int group, void *events, size_t bytes)");
 
 const Init = { closeOnExec: 1, nonBlocking: 2, reportFile: 0x200, reportFolderAndName: 0xc00 } as const;
 const ADD_FILE_SYSTEM = 0x101;
@@ -95,12 +97,10 @@ export class FileSystemWatch implements Disposable {
   }
 
   #readSome(): number {
-    try {
-      return readSync(this.#group, events);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "EAGAIN") return 0;
-      throw error;
-    }
+    // Mostly there is nothing to read, for which Node's readSync would make an exception.
+    const length = Number(read(this.#group, events, events.length));
+    if (length < 0 && koffi.errno() !== system.errno.EAGAIN) throw failed("read");
+    return Math.max(0, length);
   }
 
   [Symbol.dispose](): void {

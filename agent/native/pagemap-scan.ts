@@ -25,37 +25,53 @@ const REGIONS = 4096;
 const FIRST_STEP_BYTES = 128 * 1024 * 1024;
 const LONGEST_STEP_BYTES = 16 * 1024 ** 3;
 const QUICK_MS = 0.1;
-const WP_MATCHING = 1n;
-const CHECK_WPASYNC = 2n;
+const WP_MATCHING = 1;
+const CHECK_WPASYNC = 2;
 
 const Page = {
-  written: 1n << 1n,
-  file: 1n << 2n,
-  present: 1n << 3n,
-  swapped: 1n << 4n,
-  zero: 1n << 5n,
-  guard: 1n << 8n,
+  tracked: 1 << 0,
+  written: 1 << 1,
+  file: 1 << 2,
+  present: 1 << 3,
+  swapped: 1 << 4,
+  zero: 1 << 5,
+  guard: 1 << 8,
 } as const;
-const WRITTEN = Number(Page.written);
 /** A guard page (MADV_GUARD_INSTALL) is also reported as swapped out. */
-const EMPTY = Number(Page.zero | Page.guard);
-const THERE = Number(Page.present | Page.swapped);
+const EMPTY = Page.zero | Page.guard;
+const THERE = Page.present | Page.swapped;
+
+/** The 64-bit words of struct pm_scan_arg. */
+const Word = {
+  size: 0,
+  flags: 1,
+  start: 2,
+  end: 3,
+  walkEnd: 4,
+  regions: 5,
+  regionCount: 6,
+  maxPages: 7,
+  inverted: 8,
+  allOf: 9,
+  anyOf: 10,
+  returned: 11,
+} as const;
 
 interface Query {
-  readonly flags: bigint;
+  readonly flags: number;
   /** Page categories that match when a page is not in them. */
-  readonly inverted: bigint;
-  readonly allOf: bigint;
-  readonly anyOf: bigint;
-  readonly returned: bigint;
+  readonly inverted: number;
+  readonly allOf: number;
+  readonly anyOf: number;
+  readonly returned: number;
 }
 
 const OWN_PAGES: Query = {
-  flags: 0n,
+  flags: 0,
   inverted: Page.zero | Page.file,
   allOf: Page.zero | Page.file,
   anyOf: Page.present | Page.swapped,
-  returned: Page.present | Page.written,
+  returned: Page.present | Page.written | Page.tracked,
 };
 const QUERIES: Readonly<Record<ScanOptions["pages"], Query>> = {
   all: OWN_PAGES,
@@ -66,11 +82,11 @@ const QUERIES: Readonly<Record<ScanOptions["pages"], Query>> = {
   },
   // This asks for the exceptions. The kernel then reads only page tables, and skips the protected pages.
   "all-tracked": {
-    flags: 0n,
+    flags: 0,
     inverted: Page.present,
-    allOf: 0n,
+    allOf: 0,
     anyOf: Page.present | Page.written | Page.zero,
-    returned: Page.present | Page.swapped | Page.written | Page.zero,
+    returned: Page.present | Page.swapped | Page.written | Page.zero | Page.tracked,
   },
 };
 
@@ -103,20 +119,22 @@ export interface FoundRange extends AddressRange {
 /** Receives a range of pages with content of their own, and whether they may have been written. */
 export type RangeFound = (start: number, end: number, written: boolean) => void;
 
+/** Reads a 64-bit word as two halves, the lower one first. BigInts would be thousands of objects in a freeze. */
+const wordAt = (halves: Uint32Array, word: number): number =>
+  (halves[2 * word] ?? 0) + (halves[2 * word + 1] ?? 0) * 2 ** 32;
+
+function setWord(halves: Uint32Array, word: number, value: number): void {
+  halves[2 * word] = value % 2 ** 32;
+  halves[2 * word + 1] = value / 2 ** 32;
+}
+
 /** Scans pagemaps, one after the other, with buffers that are reused. */
 export class PagemapScanner {
-  readonly #argument = Buffer.alloc(ARGUMENT_BYTES);
-  readonly #regions = Buffer.allocUnsafeSlow(REGIONS * REGION_BYTES);
-  readonly #regionsAddress = addressOf(this.#regions);
-  /**
-   * Start, end and kind of each region, each as two halves with the lower one first. Reading them as BigInts
-   * would create thousands of objects.
-   */
-  readonly #halves = new Uint32Array(
-    this.#regions.buffer,
-    this.#regions.byteOffset,
-    REGIONS * REGION_WORDS * 2,
-  );
+  readonly #argument = new Uint32Array(ARGUMENT_BYTES / 4);
+  readonly #buffer = Buffer.allocUnsafeSlow(REGIONS * REGION_BYTES);
+  readonly #regionsAddress = addressOf(this.#buffer);
+  /** Start, end and categories of each region. */
+  readonly #regions = new Uint32Array(this.#buffer.buffer);
 
   /** Tells whether writes to the whole mapping are tracked at this moment. */
   isTracked(pagemap: number, mapping: AddressRange): boolean {
@@ -129,18 +147,27 @@ export class PagemapScanner {
   }
 
   /** The search fails if it meets an untracked mapping before it finds a page that is in all these categories. */
-  #reachesFirst(pagemap: number, { start, end }: AddressRange, kinds: bigint): boolean {
-    const argument = this.#argument.fill(0);
-    argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);
-    argument.writeBigUInt64LE(CHECK_WPASYNC, 8);
-    argument.writeBigUInt64LE(BigInt(start), 16);
-    argument.writeBigUInt64LE(BigInt(end), 24);
-    argument.writeBigUInt64LE(BigInt(this.#regionsAddress), 40);
-    argument.writeBigUInt64LE(1n, 48);
-    argument.writeBigUInt64LE(1n, 56);
-    argument.writeBigUInt64LE(kinds, 72);
-    argument.writeBigUInt64LE(Page.present, 88);
-    return ioctl(pagemap, PAGEMAP_SCAN, argument) >= 0;
+  #reachesFirst(pagemap: number, { start, end }: AddressRange, allOf: number): boolean {
+    const query = { flags: CHECK_WPASYNC, inverted: 0, allOf, anyOf: 0, returned: Page.present };
+    return this.#ask(pagemap, start, end, query, true) >= 0;
+  }
+
+  /** Returns the number of regions found, or -1. */
+  #ask(pagemap: number, start: number, end: number, query: Query, wantsOne = false): number {
+    const argument = this.#argument;
+    setWord(argument, Word.size, ARGUMENT_BYTES);
+    setWord(argument, Word.flags, query.flags);
+    setWord(argument, Word.start, start);
+    setWord(argument, Word.end, end);
+    setWord(argument, Word.walkEnd, 0);
+    setWord(argument, Word.regions, this.#regionsAddress);
+    setWord(argument, Word.regionCount, wantsOne ? 1 : REGIONS);
+    setWord(argument, Word.maxPages, wantsOne ? 1 : 0);
+    setWord(argument, Word.inverted, query.inverted);
+    setWord(argument, Word.allOf, query.allOf);
+    setWord(argument, Word.anyOf, query.anyOf);
+    setWord(argument, Word.returned, query.returned | (answers().guards ? Page.guard : 0));
+    return ioctl(pagemap, PAGEMAP_SCAN, argument);
   }
 
   /**
@@ -166,25 +193,10 @@ export class PagemapScanner {
    */
   *steps(pagemap: number, options: ScanOptions, tell: RangeFound): Generator<void> {
     let { pages, start: at } = options;
-    const argument = this.#argument;
     let stepBytes = FIRST_STEP_BYTES;
     while (at < options.end) {
-      const query = QUERIES[pages];
-      argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);
-      argument.writeBigUInt64LE(query.flags, 8);
-      argument.writeBigUInt64LE(BigInt(at), 16);
-      const end = Math.min(options.end, at + stepBytes);
-      argument.writeBigUInt64LE(BigInt(end), 24);
-      argument.writeBigUInt64LE(0n, 32);
-      argument.writeBigUInt64LE(BigInt(this.#regionsAddress), 40);
-      argument.writeBigUInt64LE(BigInt(REGIONS), 48);
-      argument.writeBigUInt64LE(0n, 56);
-      argument.writeBigUInt64LE(query.inverted, 64);
-      argument.writeBigUInt64LE(query.allOf, 72);
-      argument.writeBigUInt64LE(query.anyOf, 80);
-      argument.writeBigUInt64LE(query.returned | (answers().guards ? Page.guard : 0n), 88);
       const calledMs = performance.now();
-      const found = ioctl(pagemap, PAGEMAP_SCAN, argument);
+      const found = this.#ask(pagemap, at, Math.min(options.end, at + stepBytes), QUERIES[pages]);
       const isQuick = performance.now() - calledMs < QUICK_MS;
       stepBytes = isQuick ? Math.min(LONGEST_STEP_BYTES, stepBytes * 2) : FIRST_STEP_BYTES;
       if (found < 0) {
@@ -197,18 +209,17 @@ export class PagemapScanner {
         }
         throw new Error(`ioctl(PAGEMAP_SCAN): errno ${koffi.errno()}`);
       }
-      const next = Number(argument.readBigUInt64LE(32));
-      const halves = this.#halves;
+      const next = wordAt(this.#argument, Word.walkEnd);
       const tellsGaps = pages === "all-tracked";
       let last = at;
-      for (let index = 0; index < found; index += 1) {
-        const word = index * REGION_WORDS * 2;
-        const start = (halves[word] ?? 0) + (halves[word + 1] ?? 0) * 2 ** 32;
+      for (let word = 0; word < found * REGION_WORDS; word += REGION_WORDS) {
+        const start = wordAt(this.#regions, word);
         if (tellsGaps && start > last) tell(last, start, false);
-        last = (halves[word + 2] ?? 0) + (halves[word + 3] ?? 0) * 2 ** 32;
-        const kinds = halves[word + 4] ?? 0;
+        last = wordAt(this.#regions, word + 1);
+        const kinds = wordAt(this.#regions, word + 2);
+        // A page may keep its protection when the tracking of its mapping ends.
         if ((kinds & EMPTY) === 0 && (!tellsGaps || (kinds & THERE) !== 0))
-          tell(start, last, (kinds & WRITTEN) !== 0);
+          tell(start, last, (kinds & (Page.written | Page.tracked)) !== Page.tracked);
       }
       // The kernel reports too low an end when its own buffer became full at the very end of the walk.
       const reached = Math.max(next, last);
@@ -226,10 +237,10 @@ let answered: { readonly scans: boolean; readonly guards: boolean } | undefined;
 function answers(): NonNullable<typeof answered> {
   if (answered !== undefined) return answered;
   const pagemap = openSync("/proc/self/pagemap", "r");
-  const accepts = (returned: bigint): boolean => {
-    const argument = Buffer.alloc(ARGUMENT_BYTES);
-    argument.writeBigUInt64LE(BigInt(ARGUMENT_BYTES), 0);
-    argument.writeBigUInt64LE(returned, 88);
+  const accepts = (returned: number): boolean => {
+    const argument = new Uint32Array(ARGUMENT_BYTES / 4);
+    setWord(argument, Word.size, ARGUMENT_BYTES);
+    setWord(argument, Word.returned, returned);
     return ioctl(pagemap, PAGEMAP_SCAN, argument) >= 0;
   };
   answered = { scans: accepts(Page.present), guards: accepts(Page.guard) };

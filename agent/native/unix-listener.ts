@@ -17,7 +17,6 @@ const pollCall = libc.func("int poll(void *descriptors, unsigned long count, int
 const MSG_CMSG_CLOEXEC = 0x4000_0000;
 const SCM_RIGHTS = 1;
 const MAX_PATH_BYTES = 107;
-const POLLFD_BYTES = 8;
 const POLLIN = 1;
 
 /**
@@ -70,19 +69,22 @@ export function receiveWithDescriptor(connection: number, buffer: Buffer): Recei
   return { bytes, descriptor: hasDescriptor ? control.readInt32LE(16) : undefined };
 }
 
+/** Each struct pollfd is two words: the descriptor, and the wanted events with those that have happened above them. */
+let entries = new Int32Array(64);
+
 /**
  * Blocks the whole process until one of the descriptors has data or has ended, or until the time is over.
  * Returns those descriptors.
  * @param timeoutMs -1 waits without a limit.
  */
 export function waitForAny(descriptors: readonly number[], timeoutMs: number): Set<number> {
-  const entries = Buffer.alloc(Math.max(1, descriptors.length) * POLLFD_BYTES);
+  if (entries.length < 2 * descriptors.length) entries = new Int32Array(4 * descriptors.length);
   descriptors.forEach((descriptor, index) => {
-    entries.writeInt32LE(descriptor, index * POLLFD_BYTES);
-    entries.writeInt16LE(POLLIN, index * POLLFD_BYTES + 4);
+    entries[2 * index] = descriptor;
+    entries[2 * index + 1] = POLLIN;
   });
   const count = Number(pollCall(entries, descriptors.length, timeoutMs));
   // A signal has interrupted the call, or the time is over: no descriptor is ready.
   if (count <= 0) return new Set();
-  return new Set(descriptors.filter((_, index) => entries.readInt16LE(index * POLLFD_BYTES + 6) !== 0));
+  return new Set(descriptors.filter((_, index) => entries[2 * index + 1] !== POLLIN));
 }

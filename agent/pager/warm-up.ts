@@ -17,6 +17,8 @@ const FIRST_ADDRESS = 0x7f00_0000_0000;
  * milliseconds before the freeze.
  */
 export function warmUp(): void {
+  // Node loads the module behind this at its first use, which takes 10 ms once V8's flags have changed.
+  performance.now();
   const runs = Array.from({ length: RUNS }, (_, at) => {
     const address = FIRST_ADDRESS + at * 3 * PAGE_BYTES;
     return between(address, address + 2 * PAGE_BYTES);

@@ -11,6 +11,9 @@ import {
   readSync,
 } from "node:fs";
 
+/** All reads share this buffer: a freeze reads hundreds of small files, and readFileSync allocates two for each. */
+const piece = Buffer.allocUnsafeSlow(64 * 1024);
+
 /** Returns the names in a folder, or none when it is gone. */
 export function listFolder(folder: string): string[] {
   try {
@@ -54,15 +57,19 @@ export function readLink(path: string): string {
 
 /** Reads a file as latin1, because the names of processes and files may consist of any bytes. */
 export function readText(file: string): string {
+  let descriptor: number | undefined;
   try {
-    return readFileSync(file, "latin1");
+    descriptor = openSync(file, "r");
+    let text = "";
+    for (let bytes = readSync(descriptor, piece); bytes > 0; bytes = readSync(descriptor, piece))
+      text += piece.toString("latin1", 0, bytes);
+    return text;
   } catch {
     return "";
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
-
-/** Size of the read buffer. The kernel returns about a page at a time, whatever is requested. */
-const PIECE_BYTES = 64 * 1024;
 
 /**
  * Yields the lines of a file of any length, in parts that take less than a millisecond: a container can have
@@ -76,9 +83,8 @@ export function* linesOf(file: string): Generator<string[]> {
     return;
   }
   try {
-    const piece = Buffer.allocUnsafe(PIECE_BYTES);
     let rest = "";
-    for (let bytes = readPiece(descriptor, piece); bytes > 0; bytes = readPiece(descriptor, piece)) {
+    for (let bytes = readPiece(descriptor); bytes > 0; bytes = readPiece(descriptor)) {
       const lines = (rest + piece.toString("latin1", 0, bytes)).split("\n");
       rest = lines.pop() ?? "";
       yield lines;
@@ -89,7 +95,7 @@ export function* linesOf(file: string): Generator<string[]> {
   }
 }
 
-function readPiece(descriptor: number, piece: Buffer): number {
+function readPiece(descriptor: number): number {
   try {
     return readSync(descriptor, piece, 0, piece.byteLength, null);
   } catch {

@@ -51,24 +51,27 @@ export async function allPagesIn(
 
 /**
  * Scans each private mapping of a process. The result is sorted by address, and has no overlaps.
- * @param look returns undefined for a mapping whose writes are not tracked
+ * @param look returns undefined for a mapping that needs no search of its own
  * @param lookAtRow does the same for several small anonymous mappings at once
+ * @param isProtected whether a page's write protection is to be believed in a mapping that `look` has left out
  */
 export async function lookAtMappings(
   memory: ProcessMemory,
   turn: Turn,
   look: (mapping: Mapping) => Promise<FoundPages> | undefined = () => undefined,
   lookAtRow?: typeof look,
+  isProtected: (mapping: Mapping) => boolean = () => false,
 ): Promise<FoundMapping[]> {
   const found: FoundMapping[] = [];
-  // A program's libraries make hundreds of adjacent untracked mappings, so they are searched with one call.
+  // A program's libraries make hundreds of adjacent small mappings, so they are searched with one call.
   let adjoining: Mapping[] = [];
   const search = async (): Promise<void> => {
     const [first, last] = [adjoining[0], adjoining.at(-1)];
     if (first === undefined || last === undefined) return;
-    const { there } = await allPagesIn(memory, { start: first.start, end: last.end }, turn);
-    for (const one of adjoining)
-      found.push({ ...one, there: clipped(there, one.start, one.end), written: undefined });
+    const range = { start: first.start, end: last.end };
+    const all = await collectPages((tell) => memory.findPages(range, tell), turn);
+    const unknown = { there: all.there, written: undefined };
+    for (const one of adjoining) found.push(withPages(one, partOf(isProtected(one) ? all : unknown, one)));
     adjoining = [];
   };
   let reached = 0;
@@ -84,13 +87,25 @@ export async function lookAtMappings(
       if (pages === undefined) adjoining.push(one);
       else {
         if (adjoining.length > 0) await search();
-        found.push({ ...one, ...pages });
+        found.push(withPages(one, pages));
       }
     }
   }
   await search();
   return found;
 }
+
+const withPages = (
+  { anonymous, end, executable, start }: Mapping,
+  { there, written }: FoundPages,
+): FoundMapping => ({
+  start,
+  end,
+  anonymous,
+  executable,
+  there,
+  written,
+});
 
 const partOf = ({ there, written }: FoundPages, { start, end }: AddressRange): FoundPages => ({
   there: clipped(there, start, end),

@@ -24,6 +24,8 @@ import { isMarkable, type WriteMarks } from "./marks.ts";
  * millisecond, whereas registering makes all pages around them count as written.
  */
 const COMPARED_PAGES = 512;
+/** A mapping of up to this size, such as a library's variables, is searched together with its neighbours. */
+const TINY_BYTES = 1024 * 1024;
 /** Removing the protection fails if the process makes a mapping just then. */
 const TRIES = 10;
 
@@ -57,12 +59,15 @@ export class WriteProtection implements WriteMarks {
 
   look(memory: ProcessMemory, turn: Turn): Promise<FoundMapping[]> {
     const lookIf = (isTracked: (range: AddressRange) => boolean) => (mapping: Mapping) =>
-      this.#counts(mapping) && isTracked(mapping) ? scan(memory, mapping, "all-tracked", turn) : undefined;
+      this.#counts(mapping) && mapping.end - mapping.start > TINY_BYTES && isTracked(mapping)
+        ? scan(memory, mapping, "all-tracked", turn)
+        : undefined;
     return lookAtMappings(
       memory,
       turn,
       lookIf((mapping) => scanner.isTracked(memory.pagemap, mapping)),
       lookIf((row) => scanner.areAllTracked(memory.pagemap, row)),
+      (mapping) => this.#counts(mapping),
     );
   }
 

@@ -94,7 +94,8 @@ export async function findWriters(given: Iterable<number>, known?: KnownWriters)
       const link = `/proc/${pid}/fd/${descriptor}`;
       const status = statOf(link);
       note(link, status, false);
-      if (status?.kind === "other" && unixSockets.has(status.ino))
+      // Several processes may have the same socket, and one look at it is enough.
+      if (status?.kind === "other" && unixSockets.delete(status.ino))
         isComplete &&= !/^scm_fds: [1-9]/m.test(readText(`/proc/${pid}/fdinfo/${descriptor}`));
     }
   return { lookedAtMs, files: [...files.values()], isComplete };
