@@ -11,6 +11,7 @@ import { ARCHIVE } from "./dump-files/archive.ts";
 export const CRIU_SHORTCUTS = [
   "smaps",
   "mapped-files",
+  "fdinfo",
   "epoll",
   "waits",
   "archive",
@@ -28,6 +29,7 @@ export const SHORTCUTS = [
   ...TRACKING_SHORTCUTS,
   ...CROWD_KINDS,
   "inherited",
+  "early-files",
   "one-core",
   "late-segments",
 ] as const;

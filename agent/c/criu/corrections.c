@@ -449,7 +449,7 @@ int openat64(int folder, const char *path, int flags, ...)
 	}
 	int mapped = open_mapped_file(folder, path, flags);
 	if (mapped >= 0)
-		return mapped;
+		return note_fdinfo(path, mapped);
 	if (plan != NULL && strncmp(path, "ipcns-var-", 10) == 0)
 		join_ipc();
 	int matched = 0;
@@ -466,7 +466,7 @@ int openat64(int folder, const char *path, int flags, ...)
 			opened = NEXT(openat64)(folder, path, flags, mode);
 			release_users();
 		}
-		return opened;
+		return note_fdinfo(path, opened);
 	}
 	int terminal = atoi(number + 5);
 	if (terminal >= 0 && terminal < MAX_TERMINALS && plan->kept[terminal] > 0) {

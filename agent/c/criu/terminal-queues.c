@@ -156,13 +156,16 @@ static void keep_rest(int descriptor, const char *after)
 	rests = rest;
 }
 
+/* This is in shortcuts/fdinfo.c, which only the library has. */
+ssize_t read_unless_at_end(int descriptor, void *buffer, size_t bytes) __attribute__((weak));
+
 ssize_t read(int descriptor, void *buffer, size_t bytes)
 {
 	static int queue = -1;
 	if (bytes == CRIU_BYTES || descriptor == queue)
 		queue = is_pty(descriptor) ? descriptor : -1;
 	if (descriptor != queue || queue < 0)
-		return plain_read(descriptor, buffer, bytes);
+		return read_unless_at_end ? read_unless_at_end(descriptor, buffer, bytes) : plain_read(descriptor, buffer, bytes);
 	has_terminals = 1;
 	ssize_t length = read_queue(descriptor, buffer, bytes);
 	if (length == (ssize_t)bytes)

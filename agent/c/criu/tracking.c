@@ -40,11 +40,15 @@
 
 /* Copied from linux/fs.h, because on some systems that build this the header is older than the call. */
 #define SCAN_PAGEMAP _IOWR('f', 16, struct scan)
+#define PAGE_IS_PRESENT (1 << 3)
 #define PAGE_IS_SOFT_DIRTY (1 << 7)
 #define PAGE_IS_GUARD (1 << 8)
 struct scan {
 	uint64_t size, flags, start, end, walk_end, vec, vec_len, max_pages;
 	uint64_t category_inverted, category_mask, category_anyof_mask, return_mask;
+};
+struct region {
+	uint64_t start, end, categories;
 };
 
 static const char *own_cache(const char *path, char *room, size_t size)
@@ -198,13 +202,22 @@ static int lacks_guards(int pagemap)
 	return is_file_of_proc(pagemap, name);
 }
 
-/* Most mappings are the code and constants of libraries, and the kernel would look at each of their pages in vain. */
-static int has_no_own_pages(const struct scan *scan)
+/*
+ * Returns how many pages the scan finds. The agent needs to hear only which mappings are dumped, and not which of their pages
+ * exist. So CRIU finds the first page of each mapping that was ever written to, and nothing in the others.
+ */
+static int find_one_page(int pagemap, struct scan *scan)
 {
-	static __typeof__(is_unwritten_file) *is_unwritten;
-	if (is_unwritten == NULL)
-		is_unwritten = dlsym(RTLD_DEFAULT, "is_unwritten_file");
-	return is_unwritten != NULL && is_unwritten(scan->start, scan->end);
+	static __typeof__(use_of_mapping) *use_of;
+	if (use_of == NULL)
+		use_of = dlsym(RTLD_DEFAULT, "use_of_mapping");
+	const enum use use = use_of == NULL ? UNKNOWN : use_of(scan->start, scan->end);
+	/* The kernel would allocate a buffer as large as CRIU's result vector. */
+	scan->max_pages = scan->vec_len = 1;
+	if (use == UNKNOWN)
+		return NEXT(ioctl)(pagemap, SCAN_PAGEMAP, scan);
+	*(struct region *)(uintptr_t)scan->vec = (struct region){ scan->start, scan->start + 4096, PAGE_IS_PRESENT };
+	return use == WRITTEN;
 }
 
 int ioctl(int descriptor, unsigned long request, ...)
@@ -226,9 +239,7 @@ int ioctl(int descriptor, unsigned long request, ...)
 	scan->return_mask &= ~PAGE_IS_SOFT_DIRTY;
 	if (!is_on(SCAN))
 		return NEXT(ioctl)(descriptor, request, argument);
-	/* The kernel would allocate a buffer as large as CRIU's result vector. */
-	scan->max_pages = scan->vec_len = 1;
-	int result = has_no_own_pages(scan) ? 0 : NEXT(ioctl)(descriptor, request, argument);
+	const int result = find_one_page(descriptor, scan);
 	if (result >= 0)
 		scan->walk_end = scan->end;
 	return result;

@@ -1,6 +1,8 @@
 /** Changes single fields of protobuf messages and leaves all others as they are. Pure. */
 
-import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { BinaryWriter } from "@bufbuild/protobuf/wire";
+
+import { cursorIn } from "./image-entries.ts";
 
 export type FieldValue = number | string | Uint8Array | readonly number[];
 
@@ -13,16 +15,19 @@ export function edited(
   [field = 0, ...rest]: readonly number[],
   value: FieldValue,
 ): Uint8Array {
-  const reader = new BinaryReader(message);
   const writer = new BinaryWriter();
   let former: Uint8Array = new Uint8Array(0);
-  while (reader.pos < reader.len) {
-    const start = reader.pos;
-    const [number, wire] = reader.tag();
-    if (number === field && rest.length > 0) former = reader.bytes();
-    else reader.skip(wire);
-    if (number !== field) writer.raw(message.subarray(start, reader.pos));
+  let keptFrom = 0;
+  for (const cursor = cursorIn(message); cursor.at < cursor.end;) {
+    const [start, tag] = [cursor.at, cursor.varint()];
+    const isMeant = tag >>> 3 === field;
+    if (isMeant && rest.length > 0) former = cursor.part();
+    else cursor.skip(tag % 8);
+    if (!isMeant) continue;
+    writer.raw(message.subarray(keptFrom, start));
+    keptFrom = cursor.at;
   }
+  writer.raw(message.subarray(keptFrom));
   const values = rest.length > 0 ? [edited(former, rest, value)] : isList(value) ? value : [value];
   for (const one of values)
     if (typeof one === "number") writer.tag(field, 0).uint64(one);

@@ -40,9 +40,14 @@ export function readMessages<T>(read: () => T): T {
 }
 
 export function imageOf(magic: number, entries: Iterable<Uint8Array>, first = COMMON_MAGIC): Buffer {
-  const parts: Uint8Array[] = [words(first, magic)];
-  for (const entry of entries) parts.push(words(entry.byteLength), entry);
-  return Buffer.concat(parts);
+  const all = [...entries];
+  const image = Buffer.allocUnsafe(all.reduce((sum, entry) => sum + 4 + entry.byteLength, HEAD_BYTES));
+  let at = image.writeUInt32LE(magic, image.writeUInt32LE(first));
+  for (const entry of all) {
+    image.set(entry, image.writeUInt32LE(entry.byteLength, at));
+    at += 4 + entry.byteLength;
+  }
+  return image;
 }
 
 /** Encodes 32-bit numbers. */
@@ -73,6 +78,19 @@ export function fieldsOf(message: Uint8Array): Fields {
     else cursor.skip(tag % 8);
   }
   return { numbers, bytes };
+}
+
+/** Returns a number in a message without decoding the other fields. The path leads to it from the outermost message. */
+export function numberAt(message: Uint8Array, path: readonly number[]): number | undefined {
+  let cursor = cursorIn(message);
+  for (let depth = 0; cursor.at < cursor.end;) {
+    const tag = cursor.varint();
+    const isLast = depth === path.length - 1;
+    if (tag !== (path[depth] ?? 0) * 8 + (isLast ? Wire.varint : Wire.bytes)) cursor.skip(tag % 8);
+    else if (isLast) return cursor.varint();
+    else [cursor, depth] = [cursor.inner(), depth + 1];
+  }
+  return undefined;
 }
 
 /** These are types of the entries in the list of open files (fdinfo.proto). */

@@ -6,12 +6,12 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { edited } from "./edited-message.ts";
 import {
-  fieldsOf,
   FILES_MAGIC,
   FileType,
   imageEntries,
   imageOf,
   isOfType,
+  numberAt,
   readMessages,
 } from "./image-entries.ts";
 
@@ -48,12 +48,16 @@ export function markPeerUsers(files: Uint8Array, saved: string): { files: Uint8A
 
 function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { files: Buffer; lines: string[] } {
   const entries = Array.from(imageEntries(files, FILES_MAGIC), (entry) => {
-    const socket = isOfType(entry, FileType.unixSocket) ? fieldsOf(entry).bytes.get(UNIX_SOCKET) : undefined;
-    const numbers = socket === undefined ? undefined : fieldsOf(socket).numbers;
-    const [inode = 0, type = 0, state = 0, peer = 0] = Object.values(UnixSocket).map((at) =>
-      numbers?.get(at),
-    );
-    return { entry, inode, type: type % 2 ** MARK_SHIFT, state, peer };
+    const isSocket = isOfType(entry, FileType.unixSocket);
+    const read = (field: number): number => (isSocket ? (numberAt(entry, [UNIX_SOCKET, field]) ?? 0) : 0);
+    const type = read(UnixSocket.type) % 2 ** MARK_SHIFT;
+    return {
+      entry,
+      inode: read(UnixSocket.inode),
+      type,
+      state: read(UnixSocket.state),
+      peer: read(UnixSocket.peer),
+    };
   });
   const listeners = new Set(entries.filter(({ state }) => state === LISTENING).map(({ inode }) => inode));
   const marks = new Map<string, number>();

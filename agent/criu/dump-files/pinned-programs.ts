@@ -11,7 +11,9 @@ import {
   imageOf,
   readMessages,
   REGULAR_FILE,
-  regularFileOf,
+  FileType,
+  isOfType,
+  numberAt,
 } from "./image-entries.ts";
 
 /** Field numbers of CRIU's regfile.proto. */
@@ -20,10 +22,10 @@ const RegularFile = { flags: 2, mode: 10 } as const;
 const isPublicProgram = (mode: number): boolean => (mode & 0o170_555) === 0o100_555;
 
 function opened(entry: Uint8Array): Uint8Array {
-  const numbers = regularFileOf(entry)?.numbers;
-  if (numbers === undefined) return entry;
-  const flags = numbers.get(RegularFile.flags) ?? 0;
-  const isPinned = (flags & O_PATH) !== 0 && isPublicProgram(numbers.get(RegularFile.mode) ?? 0);
+  if (!isOfType(entry, FileType.regular)) return entry;
+  const flags = numberAt(entry, [REGULAR_FILE, RegularFile.flags]) ?? 0;
+  const isPinned =
+    (flags & O_PATH) !== 0 && isPublicProgram(numberAt(entry, [REGULAR_FILE, RegularFile.mode]) ?? 0);
   return isPinned ? edited(entry, [REGULAR_FILE, RegularFile.flags], flags & ~O_PATH) : entry;
 }
 

@@ -6,7 +6,7 @@
  * "BUG at criu/sk-unix.c". That cannot happen when the end with the lowest holder is listed last.
  */
 
-import { fieldsOf, FILES_MAGIC, FileType, imageEntries, imageOf, isOfType } from "./image-entries.ts";
+import { FILES_MAGIC, FileType, imageEntries, imageOf, isOfType, numberAt } from "./image-entries.ts";
 
 /** Field numbers of CRIU's messages (fdinfo.proto, sk-unix.proto). */
 const UNIX_SOCKET = 16;
@@ -24,10 +24,9 @@ export function orderSocketPairs(
   const earlier = new Map<number, { at: number; entry: Uint8Array; id: number; peer: number }>();
   let isChanged = false;
   for (const [at, entry] of entries.entries()) {
-    const socket = isOfType(entry, FileType.unixSocket) ? fieldsOf(entry).bytes.get(UNIX_SOCKET) : undefined;
-    if (socket === undefined) continue;
-    const { numbers } = fieldsOf(socket);
-    const [id = 0, inode = 0, peer = 0] = Object.values(UnixSocket).map((field) => numbers.get(field));
+    if (!isOfType(entry, FileType.unixSocket)) continue;
+    const read = (field: number): number => numberAt(entry, [UNIX_SOCKET, field]) ?? 0;
+    const [id, inode, peer] = [read(UnixSocket.id), read(UnixSocket.inode), read(UnixSocket.peer)];
     const first = earlier.get(peer);
     earlier.set(inode, { at, entry, id, peer });
     if (first?.peer !== inode) continue;

@@ -13,7 +13,9 @@ import {
   imageEntries,
   imageOf,
   isOfType,
+  numberAt,
   readMessages,
+  regularFileOf,
 } from "./image-entries.ts";
 
 const TTY_INFO_MAGIC = 0x59453036;
@@ -63,12 +65,9 @@ function withNamedMasters(files: Uint8Array, terminals: ReadonlySet<number>): Bu
   return imageOf(
     FILES_MAGIC,
     entries.map((entry) => {
-      if (!isOfType(entry, FileType.regular)) return entry;
-      const { numbers, bytes } = fieldsOf(entry);
-      const terminal = names.get(numbers.get(File.id) ?? 0);
-      const regular = bytes.get(File.reg);
-      if (terminal === undefined || regular === undefined) return entry;
-      const name = Buffer.from(fieldsOf(regular).bytes.get(RegularFile.name) ?? []).toString("latin1");
+      const terminal = names.get(numberAt(entry, [File.id]) ?? 0);
+      if (terminal === undefined) return entry;
+      const name = Buffer.from(regularFileOf(entry)?.bytes.get(RegularFile.name) ?? []).toString("latin1");
       if (!name.endsWith("/ptmx")) return entry;
       return edited(entry, [File.reg, RegularFile.name], Buffer.from(`${name}:${terminal}`, "latin1"));
     }),

@@ -69,10 +69,22 @@ export class PrivateMemory implements Part {
     const { host, runtime, signal, waitingDump } = this.#copy;
     const { hasParent, pageSocket: descriptor } = waitingDump;
     const { crowd, inTurn, pids, seized } = freeze;
-    // Looked up on each call, because the shared memory part sets it only after this part has started.
+    // These are looked up on each call, because other parts set them only after this one has started.
+    const processesDone: Freeze["processesDone"] = (done) => freeze.processesDone(done);
     const isSentAhead = (inode: number): boolean => freeze.isSentAhead(inode);
     const header = pageServerHeader(host.criuVersion);
-    const dump = { descriptor, header, hasParent, inTurn, isSentAhead, pids, seized, crowd, signal };
+    const dump = {
+      descriptor,
+      header,
+      hasParent,
+      inTurn,
+      isSentAhead,
+      processesDone,
+      pids,
+      seized,
+      crowd,
+      signal,
+    };
     try {
       this.last = await (this.#postcopy?.serve(dump) ?? this.rounds.copyFrozen(dump));
     } catch (error) {

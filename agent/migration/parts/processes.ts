@@ -1,9 +1,13 @@
 /** Processes, threads and open files. CRIU dumps them, except for the crowd; this part adds what CRIU leaves out. */
 
+import { existsSync } from "node:fs";
+
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
+import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
+import { filesOfProcess } from "../../criu/dump-files/process-files.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import { keepSettings } from "../../criu/settings/read-settings.ts";
-import { CROWD_KINDS } from "../../criu/shortcuts.ts";
+import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { isGuest } from "../../model/guest.ts";
@@ -22,6 +26,8 @@ import type { Described, Part, Subject } from "./part.ts";
 export class Processes implements Part {
   /** Undefined if CRIU dumps all of the container. */
   crowd: OutgoingCrowd | undefined;
+  /** These files of the dump were sent while CRIU was still at work. */
+  readonly sentEarly = new Set<string>();
   readonly #copy: Copy;
   #blockedSessions: Disposable | undefined;
   #withSqlite: SqliteUsers = { programs: new Set(), isComplete: false };
@@ -58,9 +64,12 @@ export class Processes implements Part {
     noteWatchedFiles(runtime.paths.images, files);
   }
 
-  async finish({ atRest, begun, crowd, dumped, pids, seized }: Freeze): Promise<Described> {
-    const { host, record, running, runtime } = this.#copy;
+  async finish(freeze: Freeze): Promise<Described> {
+    const { atRest, begun, crowd, dumped, pids, seized } = freeze;
+    const { host, purpose, record, running, runtime, sender } = this.#copy;
     const { spec } = record;
+    if (sender.takesEarlyFiles) freeze.processesDone = (done) => this.#sendEarly(done);
+    else if (purpose.kind === "move") logMissed(host.logger, "early-files", "the target does not take them");
     const makers = new Map(crowd?.tasks.map(({ maker, tid }) => [tid, maker]));
     const [rememberedFiles] = await Promise.all([
       seized.then(() => this.#findRemembered()),
@@ -89,6 +98,18 @@ export class Processes implements Part {
       restarts: record.restarts,
       rememberedFiles,
     };
+  }
+
+  /** The target stores and reads the files of these processes while CRIU dumps the next ones. */
+  async #sendEarly(pids: readonly number[]): Promise<void> {
+    const { host, runtime, writer } = this.#copy;
+    const { images } = runtime.paths;
+    // Such a process's mappings are corrected after the dump.
+    if (existsSync(hiddenCodeFile(images)))
+      return logMissed(host.logger, "early-files", "a process has guard pages in its code");
+    const names = new Set(pids.flatMap((pid) => filesOfProcess(images, pid))).difference(this.sentEarly);
+    for (const name of names) this.sentEarly.add(name);
+    await writer.writeFiles(images, [...names]);
   }
 
   /** Returns the processes whose memory may be corrected. */

@@ -177,7 +177,11 @@ export class FrozenCopy implements AsyncDisposable {
       const rseq = order.verify ? this.#crowd.tasks.map((task) => task.rseq) : [];
       writeCrowdNote(images, { siblings, rseq });
     }
-    await writer.writeFiles(images, listDumpFiles(images));
+    const { sentEarly } = this.#parts.processes;
+    await writer.writeFiles(
+      images,
+      listDumpFiles(images).filter((name) => !sentEarly.has(name)),
+    );
   }
 
   async sendDigests(): Promise<void> {

@@ -5,6 +5,7 @@ import { closeSync, openSync, writeSync } from "node:fs";
 import { GodwitError } from "../../../shared/error.ts";
 import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
+import { isProcessFile } from "../../criu/dump-files/process-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { CachedMemory } from "../page-cache/cached-memory.ts";
@@ -42,6 +43,8 @@ export interface ReceiveEvents {
   readonly frozen?: () => void;
   /** Called for each packet that reached the source after the freeze. */
   readonly packet?: (packet: Buffer) => void;
+  /** Called when a dump file of a single process is stored ahead of the rest. */
+  readonly processFile?: (name: string) => void;
   /** Called when all files of the container are here. Only the dump is still to come. */
   readonly filesComplete?: () => void;
 }
@@ -73,6 +76,7 @@ export async function receiveStream(
   let digests: Digests | undefined;
   let open: { name: string; descriptor: number } | undefined;
   let files = 0;
+  let hasTrees = false;
   let isStill = false;
   using log = saved ? undefined : new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
   using unsynced = new UnsyncedFiles(runtime.paths.upper);
@@ -80,7 +84,7 @@ export async function receiveStream(
   const folders = new Map(treesOf(record.spec, runtime.paths).map(({ name, folder }) => [name, folder]));
   const folderOf = (name: string): string => {
     // It is too late for files: the folders are being mounted already.
-    if (files > 0) throw new GodwitError("corrupt", "the container's files arrived after its dump");
+    if (hasTrees) throw new GodwitError("corrupt", "the container's files arrived after its dump");
     const folder = folders.get(name);
     if (folder === undefined) throw new GodwitError("corrupt", `unknown file tree '${name}'`);
     return folder;
@@ -125,7 +129,11 @@ export async function receiveStream(
           if (!belongsToImage(header.name)) break;
           if (open?.name !== header.name) {
             if (open !== undefined) closeSync(open.descriptor);
-            if (files === 0) events.filesComplete?.();
+            // The files of single processes may come at any time. Any other follows the container's own files.
+            if (!hasTrees && !isProcessFile(header.name)) {
+              hasTrees = true;
+              events.filesComplete?.();
+            }
             files += 1;
             if (files > MAX_IMAGE_FILES) throw new GodwitError("corrupt", "the dump has too many files");
             open = {
@@ -137,6 +145,7 @@ export async function receiveStream(
           if (header.length === 0) {
             closeSync(open.descriptor);
             open = undefined;
+            if (!hasTrees) events.processFile?.(header.name);
           }
           break;
         }

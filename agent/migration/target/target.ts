@@ -98,6 +98,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     idleTimeoutMs: STREAM_IDLE_MS,
     offersPages: loan !== undefined && !isPostcopy,
     takesInherited: host.config.withoutShortcuts?.includes("inherited") !== true,
+    takesEarlyFiles: host.config.withoutShortcuts?.includes("early-files") !== true,
     takesSegments: segments !== undefined,
     takesArchive: readsArchives(host.criuCorrections, host.config.withoutShortcuts),
     takesCrowd:
@@ -124,6 +125,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
         blackout.use(host.blackouts.begin());
       },
       packet: (packet) => hold.take(packet),
+      processFile: (name) => place.admission.readAhead(name),
       filesComplete: () => {
         mountRootfs?.();
         isMounted = mountRootfs !== undefined;

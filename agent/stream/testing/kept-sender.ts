@@ -15,6 +15,7 @@ export const senderInto = (pieces?: Uint8Array[]): ImageSender => ({
     offersPages: false,
     takesSegments: false,
     takesArchive: false,
+    takesEarlyFiles: false,
     takesCrowd: false,
     takesInherited: false,
   },

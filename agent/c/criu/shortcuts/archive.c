@@ -72,6 +72,9 @@ static int begin_part(int folder, const char *name, struct head head, int flags,
 /* If the head is not written, the kind stays 0, and the agent refuses the archive. */
 int close(int descriptor)
 {
+	forget_fdinfo();
+	if (takes_back(descriptor))
+		return 0;
 	if (descriptor == first_thread)
 		first_thread = -1;
 	if (descriptor >= 0 && descriptor == part.descriptor) {

@@ -11,12 +11,12 @@
 
 /* Returns the pid whose smaps CRIU read last if it surely has no guard pages, else 0. Also used by ../tracking.c. */
 pid_t process_without_guards(void);
-/* Tells whether this is a private mapping of a file in that process, and surely has no pages of its own. Ask in rising order. */
-int is_unwritten_file(uint64_t start, uint64_t end);
+/* Tells whether that process has ever written to a mapping. Only ordinary private mappings are known. Ask in rising order. */
+enum use { UNKNOWN, UNWRITTEN, WRITTEN } use_of_mapping(uint64_t start, uint64_t end);
 
 #pragma GCC visibility push(hidden)
 
-enum shortcut { SHORT_SMAPS, EPOLL, WAITS, ANSWERS, SCAN, CONNTRACK, MAPPED_FILES, IN_PLACE, OWN_MAPS, FORKS };
+enum shortcut { SHORT_SMAPS, EPOLL, WAITS, ANSWERS, SCAN, CONNTRACK, MAPPED_FILES, IN_PLACE, OWN_MAPS, FORKS, FDINFO };
 
 int is_on(enum shortcut shortcut);
 /* Only the first reason for each shortcut is noted. */
@@ -40,6 +40,14 @@ int has_no_file(int folder, const char *name);
 
 /* Returns a descriptor for a name in map_files or for that file's fdinfo, or -1 if CRIU has to open it as usual. */
 int open_mapped_file(int folder, const char *name, int flags);
+/* Tells whether CRIU has only borrowed a descriptor that it closes, which then stays open. */
+int takes_back(int descriptor);
+
+/* fdinfo.c: CRIU has opened a file of this name. Returns the descriptor. */
+int note_fdinfo(const char *name, int descriptor);
+void forget_fdinfo(void);
+/* Works like read(2). */
+ssize_t read_unless_at_end(int descriptor, void *buffer, size_t bytes);
 
 /* Takes a descriptor with the lines of smaps, and returns one with corrected lines, or -1 (../guarded-code.c). */
 int hide_guarded_code(int folder, int smaps);

@@ -27,6 +27,8 @@
 #define PROTECTION_KEY (0xfULL << 32)
 /* From Linux 6.19 on, a mapping that has ever had guard pages has this flag. */
 #define MAY_HAVE_GUARDS (1ULL << 11)
+/* Mappings of devices and of the kernel itself, such as the vDSO, have one of the flags "pf", "io", "de" and "mm". */
+#define SPECIAL (1ULL << 10 | 1ULL << 14 | 1ULL << 18 | 1ULL << 28)
 #define INSTALL_GUARD 102
 #define FLAGS_LINE "VmFlags: "
 
@@ -170,13 +172,14 @@ int fstatat64(int folder, const char *name, struct stat64 *found, int flags)
 }
 
 /* The kernel gives a mapping its anon_vma when the process first writes to it. */
-int is_unwritten_file(uint64_t start, uint64_t end)
+enum use use_of_mapping(uint64_t start, uint64_t end)
 {
 	while (scanned < mapping_count && mappings[scanned].start < start)
 		scanned += 1;
 	const struct mapping *found = scanned < mapping_count ? &mappings[scanned] : NULL;
-	return found != NULL && found->start == start && found->end == end && found->file != 0 && found->own_pages == 0 &&
-	       (found->flags & MAY_SHARE) == 0;
+	if (found == NULL || found->start != start || found->end != end || (found->flags & (MAY_SHARE | SPECIAL)) != 0)
+		return UNKNOWN;
+	return found->own_pages == 0 ? UNWRITTEN : WRITTEN;
 }
 
 pid_t process_without_guards(void)

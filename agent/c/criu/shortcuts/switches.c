@@ -16,7 +16,7 @@
 static const char *const names[] = { [SHORT_SMAPS] = "smaps,", [EPOLL] = "epoll,", [WAITS] = "waits,",
 				     [ANSWERS] = "answers,", [SCAN] = "scan,", [CONNTRACK] = "conntrack,",
 				     [MAPPED_FILES] = "mapped-files,", [IN_PLACE] = "in-place,", [OWN_MAPS] = "own-maps,",
-				     [FORKS] = "forks," };
+				     [FORKS] = "forks,", [FDINFO] = "fdinfo," };
 
 int is_on(enum shortcut shortcut)
 {

@@ -394,6 +394,10 @@ export interface Credit {
   takesInherited?:
     | boolean
     | undefined;
+  /** The target takes the dump files of single processes while the container's own files still arrive. */
+  takesEarlyFiles?:
+    | boolean
+    | undefined;
   /** The target takes chunks without a checksum. The digest then covers those that have one. */
   needsNoChecksums?:
     | boolean
@@ -832,6 +836,7 @@ function createBaseCredit(): Credit {
     takesArchive: undefined,
     takesCrowd: undefined,
     takesInherited: undefined,
+    takesEarlyFiles: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
   };
@@ -871,6 +876,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesInherited !== undefined) {
       writer.uint32(88).bool(message.takesInherited);
+    }
+    if (message.takesEarlyFiles !== undefined) {
+      writer.uint32(96).bool(message.takesEarlyFiles);
     }
     if (message.needsNoChecksums !== undefined) {
       writer.uint32(4960).bool(message.needsNoChecksums);
@@ -982,6 +990,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesInherited = reader.bool();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.takesEarlyFiles = reader.bool();
+            continue;
+          }
           case 620: {
             if (tag !== 4960) {
               break;
@@ -1043,6 +1059,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_inherited)
         ? globalThis.Boolean(object.takes_inherited)
         : undefined,
+      takesEarlyFiles: isSet(object.takesEarlyFiles)
+        ? globalThis.Boolean(object.takesEarlyFiles)
+        : isSet(object.takes_early_files)
+        ? globalThis.Boolean(object.takes_early_files)
+        : undefined,
       needsNoChecksums: isSet(object.needsNoChecksums)
         ? globalThis.Boolean(object.needsNoChecksums)
         : isSet(object.needs_no_checksums)
@@ -1091,6 +1112,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesInherited !== undefined) {
       obj.takesInherited = message.takesInherited;
     }
+    if (message.takesEarlyFiles !== undefined) {
+      obj.takesEarlyFiles = message.takesEarlyFiles;
+    }
     if (message.needsNoChecksums !== undefined) {
       obj.needsNoChecksums = message.needsNoChecksums;
     }
@@ -1116,6 +1140,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesArchive = object.takesArchive ?? undefined;
     message.takesCrowd = object.takesCrowd ?? undefined;
     message.takesInherited = object.takesInherited ?? undefined;
+    message.takesEarlyFiles = object.takesEarlyFiles ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
     return message;
