@@ -66,6 +66,20 @@ def mappings():
 
 
 @kind
+def unreadable():
+    """Memory without access rights keeps its content, also behind a first page that nobody can ever read."""
+    area = mmap.mmap(-1, 4 * 4096, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
+    area[4096:] = content = random.randbytes(3 * 4096)
+    libc, start = ctypes.CDLL(None), ctypes.c_void_p(ctypes.addressof(ctypes.c_char.from_buffer(area)))
+    libc.madvise(start, 4096, 102)  # MADV_GUARD_INSTALL; before Linux 6.13 the page is only empty
+    assert libc.mprotect(start, len(area), 0) == 0
+    while (yield):
+        pass
+    assert libc.mprotect(start, len(area), mmap.PROT_READ) == 0
+    assert area[4096:] == content
+
+
+@kind
 def zeroed():
     """Pages that are given back (MADV_DONTNEED) and zeroed stay so: an earlier round's content must not come back."""
     libc = ctypes.CDLL(None)

@@ -22,6 +22,7 @@
 #include "shortcuts.h"
 
 #define PAGE 4096
+#define READABLE 0x01
 #define DROPPABLE 0x08
 /* These bits are a number, which smaps shows in another line. */
 #define PROTECTION_KEY (0xfULL << 32)
@@ -179,7 +180,10 @@ enum use use_of_mapping(uint64_t start, uint64_t end)
 	const struct mapping *found = scanned < mapping_count ? &mappings[scanned] : NULL;
 	if (found == NULL || found->start != start || found->end != end || (found->flags & (MAY_SHARE | SPECIAL)) != 0)
 		return UNKNOWN;
-	return found->own_pages == 0 ? UNWRITTEN : WRITTEN;
+	if (found->own_pages == 0)
+		return UNWRITTEN;
+	/* CRIU takes the content of unreadable mappings even if there is a parent, so it must find pages that really exist. */
+	return found->flags & READABLE ? WRITTEN : UNKNOWN;
 }
 
 pid_t process_without_guards(void)
