@@ -1,7 +1,6 @@
 /**
  * Records the pages that a move sends while the container runs, so that they need not be sent back if it
- * returns. A failure here never affects the move: fewer
- * pages are cached then, or none.
+ * returns. A failure here never affects the move: fewer pages are cached then, or none.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
