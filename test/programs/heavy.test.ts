@@ -74,7 +74,7 @@ describe("real programs, moved five times round three hosts under load", () => {
       (await generator.run("psql", "-Atc", "select max(n) from local", ...target)).stdout.trim() !== "";
     await until("PostgreSQL to serve", serves, 60_000);
     expect((await generator.run("pgbench", "-iq", "-s", "2", ...target)).code).toBe(0);
-    const running = generator.run("pgbench", "-n", "-c", "4", "-R", "100", "-T", "150", ...target);
+    const running = generator.run("pgbench", "-n", "-c", "4", "-R", "100", "-T", "900", ...target);
     const history = async (): Promise<number> =>
       Number((await generator.run("psql", "-Atc", "select count(*) from pgbench_history", ...target)).stdout);
     await until("transactions", async () => (await history()) > 50);
