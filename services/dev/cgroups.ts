@@ -162,7 +162,7 @@ export async function killGroups(roots: readonly string[], timeoutMs = 20_000): 
   const killed = new Set<number>();
   const endMs = Date.now() + timeoutMs;
   for (;;) {
-    const alive = [...processesIn(roots)].filter((pid) => isAlive(pid, processStat(pid)?.startTicks ?? 0));
+    const alive = [...processesIn(roots)].filter((pid) => isAlive(pid));
     if (alive.length === 0) return killed.size;
     if (alive.includes(process.pid)) {
       throw new GodwitError("refused", "this process is inside a host of that cluster; run it from outside");

@@ -14,10 +14,10 @@ test("a process lives, and can be signalled, until its last thread has ended", a
   const { pid = 0 } = child;
   await expect.poll(() => processStat(pid)?.state).toBe("Z");
   const startTicks = processStat(pid)?.startTicks ?? 0;
-  expect([isAlive(pid, startTicks), isAlive(pid, startTicks + 1)]).toEqual([true, false]);
+  expect([isAlive(pid, startTicks), isAlive(pid, startTicks + 1), isAlive(pid)]).toEqual([true, false, true]);
   expect(signalExactly(pid, startTicks, "SIGKILL")).toBe(true);
   // Node cannot reap the child while this loop runs, so it stays a zombie.
   const untilMs = performance.now() + 30_000;
   while (isAlive(pid, startTicks) && performance.now() < untilMs);
-  expect([isAlive(pid, startTicks), processStat(pid)?.state]).toEqual([false, "Z"]);
+  expect([isAlive(pid, startTicks), isAlive(pid), processStat(pid)?.state]).toEqual([false, false, "Z"]);
 });

@@ -163,10 +163,11 @@ const isDead = (state = ""): boolean => ["", "Z", "X"].includes(state);
 /**
  * Tells whether the process with this pid and these start ticks is still alive. It looks like a zombie as soon as its main
  * thread has ended, but it keeps its files and sockets until the last thread has.
+ * @param startTicks Leave it out to ask about whichever process has the pid now.
  */
-export function isAlive(pid: number, startTicks: number): boolean {
+export function isAlive(pid: number, startTicks?: number): boolean {
   const stat = processStat(pid);
-  if (stat?.startTicks !== startTicks) return false;
+  if (stat === undefined || (startTicks !== undefined && stat.startTicks !== startTicks)) return false;
   const threads = `/proc/${pid}/task`;
   return (
     !isDead(stat.state) ||

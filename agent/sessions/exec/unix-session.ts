@@ -82,7 +82,7 @@ async function sessionProcesses(session: number): Promise<{ pid: number; pidName
     if (!Number.isInteger(pid)) continue;
     const text = await readFile(`/proc/${pid}/stat`, "latin1").catch(() => "");
     const [, , , number] = fieldsOfStat(text);
-    if (Number(number) !== session || !isAlive(pid, processStat(pid)?.startTicks ?? 0)) continue;
+    if (Number(number) !== session || !isAlive(pid)) continue;
     const pidNamespace = await pidNamespaceOf(pid);
     if (pidNamespace !== undefined) found.push({ pid, pidNamespace });
   }
