@@ -25,8 +25,9 @@ export DEBIAN_FRONTEND=noninteractive LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 say() { printf 'godwit setup: %s\n' "$*"; }
 die() { printf 'godwit setup: cannot continue: %s\n' "$*" >&2; exit 1; }
 at_least() { [ "$(printf '%s\n%s\n' "$2" "$1" | sort -V | head -n 1)" = "$2" ]; }
-# From Linux 6.16 on, CRIU 4.1 cannot dump an internet socket, although it passes 'criu check'.
-if at_least "$(uname -r)" 6.16; then min_criu=4.2; fi
+# CRIU 4.1 passes 'criu check' on newer kernels, but it does not know the guard pages that Linux 6.15 shows to it, and
+# from 6.16 on it cannot dump an internet socket.
+if at_least "$(uname -r)" 6.15; then min_criu=4.2; fi
 
 [ "$(uname -s)" = Linux ] || die "Godwit runs on Linux only; this is $(uname -s)"
 [ "$(id -u)" = 0 ] || die "root is needed to run containers; run this again as root (sudo npm test)"

@@ -39,8 +39,9 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 test.each(["processes", "settings", "times", "memory", "channels", "files", "network", "sockets", "crowds"])(
   "all kinds of work in the group %s arrive at the newer CRIU",
   async (group) => {
-    // The first needs a client on another host, and CRIU 4.1 cannot dump ping sockets.
-    const kinds = kindsOf(group).filter((kind) => !["tcp_outside", "ping_and_raw"].includes(kind));
+    // The first needs a client on another host, and CRIU 4.1 cannot dump ping sockets or guard pages.
+    const leftOut = ["tcp_outside", "ping_and_raw", "unreadable"];
+    const kinds = kindsOf(group).filter((kind) => !leftOut.includes(kind));
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", group])));
     await cluster.must(
       "run",
