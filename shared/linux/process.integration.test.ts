@@ -21,3 +21,17 @@ test("a process lives, and can be signalled, until its last thread has ended", a
   while (isAlive(pid, startTicks) && performance.now() < untilMs);
   expect([isAlive(pid, startTicks), isAlive(pid), processStat(pid)?.state]).toEqual([false, false, "Z"]);
 });
+
+/** Each thread starts the next and ends, so a list of them is out of date at once. */
+const THREADS_TAKE_TURNS = `import _thread, ctypes
+def relay(): _thread.start_new_thread(relay, ())
+relay()
+ctypes.CDLL(None).syscall(60, 0)`;
+
+test("a process is never taken for dead because its threads end while they are listed", async () => {
+  const child = spawn("python3", ["-c", THREADS_TAKE_TURNS]);
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const { pid = 0 } = child;
+  await expect.poll(() => processStat(pid)?.state).toBe("Z");
+  expect(Array.from({ length: 5000 }, () => isAlive(pid)).filter((alive) => !alive)).toHaveLength(0);
+});

@@ -110,6 +110,8 @@ export interface ProcessStat {
   readonly parentPid: number;
   /** Pid of the leader of its Unix session. */
   readonly session: number;
+  /** Counts also a main thread that has ended, and ended threads that a tracer has not reaped. */
+  readonly threads: number;
   /** Clock ticks from boot to the process's start. Together with the pid, they identify a process for good. */
   readonly startTicks: number;
   /** For a zombie, how it ended, as in `ChildExit`. Meaningless for a process that is alive. */
@@ -134,6 +136,7 @@ export function processStat(pid: number): ProcessStat | undefined {
     state: fields[0] ?? "?",
     parentPid: Number(fields[1]),
     session: Number(fields[3]),
+    threads: Number(fields[17]),
     startTicks: Number(fields[19]),
     exit: { code: signal === 0 ? status >> 8 : 128 + signal, signal },
   };
@@ -158,7 +161,7 @@ export function hardLimit(name: "nice priority" | "open files" | "realtime prior
   return value === "unlimited" ? Infinity : Number(value ?? 0);
 }
 
-const isDead = (state = ""): boolean => ["", "Z", "X"].includes(state);
+const isDead = (state = ""): boolean => state === "Z" || state === "X";
 
 /**
  * Tells whether the process with this pid and these start ticks is still alive. It looks like a zombie as soon as its main
@@ -168,11 +171,14 @@ const isDead = (state = ""): boolean => ["", "Z", "X"].includes(state);
 export function isAlive(pid: number, startTicks?: number): boolean {
   const stat = processStat(pid);
   if (stat === undefined || (startTicks !== undefined && stat.startTicks !== startTicks)) return false;
-  const threads = `/proc/${pid}/task`;
-  return (
-    !isDead(stat.state) ||
-    listFolder(threads).some((tid) => !isDead(fieldsOfStat(readText(`${threads}/${tid}/stat`))[0]))
-  );
+  if (!isDead(stat.state)) return true;
+  // The list can miss a living thread while others end. So the dead ones must be as many as the kernel counts, and only
+  // those that are there both before and after its count are surely a part of it.
+  const folder = `/proc/${pid}/task`;
+  const hasEnded = (tid: string): boolean => isDead(fieldsOfStat(readText(`${folder}/${tid}/stat`))[0]);
+  const ended = listFolder(folder).filter(hasEnded);
+  const threads = processStat(pid)?.threads ?? 0;
+  return ended.filter(hasEnded).length < threads;
 }
 
 /**
