@@ -2,7 +2,8 @@
  * npm run bench:first-move [-- --rounds N]
  *
  * Compares the steps of a blackout between two agents that have just started with those of their tenth move. Each
- * round (5) starts both agents again, and moves an empty redis there and back five times.
+ * round (5) starts both agents again, and moves an empty redis there and back five times. It also says how much
+ * memory an agent has before and after them.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -11,6 +12,7 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 
 import { type MoveRow, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
+import { agentMebibytes } from "./memory-use.ts";
 import { median } from "./statistics.ts";
 
 const MOVES = 10;
@@ -31,6 +33,7 @@ const tenth: Map<string, number>[] = [];
 for (let round = 0; round < Number(values.rounds); round += 1) {
   await Promise.all(["n1", "n2"].map((node) => cluster.restartAgent(node)));
   await delay(SETTLE_MS);
+  const beforeMiB = await agentMebibytes(cluster);
   const blackouts = [];
   for (let at = 0; at < MOVES; at += 1) {
     const move = await cluster.json<MoveRow>("move", "db", at % 2 === 0 ? "n2" : "n1");
@@ -38,7 +41,8 @@ for (let round = 0; round < Number(values.rounds); round += 1) {
     // The second move is the first one in the other direction.
     if (at < 2 || at >= MOVES - 2) (at < 2 ? first : tenth).push(await stepsOf(cluster, move));
   }
-  process.stdout.write(`  blackouts: ${blackouts.join(", ")} ms\n`);
+  const memory = `${Math.round(beforeMiB)} MiB before, ${Math.round(await agentMebibytes(cluster))} after`;
+  process.stdout.write(`  blackouts: ${blackouts.join(", ")} ms; an agent's memory: ${memory}\n`);
 }
 const table = new Table({
   head: ["medians, ms", "first move", "tenth move"],

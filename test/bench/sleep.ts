@@ -7,7 +7,7 @@
  */
 
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
@@ -23,7 +23,7 @@ import {
 } from "../e2e/cluster.ts";
 import { loggedOf, QuietRedis, sleepFolderOf } from "../e2e/sleepers.ts";
 import { postgres } from "./database-subjects.ts";
-import { usedMebibytes } from "./memory-use.ts";
+import { agentMebibytes, usedMebibytes } from "./memory-use.ts";
 import { median } from "./statistics.ts";
 
 const { values } = parseArgs({
@@ -178,13 +178,12 @@ async function measurePostgres(buffersMb: number): Promise<void> {
   await cluster.must("volume", "rm", "--now", "db");
 }
 
-async function agentMebibytes(): Promise<number> {
-  const status = readFileSync(`/proc/${await cluster.dev.node("n1").agentPid()}/status`, "utf8");
-  return Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1]) / 1024;
-}
-
 async function measureMany(): Promise<Record<string, number>> {
-  const [before, agentBefore, beganAt] = [await usedMebibytes(), await agentMebibytes(), performance.now()];
+  const [before, agentBefore, beganAt] = [
+    await usedMebibytes(),
+    await agentMebibytes(cluster),
+    performance.now(),
+  ];
   const names = Array.from({ length: sleepers }, (_, at) => `sleeper-${at}`);
   using api = await connect({ address: cluster.target });
   const run = async (name: string): Promise<void> => {
@@ -220,7 +219,7 @@ async function measureMany(): Promise<Record<string, number>> {
     "room for": memoryBytes / 2 ** 20 / SLEEPER_MB,
     "run and put to sleep, s each": round(tookMs / 1000 / sleepers, 2),
     "memory of the machine, MiB each": round(((await usedMebibytes()) - before) / sleepers, 2),
-    "of that in the agent": round(((await agentMebibytes()) - agentBefore) / sleepers, 2),
+    "of that in the agent": round(((await agentMebibytes(cluster)) - agentBefore) / sleepers, 2),
   };
   const [answersMs, woken]: [number[], ContainerRow[]] = [[], []];
   for (const name of names.slice(0, rounds)) {
