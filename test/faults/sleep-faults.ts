@@ -163,8 +163,10 @@ class Scene {
     const { cluster } = this.#laboratory;
     const answer = await this.#request();
     if (answer !== "1") throw new Error(`the first request was answered with: ${answer}`);
-    // A second run from the same files would count it again.
+    // A node whose agent was just killed still counts as ready, and may be lost before the next agent has started.
+    await until("the agent to answer", () => cluster.sh(NAME, "true").then(() => true));
     await whole(this.#laboratory);
+    // A second run from the same files would count it again.
     if ((await this.#client.say("getdel requests")) !== "1") throw new Error("it has forgotten the request");
     if ((await this.#client.say("debug digest")) !== digest) throw new Error("its keys have changed");
     // A request to sleep that an agent's death has interrupted is carried out by the next one.
