@@ -486,8 +486,16 @@ export class ContainerCgroup {
 
   /** Without a list, the container may run on all CPUs. */
   pinTo(cpus: string | undefined): void {
-    const all = this.#v2 ? "\n" : read(`${this.#folder("cpuset")}/../cpuset.cpus`);
-    this.#set({ controller: "cpuset", file: "cpuset.cpus", value: cpus || all });
+    this.#set({ controller: "cpuset", file: "cpuset.cpus", value: cpus || this.#allCpus() });
+  }
+
+  #allCpus(): string {
+    const folder = this.#folder("cpuset");
+    if (!this.#v2) return read(`${folder}/../cpuset.cpus`);
+    // An empty list means all CPUs, but Linux before 7.0 refuses to empty the list of a cgroup with tasks (ENOSPC).
+    // All possible CPUs mean the same: the kernel narrows them to the parent's, also when CPUs are added later.
+    const isEmpty = read(`${folder}/cpuset.cpus`).trim() === "";
+    return isEmpty ? "\n" : readFileSync("/sys/devices/system/cpu/possible", "utf8");
   }
 
   /** @param swapBytes undefined lifts the limit */
