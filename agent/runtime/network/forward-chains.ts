@@ -1,8 +1,8 @@
 /**
  * Finds other firewalls of the host that drop packets between interfaces, and makes rules that let the
  * container network through. In nftables, a packet must pass every chain of the forward hook, so it is not
- * enough that Godwit's own table accepts it. Docker and ufw set the policy of their chains to drop; firewalld
- * ends its chain with a reject. Pure.
+ * enough that Godwit's own table accepts it. Docker and ufw set the policy of their chains to drop; others
+ * end theirs with a reject. Pure.
  */
 
 import { PORTS } from "../../../proto/contract/ports.ts";
@@ -38,7 +38,19 @@ export function forwardChains(json: string, own: string): Chain[] {
   });
 }
 
+/** firewalld lets nobody else change its tables. It has the second one while it reloads. */
+export const isOfFirewalld = ({ table }: Chain): boolean =>
+  ["firewalld", "firewalld_policy_drop"].includes(table);
+
 const FINAL = /^\s*(?:counter packets \d+ bytes \d+ )?(?:drop|reject(?: with .*)?) # handle (\d+)$/;
+
+const rulesIn = (listing: string): string[] =>
+  listing.split("\n").filter((line) => / # handle \d+$/.test(line) && !/\{ # handle \d+$/.test(line));
+const finalHandle = (listing: string): string | undefined => FINAL.exec(rulesIn(listing).at(-1) ?? "")?.[1];
+
+/** Tells whether the chain drops what no rule accepts, by its policy or by its last rule. */
+export const isClosed = ({ drops }: Chain, listing: string): boolean =>
+  drops || finalHandle(listing) !== undefined;
 
 /**
  * Returns the nft commands that let the bridge's packets through this chain, or none when they pass already.
@@ -48,16 +60,10 @@ const FINAL = /^\s*(?:counter packets \d+ bytes \d+ )?(?:drop|reject(?: with .*)
  * decides what may enter or leave the container network. The rules have the form that iptables gives them,
  * because iptables refuses to work with a table that contains others.
  */
-export function openingOf(
-  { drops, family, hook, name, table }: Chain,
-  listing: string,
-  bridge: string,
-): string[] {
-  const rules = listing
-    .split("\n")
-    .filter((line) => / # handle \d+$/.test(line) && !/\{ # handle \d+$/.test(line));
-  const handle = FINAL.exec(rules.at(-1) ?? "")?.[1];
-  if (!drops && handle === undefined) return [];
+export function openingOf(chain: Chain, listing: string, bridge: string): string[] {
+  if (!isClosed(chain, listing)) return [];
+  const { family, hook, name, table } = chain;
+  const [rules, handle] = [rulesIn(listing), finalHandle(listing)];
   const verb = handle === undefined ? "add" : "insert";
   const place = handle === undefined ? "" : ` position ${handle}`;
   const matches =

@@ -9,7 +9,8 @@ import { GodwitError } from "../../../shared/error.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { NETLINK_NETFILTER } from "../../../shared/linux/kernel-constants.ts";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
-import { forwardChains, openingOf } from "./forward-chains.ts";
+import { ensureZone } from "./firewalld/zone.ts";
+import { type Chain, forwardChains, isOfFirewalld, openingOf } from "./forward-chains.ts";
 import { BRIDGE } from "./names.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
@@ -45,8 +46,9 @@ export class HostFirewalls implements Disposable {
     this.#onOwnRulesLost = onOwnRulesLost;
     joinNetlinkGroups(this.#descriptor, [NFNLGRP_NFTABLES]);
     this.#timer = setInterval(() => {
-      const isDue = this.#haveChanged() || performance.now() - this.#lookedAtMs > LOOK_ANYWAY_MS;
-      if (isDue && !this.#looking) void this.#look();
+      // Notifications stay queued during a look, which may have listed the rules before their change.
+      if (this.#looking) return;
+      if (this.#haveChanged() || performance.now() - this.#lookedAtMs > LOOK_ANYWAY_MS) void this.#look();
     }, LOOK_MS);
   }
 
@@ -68,8 +70,13 @@ export class HostFirewalls implements Disposable {
   async #look(): Promise<void> {
     this.#looking = true;
     try {
-      await this.#openNftables();
+      const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
+      if (![HOST_TABLE, LINK_TABLE].every((name) => stdout.includes(`"${name}"`))) this.#onOwnRulesLost();
+      const chains = forwardChains(stdout, HOST_TABLE);
+      await this.#openNftables(chains.filter((chain) => !isOfFirewalld(chain)));
       await this.#openLegacy();
+      if (chains.some(isOfFirewalld) && (await ensureZone()))
+        this.#logger.info("gave the container network a zone in firewalld");
       this.fault = "";
     } catch (error) {
       const fault = `its firewall may block containers: ${GodwitError.from(error).message}`.slice(
@@ -85,10 +92,8 @@ export class HostFirewalls implements Disposable {
     }
   }
 
-  async #openNftables(): Promise<void> {
-    const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
-    if (![HOST_TABLE, LINK_TABLE].every((name) => stdout.includes(`"${name}"`))) this.#onOwnRulesLost();
-    for (const chain of forwardChains(stdout, HOST_TABLE)) {
+  async #openNftables(chains: readonly Chain[]): Promise<void> {
+    for (const chain of chains) {
       const { family, name, table } = chain;
       const listing = await mustRun("nft", ["-a", "list", "chain", family, table, name]);
       const commands = openingOf(chain, listing.stdout, BRIDGE);

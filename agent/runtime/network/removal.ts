@@ -1,13 +1,15 @@
 /** Removes the container network from a host that has left its cluster. */
 
-import { runCommand } from "../../../shared/programs/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { removeZone, removeZoneOffline } from "./firewalld/zone.ts";
+import { forwardChains, isOfFirewalld } from "./forward-chains.ts";
 import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "./names.ts";
 import { HAIRPIN_TABLE } from "./overlay.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
-/** A command fails if its object does not exist; such failures are ignored. */
+/** Deleting a table, rule or link fails if it does not exist; such failures are ignored. */
 export async function removeNetwork(): Promise<void> {
   for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`])
     await runCommand("nft", [`delete table ${table}`]);
@@ -20,4 +22,6 @@ export async function removeNetwork(): Promise<void> {
       ...[TUNNEL, WIREGUARD, HAIRPIN_OUT, BRIDGE].map((link) => `link del ${link}`),
     ].join("\n"),
   });
+  const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
+  await (forwardChains(stdout, HOST_TABLE).some(isOfFirewalld) ? removeZone() : removeZoneOffline());
 }
