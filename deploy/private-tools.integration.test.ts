@@ -193,3 +193,15 @@ test("the archive is found behind a list of mirrors, as Debian's cloud images ha
     "https://mirror.example/debian\nhttps://mirror.example/debian-security\n",
   );
 });
+
+test.each([
+  ["ID=ubuntu\nID_LIKE=debian", "http://deb.debian.org/debian"],
+  ['ID=linuxmint\nID_LIKE="ubuntu debian"', "http://deb.debian.org/debian"],
+  ["ID=debian", "https://own.example/debian"],
+])("a system with %j takes its tools from %s", async (release, uri) => {
+  mkdirSync(join(folder, "apt"));
+  writeFileSync(join(folder, "os-release"), `${release}\n`);
+  writeFileSync(join(folder, "apt/sources.list"), "deb https://own.example/debian stable main\n");
+  const script = `. ${import.meta.dirname}/private-tools.sh; archive_uri debian ${folder}/apt`;
+  expect((await run("bash", ["-euo", "pipefail", "-c", script])).stdout).toBe(`${uri}\n`);
+});

@@ -6,8 +6,8 @@
 #   works NAME PROGRAM      whether a program is good enough and starts on this machine
 #   may_renew NAME VERSION  whether that version may replace an older one that works
 #
-# The copies come from a later suite of the machine's own Debian archive. Each has the libraries that it was built
-# against, so no library of the system is touched:
+# The copies come from a later suite of the machine's own Debian archive, or on Ubuntu of Debian's. Each has the
+# libraries that it was built against, so no library of the system is touched:
 #
 #   tools/versions/criu-4.2.1-1/   one version: the program, and its libraries in lib/
 #   tools/criu                     a link to the present version
@@ -16,10 +16,14 @@
 # Running programs keep the version with which they were started, because an agent follows the links only once. So a
 # replaced version stays until the machine has been rebooted.
 
+is_ubuntu() { grep -Eqs '^ID(_LIKE)?=.*\bubuntu\b' "${1:-/etc}/os-release"; } # [FOLDER OF SETTINGS]
+
 # Prints the address of the archive in this machine's apt sources whose address ends in the given name, if
 # there is one.
 archive_uri() { # debian|debian-security [APT'S FOLDER]
   local apt=${2:-/etc/apt} uri
+  # Ubuntu's own archive has none of Debian's suites, and a source there that ends in /debian is some vendor's.
+  if is_ubuntu "${apt%/*}"; then echo "http://deb.debian.org/$1"; return; fi
   { sed -n 's/^URIs: *\([^ ]*\).*/\1/p' "$apt"/sources.list.d/*.sources 2>/dev/null
     sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) .*/\2/p' "$apt/sources.list" "$apt"/sources.list.d/*.list 2>/dev/null; } |
     while read -r uri; do

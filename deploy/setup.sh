@@ -2,12 +2,13 @@
 # Makes this machine ready for Godwit. It can be repeated, and leaves alone what is already good.
 #
 # It uses only npm and the machine's own apt sources. Tools that are too old in the distribution (CRIU, nats-server,
-# runc) are taken from a later suite of those same sources, and updated from there: see private-tools.sh.
+# runc) are taken from a later suite of those same sources, and updated from there: see private-tools.sh. On Ubuntu,
+# they come from Debian's archive.
 #
 #   GODWIT_PREFIX   where the private tools and built images go          (/opt/godwit)
 #   GODWIT_BIN      where the `godwit` command is linked                 (/usr/local/bin)
 #   GODWIT_ARCHIVE  the Debian archive with later suites, as in apt's sources: "[trusted=yes] http://mirror/debian"
-#                   (the one that this machine uses)
+#                   (the one that this machine uses; on Ubuntu, deb.debian.org)
 #   GODWIT_SUITES   the suites to search; the first with a good version is used  (trixie forky sid)
 #   GODWIT_CRIU     "newest" also replaces a working CRIU with another release; set it on all hosts
 #   GODWIT_NATS     "newest" replaces nats-server even if that skips a release, which its data may not survive
@@ -127,6 +128,9 @@ need bzip2 bzip2 "the same"
 # --- tools from a later suite ----------------------------------------------------------------------
 # shellcheck source=deploy/private-tools.sh
 . "$repo/deploy/private-tools.sh"
+if is_ubuntu && ! compgen -G '/usr/share/keyrings/debian-archive-keyring.*' >/dev/null; then
+  need debian-archive-keyring debian-archive-keyring "verifies Debian's archive, from which CRIU, nats-server and runc come"
+fi
 # shellcheck source=deploy/nats/releases.sh
 . "$repo/deploy/nats/releases.sh"
 # Prefers the version of Debian's package, if there is one, because it shows which fixes are included.
