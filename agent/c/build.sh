@@ -21,7 +21,7 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   set -- "$@" "${warnings[@]}"
   if [ "${GODWIT_SANITIZE:-}" = 1 ]; then
     set -- "$@" -g -fsanitize=undefined -fsanitize-undefined-trap-on-error
-    [[ $output = *.so || $name = fence || $name = relay ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
+    [[ $output = *.so || $name = fence || $name = relay || $name = trial ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
   fi
   recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
   [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
@@ -67,5 +67,6 @@ build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent"
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/bind.c"
 build relay bin/godwit-relay "connects a container's command with 'godwit run'" "$c/relay/relay.c" -static -s
+build trial bin/godwit-trial "the program that 'godwit doctor --try' moves" "$c/trial/trial.c" -pthread -static -s
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
 rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}

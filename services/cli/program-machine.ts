@@ -1,9 +1,10 @@
 /** Flags of the verbs that work on machines, and not through the API alone. */
 
 import { type Command, Option } from "commander";
+import { EXIT, ExitWith } from "./failure.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseDurationMs } from "./quantity.ts";
-import { outputOption } from "./shared-flags.ts";
+import { apiOption, outputOption } from "./shared-flags.ts";
 
 const verbs = () => import("../machine/verbs.ts");
 const clusterVerbs = () => import("../machine/cluster-verbs.ts");
@@ -109,12 +110,26 @@ export function addMachineVerbs(program: Command): void {
   program
     .command("doctor")
     .description("check whether a machine can be a host, and say what helps")
-    .argument("[node]", "another host, from a control machine (default: this machine)")
+    .argument("[node]", "another host, from a control machine (default: this machine; with --try, all hosts)")
+    .option(
+      "--try",
+      "move, checkpoint, sleep and wake a built-in program on the cluster's hosts, and print the pauses",
+      false,
+    )
+    .addOption(apiOption())
     .addOption(outputOption())
-    .action(
-      async (node: string | undefined, _: unknown, self: Command) =>
-        await (await verbs()).doctor(node, self.opts<{ output: OutputFormat }>().output),
-    );
+    .action(async (node: string | undefined, own: { api?: string }, self: Command) => {
+      const options = self.optsWithGlobals<{
+        api?: string;
+        context?: string;
+        output: OutputFormat;
+        try: boolean;
+      }>();
+      if (options.try) return await (await import("../machine/trial/verb.ts")).tryHosts(node, options);
+      if ((own.api ?? options.context) !== undefined)
+        throw new ExitWith(EXIT.usage, "'doctor' takes --api and --context only with --try");
+      await (await verbs()).doctor(node, options.output);
+    });
   const certificate = program
     .command("certificate")
     .description("manage certificates: create, renew, replace-authority");

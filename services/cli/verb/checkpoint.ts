@@ -39,7 +39,7 @@ export async function createCheckpoint(
     );
 }
 
-async function untilOver(
+export async function untilOver(
   api: ApiClient,
   begun: CheckpointInfo,
   signal: AbortSignal,

@@ -171,7 +171,7 @@ function started(api: ApiClient, recorded: ContainerInfo, mayFail: boolean): Pro
  * Waits until the container runs.
  * @throws ExitWith when it failed to start, or when no node has room for it.
  */
-async function untilStarted(
+export async function untilStarted(
   api: ApiClient,
   recorded: ContainerInfo,
   interrupted: AbortSignal,

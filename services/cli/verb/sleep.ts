@@ -30,7 +30,7 @@ export async function sleepOrWake(
   await together(await found(api, names), work, options.detach);
 }
 
-async function untilAnswered(
+export async function untilAnswered(
   api: ApiClient,
   action: Action,
   container: ContainerInfo,

@@ -1,0 +1,79 @@
+/** Makes the image, the containers and the volumes of a trial, and removes them again. */
+
+import { readFileSync } from "node:fs";
+
+import { pack } from "tar-stream";
+
+import type { ContainerInfo, ImageInfo, ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ending } from "../../cli/failure.ts";
+import { waitForContainer } from "../../cli/patience.ts";
+import { lastAddress } from "../../cli/session.ts";
+import { upload } from "../../cli/upload.ts";
+import { gone } from "../../cli/verb/lifecycle.ts";
+import type { ApiClient } from "../../client/api-client.ts";
+import { GRPC, isCallFailure } from "../../client/call-failure.ts";
+import { failed, type Finding, warning } from "../checks/verdict.ts";
+
+export const PROGRAM = "/godwit-trial";
+const NEVER = new AbortController().signal;
+
+export const reasonOf = (error: unknown): string => ending(error, lastAddress.value).line;
+
+/** Each removal is noted before its thing is made, because a call whose answer is lost may have made it. */
+export class Belongings implements AsyncDisposable {
+  readonly #api: ApiClient;
+  readonly #report: (finding: Finding) => void;
+  readonly #removals = new AsyncDisposableStack();
+
+  /** @param report is told of what could not be removed */
+  constructor(api: ApiClient, report: (finding: Finding) => void) {
+    this.#api = api;
+    this.#report = report;
+  }
+
+  async importImage(name: string, programPath: string): Promise<void> {
+    const api = this.#api;
+    const tar = pack();
+    // With a fixed time, all trials have the same layer, and hosts cache it only once.
+    tar.entry({ name: PROGRAM.slice(1), mode: 0o755, mtime: new Date(0) }, readFileSync(programPath));
+    tar.finalize();
+    this.#note(`image rm ${name}`, async () => {
+      const { images } = await api.call("listImages", {});
+      if (images.some((image) => image.name === name)) await api.call("removeImage", { name });
+    });
+    await upload<ImportImageHeader, ImageInfo>(
+      (done) => api.stub.importImage(done),
+      { name, format: "tar", config: undefined },
+      { chunks: tar as AsyncIterable<Buffer>, totalBytes: 0 },
+    );
+  }
+
+  async run(spec: ContainerSpec): Promise<ContainerInfo> {
+    const api = this.#api;
+    for (const { name } of spec.volumes)
+      this.#note(`volume rm --now ${name}`, async () => {
+        const { notices } = await api.call("removeVolume", { name, now: true });
+        for (const notice of notices) this.#report({ check: "clean-up", ...warning(notice, "") });
+      });
+    this.#note(`rm -f ${spec.name}`, async () => {
+      const info = await api.call("inspectContainer", { nameOrId: spec.name });
+      await api.call("removeContainer", { nameOrId: info.id, force: true });
+      await waitForContainer(info, NEVER, (signal, see) => gone(api, info, signal, see));
+    });
+    return await api.call("run", { spec });
+  }
+
+  #note(command: string, remove: () => Promise<void>): void {
+    this.#removals.defer(() =>
+      remove().catch((error: unknown) => {
+        if (isCallFailure(error) && error.code === GRPC.notFound) return;
+        this.#report({ check: "clean-up", ...failed(reasonOf(error), `run 'godwit ${command}'`) });
+      }),
+    );
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#removals.disposeAsync();
+  }
+}
