@@ -11,52 +11,33 @@ import {
   statfsSync,
   writeSync,
 } from "node:fs";
-import { networkInterfaces, release } from "node:os";
+import { release } from "node:os";
 import { basename, dirname } from "node:path";
 
 import { findProgram, readAgentConfig } from "../../agent/config.ts";
 import { checkpointFault, criuVersion } from "../../agent/criu/criu.ts";
-import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { runCommand } from "../../shared/programs/command.ts";
 import { parseCgroupMounts } from "../../agent/runtime/container/cgroup-layout.ts";
 import { Runc } from "../../agent/runtime/container/runc.ts";
-import { forwardChains } from "../../agent/runtime/network/forward-chains.ts";
 import { findPathMtu, pinging } from "../../agent/runtime/network/path-mtu.ts";
-import { HOST_TABLE } from "../../agent/runtime/network/rules/host-table.ts";
 import { messageOf } from "../../shared/error.ts";
 import { expiriesOf, natsExpiries } from "../../shared/net/certificate-expiry.ts";
 import { DAY_MS, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../shared/net/expiry-words.ts";
 import { openHoles } from "../../scheduler/mod.ts";
 import { formatBytes } from "../cli/quantity.ts";
+import { examineFastPaths } from "./checks/fast-paths.ts";
+import { firewall } from "./checks/firewall.ts";
+import { interfaceWith } from "./checks/own-address.ts";
+import { failed, type Finding, ok, type Surroundings, type Verdict, warning } from "./checks/verdict.ts";
 import { ask } from "./control-client.ts";
-import { DATA_DIR, FILES, pairOf, readMembership } from "./files.ts";
+import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
-import { PORTS } from "../../proto/contract/ports.ts";
-
-export interface Finding {
-  readonly check: string;
-  /** With "failed", Godwit does not work here. */
-  readonly result: "ok" | "warning" | "failed";
-  readonly found: string;
-  /** Empty if nothing needs to be done. */
-  readonly cure: string;
-}
-type Verdict = Omit<Finding, "check">;
-
-/** Describes this machine's place in its cluster, as far as that is known. */
-export interface Surroundings {
-  readonly address?: string | undefined;
-  readonly controlAddress?: string | undefined;
-  /** Returns the time on the control machine. */
-  readonly controlTimeMs?: (() => Promise<number>) | undefined;
-}
-
-const ok = (found: string): Verdict => ({ result: "ok", found, cure: "" });
-const warning = (found: string, cure: string): Verdict => ({ result: "warning", found, cure });
-const failed = (found: string, cure: string): Verdict => ({ result: "failed", found, cure });
 
 const SLOW_SYNC_MS = 50;
 const LITTLE_BYTES = 5 * 2 ** 30;
 const SKEW_MS = 2_000;
+
+const agentConfig = () => (existsSync(FILES.agent) ? readAgentConfig(FILES.agent) : undefined);
 
 /** Tests the kernel features in a temporary network namespace. */
 async function kernel(): Promise<Verdict> {
@@ -143,9 +124,7 @@ async function clock({ controlTimeMs }: Surroundings): Promise<Verdict> {
 
 async function mtu({ address, controlAddress }: Surroundings): Promise<Verdict | undefined> {
   if (address === undefined) return undefined;
-  const name = Object.entries(networkInterfaces()).find(([, all]) =>
-    all?.some((one) => one.address === address),
-  )?.[0];
+  const name = interfaceWith(address);
   if (name === undefined)
     return failed(`no interface has the address ${address}`, "give one of this machine's with --address");
   const own = Number(readFileSync(`/sys/class/net/${name}/mtu`, "utf8"));
@@ -164,18 +143,8 @@ async function mtu({ address, controlAddress }: Surroundings): Promise<Verdict |
       );
 }
 
-async function firewall(): Promise<Verdict> {
-  const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
-  const closed = forwardChains(stdout, HOST_TABLE).filter(({ drops, hook }) => drops && hook === "input");
-  if (closed.length === 0) return ok("no chain drops incoming packets by default");
-  return warning(
-    `${closed.map(({ name, table }) => `${table} ${name}`).join(", ")} drops what no rule accepts`,
-    `accept UDP ${PORTS.lease}, ${PORTS.wireGuard} and ${PORTS.vxlan} and TCP ${PORTS.machine} from the other hosts (and TCP ${PORTS.direct} for direct moves), and on control machines TCP ${PORTS.nats}, ${PORTS.natsRoutes}, ${PORTS.api} and ${PORTS.join}`,
-  );
-}
-
 function dataFolder(): string {
-  let folder = DATA_DIR;
+  let folder = agentConfig()?.dataDir ?? DATA_DIR;
   while (!existsSync(folder)) folder = dirname(folder);
   return folder;
 }
@@ -208,7 +177,7 @@ function freeSpace(): Verdict {
 
 /** Covers the usual folder, the files that the agent's configuration names, and the agent's nats-servers. */
 async function certificates(): Promise<Verdict | undefined> {
-  const { natsTls, natsUrl = "" } = existsSync(FILES.agent) ? readAgentConfig(FILES.agent) : {};
+  const { natsTls, natsUrl = "" } = agentConfig() ?? {};
   const caFile = pairOf("ca").certFile;
   const files = globSync(`${dirname(caFile)}/*.crt`).map((path) =>
     path === caFile ? { caFile } : { certFile: path },
@@ -246,10 +215,11 @@ const CHECKS: Record<string, (around: Surroundings) => Promise<Verdict | undefin
 /** Examines this machine, including its cluster membership if it has one. */
 export function examineHost(): Promise<Finding[]> {
   const own = readMembership();
-  const address = existsSync(FILES.agent) ? readAgentConfig(FILES.agent).underlayAddress : undefined;
+  const address = agentConfig()?.underlayAddress;
   return examine({
     address,
     controlAddress: own?.hosts.find((one) => one !== address) ?? own?.hosts[0],
+    isOnlyHost: own !== undefined && !isControlMachine(),
     controlTimeMs: own && (async () => (await ask(lineOf(own), "status", { node: own.node })).nowMs),
   });
 }
@@ -260,5 +230,5 @@ export async function examine(around: Surroundings): Promise<Finding[]> {
     const verdict = await Promise.try(run, around).catch((error: unknown) => failed(messageOf(error), ""));
     if (verdict !== undefined) findings.push({ check, ...verdict });
   }
-  return findings;
+  return [...findings, ...(await examineFastPaths({ folder: dataFolder(), config: agentConfig() ?? {} }))];
 }

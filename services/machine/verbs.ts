@@ -7,7 +7,6 @@ import { resolve } from "node:path";
 import { parse } from "yaml";
 
 import { parseAgentConfig, readAgentConfig } from "../../agent/config.ts";
-import { runCommand } from "../../shared/programs/command.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { parseToken } from "../../proto/contract/join-token.ts";
@@ -18,13 +17,15 @@ import { type OutputFormat, printJson } from "../cli/output.ts";
 import { remark, say } from "../cli/say.ts";
 import { sayInvitation } from "../cli/verb/node.ts";
 import { API_BACK_WITHIN_MS, createOperator, renew } from "./certificates.ts";
+import { addressToOutside } from "./checks/own-address.ts";
+import { type Finding, lineOf, type Surroundings } from "./checks/verdict.ts";
 import { askApi, awaitControlPlane, listMembers } from "./cluster.ts";
 import { ask, meet, patiently } from "./control-client.ts";
 import { catchUp } from "./control/change.ts";
 import { apiConfig, OWN_API_KEYS } from "./control/config.ts";
 import type { Member } from "./control/plane.ts";
 import { newPlane, readRole, startApi, takeRole } from "./control/role.ts";
-import { examine, examineHost, type Finding, type Surroundings } from "./doctor.ts";
+import { examine, examineHost } from "./doctor.ts";
 import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership, storeOnce } from "./files.ts";
 import * as host from "./host.ts";
 import { restoreCluster } from "./recovery/restore.ts";
@@ -83,9 +84,6 @@ function settingsOf(flags: SetUpFlags, usualAddress: string) {
   return { name, address, apiNames, ...further };
 }
 
-const lineOf = ({ check, cure, found, result }: Finding): string =>
-  `${result.padEnd(8)} ${check.padEnd(13)} ${found}${cure === "" ? "" : `\n${" ".repeat(23)}${cure}`}`;
-
 async function checkFirst(flags: SetUpFlags, around: Surroundings): Promise<void> {
   const findings = flags.checks ? await examine(around) : [];
   for (const finding of findings) if (finding.result !== "ok") remark(lineOf(finding));
@@ -94,12 +92,6 @@ async function checkFirst(flags: SetUpFlags, around: Surroundings): Promise<void
       "refused",
       "this machine cannot be a host, and nothing was changed; --no-checks goes on anyway",
     );
-}
-
-/** Only looks the route up, and sends nothing. */
-async function addressToOutside(): Promise<string> {
-  const { stdout } = await runCommand("ip", ["-4", "route", "get", "192.0.2.1"]);
-  return / src (\S+)/.exec(stdout)?.[1] ?? "";
 }
 
 /** Returns the settings of a machine that may have been set up before, in full or in part. */
@@ -173,10 +165,10 @@ export async function join(text: string, flags: SetUpFlags): Promise<void> {
   host.checkJoinable(token);
   const { authority, ownAddress } = await meet(token);
   const settings = settingsOf(flags, ownAddress);
-  await checkFirst(flags, { address: settings.address, controlAddress: token.host });
-  say(
-    `${await host.join(token, authority, settings)} is ready at ${readAgentConfig(FILES.agent).underlayAddress}`,
-  );
+  await checkFirst(flags, { address: settings.address, controlAddress: token.host, isOnlyHost: true });
+  const node = await host.join(token, authority, settings);
+  say(`${node} is ready at ${readAgentConfig(FILES.agent).underlayAddress}`);
+  remark(`To see a container move here and back, run 'godwit doctor --try ${node}' on a control machine.`);
 }
 
 export async function leave({ force }: { readonly force: boolean }): Promise<void> {

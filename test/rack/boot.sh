@@ -36,4 +36,6 @@ pivot_root . mnt
 umount --lazy /mnt
 # On a real machine, systemd does this itself. The credentials of units depend on it.
 mount --make-rshared /
-exec env -i container=other /sbin/init
+# Debian 13's systemd starts on cgroup v1 only if it is told to.
+[ -e /sys/fs/cgroup/cgroup.controllers ] || legacy=(systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1)
+exec env -i container=other /sbin/init "${legacy[@]}"

@@ -82,6 +82,7 @@ test("a rack becomes a cluster, is upgraded and is taken apart again", async () 
     /ok +MTU +1500 on eth0 and to 10.0.0.1.*ok +certificates/s,
   );
   expect(await m1.sh(manual("godwit doctor m2"))).toMatch(/ok +MTU +1500 on eth0 and to 10.0.0.1/);
+  expect(await m1.sh(manual("godwit doctor --try"))).toMatch(/ok +checkpoint +m3/);
   expect(await m2.sh("godwit version")).toContain(`godwit ${VERSION} `);
   const complete = 'COMP_LINE="godwit node dr"; COMP_POINT=14; _godwit; echo "${COMPREPLY[@]}"';
   expect(await m2.sh(`. /usr/share/bash-completion/completions/godwit; ${complete}`)).toBe("drain\n");

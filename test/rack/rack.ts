@@ -19,7 +19,6 @@ import {
 } from "../../services/dev/cgroups.ts";
 import { PREFIX, until } from "../e2e/cluster.ts";
 
-const ROOT_TAR = `${PREFIX}/rack/bookworm.tar`;
 const SLOW = { timeoutMs: 900_000 };
 const PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -69,8 +68,11 @@ export class Rack implements AsyncDisposable {
     return namespace;
   }
 
-  /** Boots the machine "mNUMBER". Its default route leads nowhere. It has its files if it has run before. */
-  async boot(number: number): Promise<Machine> {
+  /**
+   * Boots the machine "mNUMBER". Its default route leads nowhere. It has its files if it has run before.
+   * @param system one of the root file systems of setup.sh
+   */
+  async boot(number: number, system: "bookworm" | "firewalld" = "bookworm"): Promise<Machine> {
     const [name, address] = [`m${number}`, `10.0.0.${number}`];
     const between = await (this.#switch ??= this.#namespace("switch", "link add rack up type bridge"));
     const namespace = await this.#namespace(
@@ -82,7 +84,7 @@ export class Rack implements AsyncDisposable {
     await mustRun("ip", ["-n", between, "link", "set", name, "master", "rack", "up"]);
     const root = `${this.#folder}/${name}`;
     if (mkdirSync(root, { recursive: true }) !== undefined)
-      await mustRun("tar", ["-xf", ROOT_TAR, "-C", root], SLOW);
+      await mustRun("tar", ["-xf", `${PREFIX}/rack/${system}.tar`, "-C", root], SLOW);
     const groups = this.#hierarchies.map((hierarchy) => {
       const group = `${clusterGroup(hierarchy, this.#key)}/${name}`;
       createGroup(hierarchy, group, isPureV2(this.#hierarchies));

@@ -51,8 +51,11 @@ export class WrittenBlocks implements Disposable {
     this.#unavailable = unavailable;
   }
 
-  static async isAvailable(folder: string): Promise<boolean> {
-    using events = await new WrittenBlocks(folder, () => undefined).#start();
+  static async isAvailable(
+    folder: string,
+    unavailable: (reason: unknown) => void = () => undefined,
+  ): Promise<boolean> {
+    using events = await new WrittenBlocks(folder, unavailable).#start();
     return events !== undefined;
   }
 

@@ -9,23 +9,25 @@ import { runCommand } from "../../../shared/programs/command.ts";
 import type { CgroupTree } from "../container/cgroup.ts";
 import { diskOf, sharingOf } from "./data-disk.ts";
 
+const succeeds = async (script: string): Promise<boolean> =>
+  (await runCommand("sh", ["-c", script])).code === 0;
+
+export const hasFileSystem = async (name: FileSystem): Promise<boolean> =>
+  existsSync("/dev/loop-control") &&
+  (await succeeds(
+    `command -v mkfs.${name} && { grep -qw ${name} /proc/filesystems || modprobe -n ${name}; }`,
+  ));
+
 export async function supportedLimits(
   cgroups: CgroupTree,
   dataDir: string,
 ): Promise<Record<string, boolean>> {
-  const succeeds = async (script: string): Promise<boolean> =>
-    (await runCommand("sh", ["-c", script])).code === 0;
-  const has = async (name: FileSystem): Promise<boolean> =>
-    existsSync("/dev/loop-control") &&
-    (await succeeds(
-      `command -v mkfs.${name} && { grep -qw ${name} /proc/filesystems || modprobe -n ${name}; }`,
-    ));
-  const hasBtrfs = await has("btrfs");
+  const hasBtrfs = await hasFileSystem("btrfs");
   const disk = await diskOf(dataDir);
   const canLimitIo = disk !== undefined && cgroups.has("blkio", "blkio.throttle.read_bps_device", "io.max");
   return {
     [Feature.diskQuota]: hasBtrfs,
-    [Feature.xfsVolumes]: hasBtrfs && findOwnProgram("trees") !== undefined && (await has("xfs")),
+    [Feature.xfsVolumes]: hasBtrfs && findOwnProgram("trees") !== undefined && (await hasFileSystem("xfs")),
     [Feature.ioRates]: canLimitIo,
     [Feature.ioWeight]: canLimitIo && sharingOf(disk) !== undefined,
     [Feature.netRate]: await succeeds("command -v tc"),
