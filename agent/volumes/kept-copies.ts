@@ -2,6 +2,7 @@
 
 import type { KeptCopy } from "../../proto/gen/godwit/v1/kept.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { hide, withHidden } from "./hidden-copies.ts";
 import type { VolumeHost } from "./volume-host.ts";
 import type { KeptCopies } from "../runtime/kept/kept-service.ts";
 import { dropSnapshot, keptSnapshots } from "./user-snapshots.ts";
@@ -11,18 +12,22 @@ import type { KeptStore } from "../runtime/kept/kept-store.ts";
 const DROP_WITHIN_MS = 8_000;
 
 export function keptCopiesOf({
+  config,
   kept,
   volumes,
-}: Pick<VolumeHost, "volumes"> & { readonly kept: KeptStore }): KeptCopies {
+}: Pick<VolumeHost, "config" | "volumes"> & { readonly kept: KeptStore }): KeptCopies {
   const snapshots = (): KeptCopy[] =>
     volumes.all
       .filter(({ isReady, order }) => isReady && order.role === VolumeRole.HOME)
       .flatMap((volume) => keptSnapshots(volume, volumes.kept.keepMs));
+  const hiddenPath = `${config.dataDir}/hidden-copies`;
+  const all = async (): Promise<KeptCopy[]> => {
+    await volumes.lookAtKept();
+    return [...kept.list(), ...volumes.kept.list(), ...snapshots()];
+  };
   return {
-    list: async () => {
-      await volumes.lookAtKept();
-      return [...kept.list(), ...volumes.kept.list(), ...snapshots()];
-    },
+    list: async () => withHidden(hiddenPath, await all()),
+    hide: async (id) => hide(hiddenPath, await all(), id),
     remove: async (id) => {
       if (volumes.kept.has(id)) return await volumes.kept.remove(id);
       const found = snapshots().find((copy) => copy.id === id)?.volume;

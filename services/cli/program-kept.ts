@@ -17,6 +17,7 @@ export function addKeptVerbs(program: Command): void {
   kept
     .command("ls")
     .description("list kept files and the hosts that have them")
+    .option("--all", "also list the files of volumes that 'kept rm' has hidden")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (_: unknown, self: Command) => {
@@ -38,7 +39,8 @@ export function addKeptVerbs(program: Command): void {
     });
   kept
     .command("rm")
-    .description("delete kept files for good")
+    .description("delete kept files; those of a volume are only hidden until their time is up")
+    .option("--now", "delete the files of a volume for good too")
     .argument("<ids...>")
     .addOption(apiOption())
     .action(async (ids: string[], _: unknown, self: Command) => {

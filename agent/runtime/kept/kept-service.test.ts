@@ -3,8 +3,7 @@ import { pino } from "pino";
 import { expect, test } from "vitest";
 
 import { KeptAnswer, KeptCopy, KeptQuestion } from "../../../proto/gen/godwit/v1/kept.ts";
-import { serveKept } from "./kept-service.ts";
-import type { KeptStore } from "./kept-store.ts";
+import { type KeptCopies, serveKept } from "./kept-service.ts";
 
 const MAX_BYTES = 1_000;
 
@@ -21,7 +20,7 @@ async function ask(copies: number): Promise<KeptAnswer> {
   } as unknown as NatsConnection;
   const list = (): KeptCopy[] =>
     Array.from({ length: copies }, (_, at) => KeptCopy.fromPartial({ id: `copy-${at}` }));
-  const kept = { list } as unknown as KeptStore;
+  const kept = { list } as unknown as KeptCopies;
   using _service = serveKept({ connection, node: "n1", kept, logger: pino({ enabled: false }) });
   void serve?.(null, {
     data: KeptQuestion.encode({ remove: "" }).finish(),

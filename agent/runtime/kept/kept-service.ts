@@ -10,6 +10,7 @@ import { KeptAnswer, type KeptCopy, KeptQuestion } from "../../../proto/gen/godw
 export interface KeptCopies {
   list(): KeptCopy[] | Promise<KeptCopy[]>;
   remove(id: string): Promise<void>;
+  hide(id: string): Promise<void>;
 }
 
 interface KeptServiceOptions {
@@ -23,8 +24,9 @@ interface KeptServiceOptions {
 export function serveKept({ connection, kept, logger, node }: KeptServiceOptions): Disposable {
   const answer = async (data: Uint8Array): Promise<Partial<KeptAnswer>> => {
     try {
-      const { remove } = KeptQuestion.decode(data);
+      const { hide, remove } = KeptQuestion.decode(data);
       if (remove !== "") await kept.remove(remove);
+      if (hide !== undefined) await kept.hide(hide);
       return { copies: await kept.list() };
     } catch (error) {
       const { code, message } = GodwitError.from(error);

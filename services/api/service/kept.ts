@@ -10,6 +10,7 @@ import {
   KeptQuestion,
   type KeptCopy,
   type KeptInfo,
+  type ListKeptRequest,
   type ListKeptResponse,
   type RemoveKeptRequest,
   type RemoveKeptResponse,
@@ -37,7 +38,7 @@ export class KeptService {
     this.#connection = means.connection;
   }
 
-  async list(): Promise<ListKeptResponse> {
+  async list({ all: withHidden = false }: ListKeptRequest = {}): Promise<ListKeptResponse> {
     const runtime = this.#scheduler.runtime();
     const silent: string[] = [];
     const { nodes: all, volumes } = this.#scheduler.state();
@@ -60,7 +61,7 @@ export class KeptService {
     const answers = await Promise.all(
       nodes.map(async (node) => {
         try {
-          const copies = await this.#ask(node, "");
+          const copies = await this.#ask(node, {});
           return copies.flatMap((copy) => {
             const info =
               copy.volume === undefined
@@ -76,14 +77,28 @@ export class KeptService {
     );
     const copies = answers
       .flat()
+      .filter(({ copy }) => withHidden || copy.hidden !== true)
       .toSorted((a, b) => a.copy.keptAtMs - b.copy.keptAtMs || (a.copy.id < b.copy.id ? -1 : 1));
     return { copies, silent: silent.toSorted(), keepSeconds: this.#scheduler.kept.keepSeconds };
   }
 
-  async remove({ id }: RemoveKeptRequest): Promise<RemoveKeptResponse> {
+  /**
+   * Programs for version 0.2 remove whatever is listed, and know only of containers' files. Those for 0.3 expect a
+   * volume's copy to leave the list. Hiding it serves both.
+   */
+  async remove({ id, now }: RemoveKeptRequest): Promise<RemoveKeptResponse> {
     const { copy, node } = await this.#find(id);
-    await this.#ask(node, copy.id);
-    return {};
+    if (copy.volume === undefined || now === true) {
+      await this.#ask(node, { remove: copy.id });
+      return {};
+    }
+    const copies = await this.#ask(node, { hide: copy.id });
+    if (copies.some((one) => one.id === copy.id && one.hidden !== true))
+      throw new GodwitError(
+        "refused",
+        `${copy.id} has files of the volume ${copy.volume.name}, which the agent of ${node} can only delete for good: upgrade it, or add --now`,
+      );
+    return { hidden: true };
   }
 
   async restore({ id, name }: RestoreKeptRequest, signal: AbortSignal): Promise<RestoreKeptResponse> {
@@ -139,7 +154,7 @@ export class KeptService {
   }
 
   async #find(id: string): Promise<KeptInfo & { readonly copy: KeptCopy }> {
-    const { copies, silent } = await this.list();
+    const { copies, silent } = await this.list({ all: true });
     const named = copies.flatMap((one) =>
       one.copy === undefined ? [] : { id: one.copy.id, one: { ...one, copy: one.copy } },
     );
@@ -147,8 +162,8 @@ export class KeptService {
     return lookUp(named, id, "kept copy", hint).one;
   }
 
-  async #ask(node: string, remove: string): Promise<KeptCopy[]> {
-    const question = KeptQuestion.encode({ remove }).finish();
+  async #ask(node: string, asked: Partial<KeptQuestion>): Promise<KeptCopy[]> {
+    const question = KeptQuestion.encode(KeptQuestion.fromPartial(asked)).finish();
     const answer = KeptAnswer.decode(await askAgent(this.#connection, keptSubject(node), node, question));
     if (answer.error !== "")
       throw new GodwitError(isErrorCode(answer.errorCode) ? answer.errorCode : "unavailable", answer.error);
@@ -158,7 +173,7 @@ export class KeptService {
 
 export const keptHandlers = (calls: Calls, kept: KeptService) =>
   ({
-    listKept: [inCluster("view"), calls.unary(() => kept.list())],
+    listKept: [inCluster("view"), calls.unary((request) => kept.list(request))],
     restoreKept: [inCluster("files"), calls.change((request, signal) => kept.restore(request, signal))],
     removeKept: [inCluster("files"), calls.unary((request) => kept.remove(request))],
     setKeep: [inCluster("admin"), calls.change((request) => kept.setKeep(request))],

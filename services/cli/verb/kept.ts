@@ -15,9 +15,9 @@ interface Options {
   readonly output: OutputFormat;
 }
 
-export async function listKept(options: Options): Promise<void> {
+export async function listKept(options: Options & { readonly all?: true }): Promise<void> {
   using api = await connectApi(options.api);
-  const { copies, keepSeconds, silent } = await api.call("listKept", {});
+  const { copies, keepSeconds, silent } = await api.call("listKept", { all: options.all });
   await printList(options.output, copies, keptColumns(Date.now()), keptRow);
   for (const why of silent) remark(why);
   if (options.output === "json" || copies.length === 0) return;
@@ -42,18 +42,25 @@ export async function restoreKept(id: string, options: Options & { readonly name
   }
 }
 
-export async function removeKept(ids: readonly string[], options: { readonly api?: string }): Promise<void> {
+export async function removeKept(
+  ids: readonly string[],
+  options: { readonly api?: string; readonly now?: true },
+): Promise<void> {
   using api = await connectApi(options.api);
   for (const id of ids) {
-    await api.call("removeKept", { id });
+    const { hidden } = await api.call("removeKept", { id, now: options.now });
     say(`${id} removed`);
+    if (hidden === true)
+      remark(
+        `notice: the files of a volume stay on the disk until their time is up: 'godwit kept rm --now ${id}' deletes them`,
+      );
   }
 }
 
 export async function keepFor(durationMs: number, options: { readonly api?: string }): Promise<void> {
   if (durationMs < 1_000) throw new GodwitError("invalid", "the duration must be at least 1s");
   using api = await connectApi(options.api);
-  const { copies, keepSeconds } = await api.call("listKept", {});
+  const { copies, keepSeconds } = await api.call("listKept", { all: true });
   const { seconds } = await api.call("setKeep", { seconds: Math.ceil(durationMs / 1_000) });
   say(`files left behind on hosts are now kept for ${formatDuration(seconds * 1_000)}`);
   const over = copies.flatMap(({ copy }) =>

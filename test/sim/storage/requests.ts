@@ -239,7 +239,7 @@ const STORAGE_DRAWS: typeof DRAWS = {
         if (copy === undefined) return;
         if (random.chance(0.3)) {
           dataReferee().named.add(copy.id);
-          await kept.remove({ id: copy.id });
+          await kept.remove({ id: copy.id, now: true });
           return;
         }
         const isSnapshot = copy.volume?.snapshot !== "";

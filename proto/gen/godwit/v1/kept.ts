@@ -118,6 +118,8 @@ export interface KeptCopy {
     | undefined;
   /** The files stay for now, whatever left_seconds says. */
   stays: boolean;
+  /** RemoveKept has taken the files off the list. They can be restored until their time is up. */
+  hidden?: boolean | undefined;
 }
 
 export interface KeptVolume {
@@ -135,9 +137,10 @@ export interface KeptVolume {
   fileSystem?: string | undefined;
 }
 
-/** The API requests "godwit.node.<name>.kept". With an empty `remove`, it only asks for the list. */
+/** The API requests "godwit.node.<name>.kept". With neither id, it only asks for the list. */
 export interface KeptQuestion {
   remove: string;
+  hide?: string | undefined;
 }
 
 export interface KeptAnswer {
@@ -147,6 +150,8 @@ export interface KeptAnswer {
 }
 
 export interface ListKeptRequest {
+  /** Also lists hidden copies. */
+  all?: boolean | undefined;
 }
 
 export interface KeptInfo {
@@ -163,11 +168,14 @@ export interface ListKeptResponse {
   keepSeconds: number;
 }
 
+/** Deletes the files of a container. Those of a volume are only hidden, unless `now` is set. */
 export interface RemoveKeptRequest {
   id: string;
+  now?: boolean | undefined;
 }
 
 export interface RemoveKeptResponse {
+  hidden?: boolean | undefined;
 }
 
 /**
@@ -213,6 +221,7 @@ function createBaseKeptCopy(): KeptCopy {
     leftSeconds: 0,
     volume: undefined,
     stays: false,
+    hidden: undefined,
   };
 }
 
@@ -244,6 +253,9 @@ export const KeptCopy: MessageFns<KeptCopy> = {
     }
     if (message.stays !== false) {
       writer.uint32(4328).bool(message.stays);
+    }
+    if (message.hidden !== undefined) {
+      writer.uint32(4336).bool(message.hidden);
     }
     return writer;
   },
@@ -333,6 +345,14 @@ export const KeptCopy: MessageFns<KeptCopy> = {
             message.stays = reader.bool();
             continue;
           }
+          case 542: {
+            if (tag !== 4336) {
+              break;
+            }
+
+            message.hidden = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -372,6 +392,7 @@ export const KeptCopy: MessageFns<KeptCopy> = {
         : 0,
       volume: isSet(object.volume) ? KeptVolume.fromJSON(object.volume) : undefined,
       stays: isSet(object.stays) ? globalThis.Boolean(object.stays) : false,
+      hidden: isSet(object.hidden) ? globalThis.Boolean(object.hidden) : undefined,
     };
   },
 
@@ -404,6 +425,9 @@ export const KeptCopy: MessageFns<KeptCopy> = {
     if (message.stays !== false) {
       obj.stays = message.stays;
     }
+    if (message.hidden !== undefined) {
+      obj.hidden = message.hidden;
+    }
     return obj;
   },
 
@@ -425,6 +449,7 @@ export const KeptCopy: MessageFns<KeptCopy> = {
       ? KeptVolume.fromPartial(object.volume)
       : undefined;
     message.stays = object.stays ?? false;
+    message.hidden = object.hidden ?? undefined;
     return message;
   },
 };
@@ -666,13 +691,16 @@ export const KeptVolume: MessageFns<KeptVolume> = {
 };
 
 function createBaseKeptQuestion(): KeptQuestion {
-  return { remove: "" };
+  return { remove: "", hide: undefined };
 }
 
 export const KeptQuestion: MessageFns<KeptQuestion> = {
   encode(message: KeptQuestion, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.remove !== "") {
       writer.uint32(10).string(message.remove);
+    }
+    if (message.hide !== undefined) {
+      writer.uint32(18).string(message.hide);
     }
     return writer;
   },
@@ -698,6 +726,14 @@ export const KeptQuestion: MessageFns<KeptQuestion> = {
             message.remove = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.hide = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -711,13 +747,19 @@ export const KeptQuestion: MessageFns<KeptQuestion> = {
   },
 
   fromJSON(object: any): KeptQuestion {
-    return { remove: isSet(object.remove) ? globalThis.String(object.remove) : "" };
+    return {
+      remove: isSet(object.remove) ? globalThis.String(object.remove) : "",
+      hide: isSet(object.hide) ? globalThis.String(object.hide) : undefined,
+    };
   },
 
   toJSON(message: KeptQuestion): unknown {
     const obj: any = {};
     if (message.remove !== "") {
       obj.remove = message.remove;
+    }
+    if (message.hide !== undefined) {
+      obj.hide = message.hide;
     }
     return obj;
   },
@@ -728,6 +770,7 @@ export const KeptQuestion: MessageFns<KeptQuestion> = {
   fromPartial(object: DeepPartial<KeptQuestion>): KeptQuestion {
     const message = createBaseKeptQuestion();
     message.remove = object.remove ?? "";
+    message.hide = object.hide ?? undefined;
     return message;
   },
 };
@@ -838,11 +881,14 @@ export const KeptAnswer: MessageFns<KeptAnswer> = {
 };
 
 function createBaseListKeptRequest(): ListKeptRequest {
-  return {};
+  return { all: undefined };
 }
 
 export const ListKeptRequest: MessageFns<ListKeptRequest> = {
-  encode(_: ListKeptRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: ListKeptRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.all !== undefined) {
+      writer.uint32(8).bool(message.all);
+    }
     return writer;
   },
 
@@ -859,6 +905,14 @@ export const ListKeptRequest: MessageFns<ListKeptRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.all = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -871,20 +925,24 @@ export const ListKeptRequest: MessageFns<ListKeptRequest> = {
     }
   },
 
-  fromJSON(_: any): ListKeptRequest {
-    return {};
+  fromJSON(object: any): ListKeptRequest {
+    return { all: isSet(object.all) ? globalThis.Boolean(object.all) : undefined };
   },
 
-  toJSON(_: ListKeptRequest): unknown {
+  toJSON(message: ListKeptRequest): unknown {
     const obj: any = {};
+    if (message.all !== undefined) {
+      obj.all = message.all;
+    }
     return obj;
   },
 
   create(base?: DeepPartial<ListKeptRequest>): ListKeptRequest {
     return ListKeptRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<ListKeptRequest>): ListKeptRequest {
+  fromPartial(object: DeepPartial<ListKeptRequest>): ListKeptRequest {
     const message = createBaseListKeptRequest();
+    message.all = object.all ?? undefined;
     return message;
   },
 };
@@ -1096,13 +1154,16 @@ export const ListKeptResponse: MessageFns<ListKeptResponse> = {
 };
 
 function createBaseRemoveKeptRequest(): RemoveKeptRequest {
-  return { id: "" };
+  return { id: "", now: undefined };
 }
 
 export const RemoveKeptRequest: MessageFns<RemoveKeptRequest> = {
   encode(message: RemoveKeptRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.id !== "") {
       writer.uint32(10).string(message.id);
+    }
+    if (message.now !== undefined) {
+      writer.uint32(16).bool(message.now);
     }
     return writer;
   },
@@ -1128,6 +1189,14 @@ export const RemoveKeptRequest: MessageFns<RemoveKeptRequest> = {
             message.id = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.now = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1141,13 +1210,19 @@ export const RemoveKeptRequest: MessageFns<RemoveKeptRequest> = {
   },
 
   fromJSON(object: any): RemoveKeptRequest {
-    return { id: isSet(object.id) ? globalThis.String(object.id) : "" };
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      now: isSet(object.now) ? globalThis.Boolean(object.now) : undefined,
+    };
   },
 
   toJSON(message: RemoveKeptRequest): unknown {
     const obj: any = {};
     if (message.id !== "") {
       obj.id = message.id;
+    }
+    if (message.now !== undefined) {
+      obj.now = message.now;
     }
     return obj;
   },
@@ -1158,16 +1233,20 @@ export const RemoveKeptRequest: MessageFns<RemoveKeptRequest> = {
   fromPartial(object: DeepPartial<RemoveKeptRequest>): RemoveKeptRequest {
     const message = createBaseRemoveKeptRequest();
     message.id = object.id ?? "";
+    message.now = object.now ?? undefined;
     return message;
   },
 };
 
 function createBaseRemoveKeptResponse(): RemoveKeptResponse {
-  return {};
+  return { hidden: undefined };
 }
 
 export const RemoveKeptResponse: MessageFns<RemoveKeptResponse> = {
-  encode(_: RemoveKeptResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: RemoveKeptResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.hidden !== undefined) {
+      writer.uint32(8).bool(message.hidden);
+    }
     return writer;
   },
 
@@ -1184,6 +1263,14 @@ export const RemoveKeptResponse: MessageFns<RemoveKeptResponse> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.hidden = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1196,20 +1283,24 @@ export const RemoveKeptResponse: MessageFns<RemoveKeptResponse> = {
     }
   },
 
-  fromJSON(_: any): RemoveKeptResponse {
-    return {};
+  fromJSON(object: any): RemoveKeptResponse {
+    return { hidden: isSet(object.hidden) ? globalThis.Boolean(object.hidden) : undefined };
   },
 
-  toJSON(_: RemoveKeptResponse): unknown {
+  toJSON(message: RemoveKeptResponse): unknown {
     const obj: any = {};
+    if (message.hidden !== undefined) {
+      obj.hidden = message.hidden;
+    }
     return obj;
   },
 
   create(base?: DeepPartial<RemoveKeptResponse>): RemoveKeptResponse {
     return RemoveKeptResponse.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<RemoveKeptResponse>): RemoveKeptResponse {
+  fromPartial(object: DeepPartial<RemoveKeptResponse>): RemoveKeptResponse {
     const message = createBaseRemoveKeptResponse();
+    message.hidden = object.hidden ?? undefined;
     return message;
   },
 };
