@@ -28,6 +28,18 @@ export interface Application {
   readonly secrets: readonly DeclaredValue[];
   /** The user should read these, but they stop nothing. */
   readonly remarks: readonly Finding[];
+  /** Only a file that `convert` has printed has this. */
+  readonly origin?: ComposeOrigin | undefined;
+}
+
+/** What a compose file says and its application no longer shows; see converted/origin.ts. */
+export interface ComposeOrigin {
+  /** This is the file's own `name`, or else the default project. */
+  readonly project: string;
+  /** The file's keys for things with a `name` of their own, such as "data" for "volume shop-data". */
+  readonly titles: Readonly<Record<string, string>>;
+  /** The settings that a service does not spell out, such as "db restart" or "web port 50123". */
+  readonly implied: readonly string[];
 }
 
 /** A service or a job. */

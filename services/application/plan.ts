@@ -14,6 +14,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { formatBytes } from "../cli/quantity.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { GRPC, isCallFailure, isUnreachable } from "../client/call-failure.ts";
+import { earlierServices } from "./converted/earlier-services.ts";
 import type { Application, DeclaredValue, Place } from "./model.ts";
 import { mayPull, missingImages } from "./pull.ts";
 
@@ -173,6 +174,12 @@ export async function planApplication(
       "invalid",
       `--${prune ? "prune" : "adopt"} needs an application, and service files belong to none`,
     );
+  const earlier = prune || options.adopt === true ? {} : await earlierServices(api, application);
+  if (earlier.services !== undefined) {
+    const plan = await planApplication(api, earlier.services, options);
+    const notice = `this compose file already runs as services of no application, so they are updated to what "convert --services" prints, and keep their volumes`;
+    return { ...plan, notices: [notice, ...plan.notices] };
+  }
   const answer =
     application.name === undefined
       ? await planServices(api, application, pull)
@@ -180,6 +187,7 @@ export async function planApplication(
   const { basis, changes, inTheWay, leftovers, name, project, version } = answer;
   const unpullable = changes.filter((one) => one.kind === "image" && !(pull && mayPull(one.name)));
   const refusals: Refusal[] = [
+    ...(earlier.doubt === undefined ? [] : [{ place: undefined, message: earlier.doubt, byRule: true }]),
     ...answer.refusals.map((one) => ({
       place: placeOf(application, one),
       message: one.message,

@@ -34,8 +34,14 @@ export function addServiceVerbs(program: Command): void {
   addComposeFlags(program.command("convert"), { deploys: false })
     .description("print Godwit's application file for compose files, and say what is left out")
     .argument("<file...>", "a compose file and its override files, or their folder; - for standard input")
-    .action(async (files: string[], flags: ComposeFlags) => {
-      await (await import("./verb/convert.ts")).convert(files, composeOptions(flags, { deploys: false }));
+    .addOption(
+      new Option("--services", "print services of no application, with only the common settings").conflicts(
+        "projectName",
+      ),
+    )
+    .action(async (files: string[], flags: ComposeFlags & { readonly services?: true }) => {
+      const { convert } = await import("./verb/convert.ts");
+      await convert(files, composeOptions(flags, { deploys: false }), flags.services === true);
     });
   const service = program
     .command("service")

@@ -27,6 +27,8 @@ export interface ComposeReading extends Reading {
   readonly application: ComposeApplication;
   /** This is false if the files are not YAML, have no services, or are too large. */
   readonly isReadable: boolean;
+  /** The merged files, with their variables filled in. */
+  readonly tree: Tree | undefined;
 }
 
 function applicationOf(
@@ -105,13 +107,14 @@ export function readCompose(
   );
   const report = new Report(compose.waived ?? []);
   let application: ComposeApplication | undefined;
+  let tree: Tree | undefined;
   try {
     const loaded = new Loader(files, report).load(inputs, variables, {
       ...compose,
       projectName: options.name ?? compose.projectName,
     });
     remarkOnOverride(inputs, files, report);
-    const { tree } = loaded;
+    ({ tree } = loaded);
     const services = childOf(tree, "services");
     if (tree !== undefined && services?.kind === "map" && services.entries.size > 0)
       application = report.hasInvalidYaml ? undefined : applicationOf(tree, loaded, compose, files, report);
@@ -128,5 +131,6 @@ export function readCompose(
     application: { ...(application ?? EMPTY_APPLICATION), project: options.project, remarks: report.remarks },
     mistakes: report.mistakes,
     isReadable: application !== undefined,
+    tree,
   };
 }

@@ -1,15 +1,18 @@
-/** Writes what compose files mean as one of Godwit's own application files. Pure. */
+/** Writes what compose files mean as one of Godwit's own files. Pure. */
 
 import { stringify } from "yaml";
 
 import { serviceFields } from "../../cli/manifest/document.ts";
 import { jobFields } from "../../cli/manifest/job.ts";
 import { compact, type Fields, sizeText, unlessEmpty, unlessZero } from "../../cli/settings/plain.ts";
-import type { DeclaredNetwork, DeclaredVolume } from "../model.ts";
+import { ORIGIN_KEY, originFields } from "../converted/origin.ts";
+import type { Application, DeclaredNetwork, DeclaredVolume } from "../model.ts";
 import type { SourcedValue } from "./declarations.ts";
 import type { ComposeApplication } from "./read.ts";
 
 const EXTERNAL = { external: true };
+
+const textOf = (fields: Fields): string => stringify(fields, { lineWidth: 0, aliasDuplicateObjects: false });
 
 const byName = <T extends { readonly name: string }>(list: readonly T[], fieldsOf: (one: T) => Fields) =>
   compact(Object.fromEntries(list.map((one) => [one.name, fieldsOf(one)])));
@@ -41,6 +44,7 @@ export function applicationText({
   jobs,
   name,
   networks,
+  origin,
   secrets,
   services,
   volumes,
@@ -59,6 +63,10 @@ export function applicationText({
     networks: byName(networks, networkFields),
     configs: byName(configs, (config) => valueFields(config, false)),
     secrets: byName(secrets, (secret) => valueFields(secret, true)),
+    [ORIGIN_KEY]: origin && originFields(origin),
   };
-  return stringify(fields, { lineWidth: 0, aliasDuplicateObjects: false });
+  return textOf(fields);
 }
+
+export const servicesText = ({ services }: Application): string =>
+  services.map(({ spec }) => textOf(serviceFields(spec))).join("---\n");

@@ -15,6 +15,7 @@ import { MapReader } from "../../cli/manifest/reader.ts";
 import { documentsOf } from "../../cli/manifest/service.ts";
 import { Source } from "../../cli/manifest/source.ts";
 import { formatBytes } from "../../cli/quantity.ts";
+import { readOrigin } from "../converted/origin.ts";
 import { findingsOf, placeText } from "../findings.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import type { Declared, DeclaredValue, DeclaredVolume, Finding, Place, Reading } from "../model.ts";
@@ -266,6 +267,7 @@ export async function readNative(inputs: readonly Input[], options: ReadOptions)
   const volumes = await declaredVolumes(found.volume);
   const configs = await declaredValues(found.config, values, false);
   const secrets = await declaredValues(found.secret, values, true);
+  const [first, second] = documents;
   const application = {
     name,
     project,
@@ -281,6 +283,8 @@ export async function readNative(inputs: readonly Input[], options: ReadOptions)
     configs,
     secrets,
     remarks: remarksOnSecrets(secrets),
+    // A file that has got another name, or further documents, is meant as an application.
+    origin: first && second === undefined && options.name === undefined ? readOrigin(first.map) : undefined,
   };
   return { application, mistakes: sources.flatMap(findingsOf) };
 }
