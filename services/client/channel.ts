@@ -1,4 +1,4 @@
-/** Sets up a connection to the API. It trusts only the cluster's own authority, and uses no proxy. */
+/** Sets up a connection to the API. It trusts only the cluster's own authority. */
 
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
@@ -36,8 +36,8 @@ export const channelOptions = (target: string): ChannelOptions => ({
   "grpc.keepalive_time_ms": 5_000,
   "grpc.keepalive_timeout_ms": 5_000,
   "grpc.enable_channelz": 0,
-  // https_proxy is meant for the internet. The API is always reached directly.
-  "grpc.enable_http_proxy": 0,
+  // https_proxy is meant for the internet. gRPC prefers grpc_proxy to it, so only that one is ever used.
+  "grpc.enable_http_proxy": process.env["grpc_proxy"] ? 1 : 0,
   "grpc.initial_reconnect_backoff_ms": RETRY_MS,
   "grpc.max_reconnect_backoff_ms": 1_000,
   ...(addressOf(target) === undefined ? {} : { "grpc.ssl_target_name_override": NO_NAME }),
