@@ -1,6 +1,6 @@
 /**
- * Checks today's version against what programs rely on: commands, flags, exit codes, JSON, events,
- * tables, configuration and the protocol of each release (spoken/v1, spoken/v2). Each test names what is missing
+ * Checks today's version against what programs rely on: commands, flags, exit codes, JSON, text, events,
+ * tables, configuration and the protocol of each release (spoken/v1 and so on). Each test names what is missing
  * or has changed.
  */
 
@@ -14,12 +14,14 @@ import { describe, expect, test } from "vitest";
 import { readAgentConfig } from "../../agent/config.ts";
 import { parseConfig } from "../../services/api/config.ts";
 import { configurationsOf, type Configurations } from "./spoken/configuration.ts";
-import { commandsOf, converse, recordedExchanges, spokenFolder } from "./spoken/conversation.ts";
+import { commandsOf, converse, recordedExchanges, speak, spokenFolder } from "./spoken/conversation.ts";
+import { routesOf } from "./spoken/http.ts";
 import { INTERFACES, logVersionsOf, type LogVersions } from "./spoken/interfaces.ts";
 import { missing } from "./spoken/missing.ts";
+import { missingLines, recordedOutputs, steadyText } from "./spoken/output.ts";
 import { protocolOf, startStandInApi, type Asked } from "./spoken/stand-in-api.ts";
 import { tablesOf, type Tables } from "./spoken/tables.ts";
-import { RELEASES, REPOSITORY, type Release } from "./tree.ts";
+import { RELEASES, releasesSince, REPOSITORY, type Release } from "./tree.ts";
 
 /** These tests start programs, and the machine may be busy. */
 const SLOW = { timeout: 240_000 };
@@ -140,7 +142,7 @@ describe.for(RELEASES)("$name", (release) => {
 });
 
 // v1 has no recordings of these: it had no library, web UI or metrics, and v2 changed its tables.
-describe.for(RELEASES.slice(1))("$name", (release) => {
+describe.for(releasesSince("v2"))("$name", (release) => {
   test("columns keep their heading and place, and new ones go last", SLOW, async () => {
     const recorded = parse(textOf(release, "tables.yaml")) as Tables;
     await using api = await startStandInApi(await protocolOf(join(spokenFolder(release), "proto")));
@@ -154,8 +156,26 @@ describe.for(RELEASES.slice(1))("$name", (release) => {
   });
 });
 
+// v3 changed some lines of the releases before it, and today's command cannot print both.
+describe.for(releasesSince("v3"))("$name", (release) => {
+  test("commands print the same lines as before", SLOW, async () => {
+    const [recorded, files] = [await recordedOutputs(release), spokenFolder(release)];
+    await using api = await startStandInApi(await protocolOf(join(files, "proto")));
+    const changes: string[] = [];
+    for await (const { line, stdout } of speak(REPOSITORY, api.address, Object.keys(recorded), { files }))
+      changes.push(
+        ...missingLines(recorded[line] ?? "", steadyText(stdout)).map((one) => `godwit ${line}: ${one}`),
+      );
+    expect(changes).toEqual([]);
+  });
+
+  test("HTTP routes answer as before", SLOW, async () => {
+    expect(missing(parse(textOf(release, "http.yaml")), await routesOf(REPOSITORY, release))).toEqual([]);
+  });
+});
+
 test("the log's version rises at most once for each release", async () => {
-  const released = RELEASES.slice(1).map((one) => (parse(textOf(one, "log.yaml")) as LogVersions).version);
+  const released = releasesSince("v2").map((one) => (parse(textOf(one, "log.yaml")) as LogVersions).version);
   const newest = Math.max(...released);
   const now = await logVersionsOf(REPOSITORY);
   expect([newest, newest + 1]).toContain(now.version);

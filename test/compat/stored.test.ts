@@ -1,5 +1,5 @@
 /**
- * Checks that what each release has stored (stored/v1, stored/v2) is read completely: today's scheduler and
+ * Checks that what each release has stored (stored/v1 and so on) is read completely: today's scheduler and
  * agent must describe it as the released ones did. Additions are allowed.
  */
 
@@ -11,18 +11,21 @@ import { parse } from "yaml";
 import { unmountBelow } from "../../agent/native/remove-tree.ts";
 import { missing } from "./spoken/missing.ts";
 import { storedFolder, unpack } from "./stored/archive.ts";
-import { hostOf, stateOf } from "./stored/host.ts";
+import { contextsOf } from "./stored/contexts.ts";
+import { clusterOf, hostOf, stateOf } from "./stored/host.ts";
 import {
   backupsOf,
   outliveRetention,
   restoreCluster,
   secretsOf,
   settingsOf,
+  USES,
   usesOf,
 } from "./stored/outside.ts";
 import { answersOf, type Answers } from "./stored/questions.ts";
+import { sleepersOf } from "./stored/sleepers.ts";
 import { volumesOf } from "./stored/volumes.ts";
-import { RELEASES, REPOSITORY, type Release } from "./tree.ts";
+import { RELEASES, releasesSince, REPOSITORY, type Release } from "./tree.ts";
 
 /** These tests start servers, and the machine may be busy. */
 const SLOW = { timeout: 240_000 };
@@ -35,13 +38,15 @@ const REWORDED = [
 ];
 /** A scheduler begins this periodic checkpoint by itself, some time after it has read the log. */
 const NOT_STORED = /^checkpoint ls -o json\.2 was an object, is missing$/;
+/** Leases are not stored either. On a busy machine they begin to run down before the question is asked. */
+const RUNS_DOWN = /^node ls -o json\.\d+\.lease was 3600000, is 3\d{6}$/;
 /** Intended changes, where a release was wrong. */
 const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
   // It gave up a container's files with its host, without being asked to.
   v1: [/^inspect \w+ -o json\.spec\.failover was "auto", is "checkpoint"$/],
 };
 /** v1 had no volumes, backups, secrets or roles. */
-const SINCE_V2 = RELEASES.slice(1);
+const SINCE_V2 = releasesSince("v2");
 
 let scratch = "";
 beforeAll(async () => {
@@ -85,10 +90,16 @@ async function changedAnswers(release: Release, store: string): Promise<string[]
     clockMs: lastEventMs(before),
     ...(outside !== undefined && {
       settings: await settingsOf(outside),
-      more: (address) => usesOf(REPOSITORY, outside, address),
+      more: (address) =>
+        usesOf(
+          REPOSITORY,
+          outside,
+          address,
+          USES.filter((line) => line in before),
+        ),
     }),
   });
-  const intended = [...REWORDED, NOT_STORED, ...(CORRECTED[release.name] ?? [])];
+  const intended = [...REWORDED, NOT_STORED, RUNS_DOWN, ...(CORRECTED[release.name] ?? [])];
   return missing(before, answers).filter((change) => !intended.some((one) => one.test(change)));
 }
 
@@ -143,5 +154,19 @@ describe.for(SINCE_V2)("$name", (release) => {
     };
     expect(missing(await recorded(release, "outside.yaml"), asJson(found))).toEqual([]);
     expect(await changedAnswers(release, store)).toEqual([]);
+  });
+});
+
+describe.for(releasesSince("v3"))("$name", (release) => {
+  test("a sleeper's memory and dump open with the key that the scheduler derives", SLOW, async () => {
+    const cluster = await clusterOf(REPOSITORY, await unpacked(release, "log"));
+    const found = await sleepersOf(REPOSITORY, await unpacked(release, "host"), cluster);
+    expect(found).toHaveProperty("sleeper");
+    expect(missing(await recorded(release, "sleepers.yaml"), asJson(found))).toEqual([]);
+  });
+
+  test("a user's contexts lead to the same clusters with the same credentials", async () => {
+    const found = await contextsOf(REPOSITORY, await unpacked(release, "outside"));
+    expect(missing(await recorded(release, "contexts.yaml"), asJson(found))).toEqual([]);
   });
 });

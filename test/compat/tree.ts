@@ -15,9 +15,17 @@ export interface Release {
   readonly name: string;
   readonly commit: string;
 }
-export const NEWEST: Release = { name: "v2", commit: "d7223d00" };
+export const NEWEST: Release = { name: "v3", commit: "16aaeab6" };
 /** Later versions must support the programs, data and running clusters of each of these. */
-export const RELEASES: readonly Release[] = [{ name: "v1", commit: "434a5e6" }, NEWEST];
+export const RELEASES: readonly Release[] = [
+  { name: "v1", commit: "434a5e6" },
+  { name: "v2", commit: "d7223d00" },
+  NEWEST,
+];
+
+/** Returns this release and the later ones. */
+export const releasesSince = (name: "v2" | "v3"): Release[] =>
+  RELEASES.slice(RELEASES.findIndex((one) => one.name === name));
 
 export interface Tree extends AsyncDisposable {
   readonly folder: string;

@@ -3,7 +3,7 @@
  * A client's one TCP connection must be kept, nothing may be restarted, and containers are
  * moved between hosts of both versions all the time. At the end, single parts are returned to the old version.
  *
- *   node test/upgrade/from-release.ts v1|v2 [NUMBER of schedulers and nats-servers: 1, 3 or 5; 3]
+ *   node test/upgrade/from-release.ts v1|v2|v3 [NUMBER of schedulers and nats-servers: 1, 3 or 5; 3]
  */
 
 import { deepStrictEqual, match, strictEqual } from "node:assert/strict";
@@ -14,11 +14,13 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { devDown } from "../../services/dev/down.ts";
 import { DevCluster } from "../../services/dev/mod.ts";
-import { checkOut, RELEASES, REPOSITORY } from "../compat/tree.ts";
+import { checkOut, RELEASES, releasesSince, REPOSITORY } from "../compat/tree.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { ClusterUser, type ContainerRow, type MoveRow } from "../e2e/cluster-user.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
+import { checkDeploy, deploy } from "./deploy-script.ts";
 import { Parts } from "./parts.ts";
+import { checkWakes, putToSleep, SLEEPERS } from "./sleepers.ts";
 import { checkStoredData, storeData } from "./stored-data.ts";
 
 const run = promisify(execFile);
@@ -29,6 +31,7 @@ const release = RELEASES.find(({ name }) => name === RELEASE);
 if (release === undefined) throw new Error(`there is no release ${RELEASE}`);
 /** The first release had no volumes, secrets, private networks or encryption. */
 const isFirst = release === RELEASES[0];
+const sleepers: readonly string[] = releasesSince("v3").includes(release) ? SLEEPERS : [];
 const MEGABYTES = 20;
 /**
  * Long enough that a host does not count as lost on a busy machine, on which an agent takes long to start.
@@ -115,6 +118,8 @@ await released(
 );
 await writeFile(join(scratch, "site.yaml"), SITE);
 await released("apply", join(scratch, "site.yaml"));
+if (!isFirst) await deploy(released, scratch);
+if (sleepers.length > 0) await putToSleep(released);
 
 const rows = async (): Promise<ContainerRow[]> =>
   JSON.parse(await released("ps", "-o", "json")) as ContainerRow[];
@@ -182,7 +187,13 @@ async function check(): Promise<void> {
   const now = await rows();
   deepStrictEqual(
     now.map(({ address: own, id, name, restarts, state }) => ({ own, id, name, restarts, state })),
-    before.map(({ address: own, id, name }) => ({ own, id, name, restarts: 0, state: "running" })),
+    before.map(({ address: own, id, name }) => ({
+      own,
+      id,
+      name,
+      restarts: 0,
+      state: sleepers.includes(name) ? "asleep" : "running",
+    })),
   );
   await checkPort();
   if (!isFirst) await checkVolume();
@@ -194,7 +205,7 @@ let coldMoves = 0;
 
 /** Checks how often each container has started, by the lines in its log. */
 async function checkBeginnings(): Promise<void> {
-  for (const { name } of before.filter((one) => one.name !== "cache")) {
+  for (const { name } of before.filter((one) => one.name !== "cache" && !sleepers.includes(one.name))) {
     const begun = (await released("logs", name)).trim().split("\n").length;
     strictEqual(begun, name === "cold" ? 1 + coldMoves : 1, `${name} has begun ${begun} times`);
   }
@@ -319,6 +330,16 @@ await check();
 await checkBeginnings();
 strictEqual(await client.wrongKeys(), 0);
 say("the cluster is today's, and nobody has noticed");
+
+if (sleepers.length > 0) {
+  await checkWakes(user, "cache");
+  say("the release's sleepers have woken with their memory, one of them on another host");
+}
+
+if (!isFirst) {
+  await checkDeploy((...args) => user.must(...args), scratch);
+  say("convert and apply have updated the release's service, with its data");
+}
 
 if (backupId !== undefined) {
   await checkStoredData(user, backupId);

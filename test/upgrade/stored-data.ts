@@ -4,7 +4,7 @@ import { deepStrictEqual, match, strictEqual } from "node:assert/strict";
 import type { ClusterUser } from "../e2e/cluster-user.ts";
 import { until } from "../e2e/cluster.ts";
 
-type Command = (...args: string[]) => Promise<string>;
+export type Command = (...args: string[]) => Promise<string>;
 
 interface BackupRow {
   readonly id: string;
@@ -41,10 +41,14 @@ export async function storeData(released: Command): Promise<string> {
 export async function checkStoredData(user: ClusterUser, backupId: string): Promise<void> {
   const { backups, godwit, write } = commandsOf((...args) => user.must(...args));
   const restoreKept = async (): Promise<void> => {
-    const kept = await user.json<{ id: string; volume: string | null }[]>("kept", "ls");
+    const kept = await user.json<{ id: string; volume: string | null }[]>("kept", "ls", "--all");
     await godwit(`kept restore ${kept.find(({ volume }) => volume === "books")?.id}`);
   };
   await godwit("volume rm books");
+  // A loop for 0.2 removes whatever is listed. That empties the list, but the volume can still be restored.
+  const listed = () => user.json<{ id: string }[]>("kept", "ls");
+  for (const { id } of await listed()) await godwit(`kept rm ${id}`);
+  deepStrictEqual(await listed(), []);
   await restoreKept();
   await godwit("volume snapshot restore books monday");
   await restoreKept();

@@ -226,6 +226,94 @@ config cat --project team nginx.conf
 config rm --project team nginx.conf
 convert compose.yaml
 completion bash
+run -d --name web -m 256m -l app=web -p 127.0.0.1:8080:80 --entrypoint /bin/sh --env-file variables.txt --pull never nginx -c date
+run -d --keep-unhealthy --verify-moves --sleep-after 10m --network-alias www --security-opt seccomp=unconfined --name web nginx
+run -d --rm --no-verify-moves --tty -t --interactive -i -v common:/common:shared,subpath=a -v fast:/fast:size=1g,fs=xfs --name web nginx
+run --attach --name is-refused nginx
+ps --all -a --quiet -q
+ps --project team -o json
+ps --filter name=web2 -f status=running --format "is {{.Names}} {{.Image}} {{.State}}"
+inspect --format "is {{.State.Status}}" web
+inspect -f "is {{.Name}}" web web2
+logs -n 5 -t --since 2026-01-01T00:00:00Z --until 2026-02-01T00:00:00Z web
+kill --detach web
+kill --signal HUP -s HUP web
+pause --detach web
+unpause --detach web
+sleep --detach web
+wake --detach web
+attach is-unknown
+wait is-unknown
+move web n2 --detach --verify
+move web n2 --detach --no-verify --stopped
+update -m 1g -l app=web -p 8080:80 --network-alias www --verify-moves --sleep-after 10m web
+update --no-verify-moves web
+update --unset-verify-moves web
+apply --detach -o json --file application.yaml
+apply --dry-run --prune --adopt --project other -f application.yaml
+apply --detach compose.yaml
+apply --dry-run --profile debug --env-file variables.txt --project-name store -p store --waive privileged compose.yaml
+diff --prune --adopt --project other --file application.yaml
+diff --profile debug --env-file variables.txt --project-name store -p store --waive privileged -f compose.yaml
+diff --profile debug compose.yaml
+down --dry-run -o json --volumes -v --project team shop
+down --detach --timeout 1m --file application.yaml
+down --dry-run --profile debug --env-file variables.txt --project-name store -p store -f compose.yaml
+convert --profile debug --env-file variables.txt --project-name store -p store compose.yaml
+app ls -o json
+app inspect -o json shop
+service ps -o json web
+service history -o json web
+service logs --no-prefix --tail 5 -n 5 --since 2026-01-01T00:00:00Z --until 2026-02-01T00:00:00Z --timestamps -t --raw web
+service logs --failed --revision 2 web
+service logs --follow -f is-unknown
+service restart --detach --timeout 10m -o json web
+job ls -o json
+job inspect -o json web
+job run --detach -o json web
+job wait --run 101 -o json web
+job logs --run 101 --attempt 1 --tail 5 -n 5 --since 2026-01-01T00:00:00Z --until 2026-02-01T00:00:00Z --timestamps -t --raw web
+job logs --follow -f is-unknown
+job stop --detach --run 101 web
+job suspend web
+job resume web
+job rm --detach web
+volume create --size 1g --fs xfs data
+volume convert -o json web xfs
+volume rm --now web
+backup verify -o json b1
+backup verify --all
+backup verify --every 7d
+backup definitions create -o json
+backup definitions ls -o json
+backup definitions restore --detach d1
+backup definitions rm d1
+node wake --detach n1
+node exempt n1
+node exempt --cancel n1
+node drain --detach --all n1
+node leaving --in 2m --dry-run -o json n1
+node leaving --in 2m --detach n1
+node leaving --cancel n1
+events --project team --kind container.exited --subject web
+balance set --save-power --spare-hosts 1 --low-for 30m --pack-to 60 --wake-at 80
+balance set --no-save-power
+project set --images 20 --image-size 5g --volumes 10 --volume-size 50g --call-rate 100 --open-calls 50 --open-streams 60 team
+drain-on-shutdown -o json
+drain-on-shutdown --deadline 5m on
+verify-moves -o json
+verify-moves on
+direct-moves -o json
+direct-moves on
+access revoke --force cert:anna
+audit --who cert:anna --call Run --result ok --about web
+context add --api unix:/nonexistent/api.sock other
+context use other
+context ls -o json
+context unset
+context rm other
+context add own
+ps -q --context own
 no-such-command
 `
   .trim()

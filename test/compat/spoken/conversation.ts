@@ -4,7 +4,7 @@
  */
 
 import { execFile } from "node:child_process";
-import { cp, mkdtempDisposable, readFile } from "node:fs/promises";
+import { cp, mkdir, mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -16,6 +16,9 @@ import type { Asked, StandInApi } from "./stand-in-api.ts";
 
 export const spokenFolder = ({ name }: Release): string => join(import.meta.dirname, name);
 const SHOW_FLAGS = new URL("show-flags.ts", import.meta.url).pathname;
+const CLOCK = new URL("../clock.ts", import.meta.url).href;
+/** This is so long after the times of the stand-in API that their ages do not change during a run. */
+const CLOCK_MS = Date.parse("2026-07-01T12:30:00Z");
 const COMMAND_MS = 120_000;
 const DEV_VERBS = ["up", "start", "down", "exec", "status"];
 /** Matches requests that only find or follow something. A later version may use others for that. */
@@ -65,16 +68,29 @@ export async function* speak(
 ): AsyncGenerator<Said> {
   // Some commands write files.
   await using scratch = await mkdtempDisposable(join(tmpdir(), "godwit-compat-"));
-  if (files !== undefined) await cp(files, scratch.path, { recursive: true });
+  // A compose file without a name is named after its folder.
+  const cwd = join(scratch.path, "files");
+  await (files === undefined ? mkdir(cwd) : cp(files, cwd, { recursive: true }));
   using command = new CommandProcess(tree, {
-    cwd: scratch.path,
-    env: { PATH: process.env["PATH"], GODWIT_API: address, GODWIT_TOKEN: token, GODWIT_PULL: "never" },
+    cwd,
+    env: {
+      PATH: process.env["PATH"],
+      GODWIT_API: address,
+      GODWIT_TOKEN: token,
+      GODWIT_PULL: "never",
+      XDG_CONFIG_HOME: scratch.path,
+      TZ: "UTC",
+      NODE_OPTIONS: `--import ${CLOCK}`,
+      GODWIT_CLOCK_MS: String(CLOCK_MS),
+    },
   });
   for (const line of lines) {
     const { code, stdout } = await command.run(words(line), COMMAND_MS);
     yield { line, exitCode: code ?? -1, stdout };
   }
 }
+
+export const isJson = (stdout: string): boolean => /^\s*[[{]/.test(stdout);
 
 /** Runs each line against the stand-in API, and yields the results. */
 export async function* converse(
@@ -87,12 +103,11 @@ export async function* converse(
     const asks = api
       .takeAsked()
       .filter(({ call, request }) => !LOOKS.test(call) && Object.keys(request).length > 0);
-    const isJson = /^\s*[[{]/.test(stdout) && !line.startsWith("version");
     yield {
       godwit: line,
       exitCode,
       ...(asks.length === 0 ? {} : { asks }),
-      ...(isJson ? { prints: documentsOf(stdout) } : {}),
+      ...(isJson(stdout) && !line.startsWith("version") ? { prints: documentsOf(stdout) } : {}),
     };
   }
 }

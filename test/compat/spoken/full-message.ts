@@ -19,6 +19,10 @@ const TEXTS: { readonly [field: string]: string } = {
   "ContainerInfo.desired": "running",
   "CheckpointInfo.state": "stored",
   "DrainStatus.state": "drained",
+  "JobInfo.state": "succeeded",
+  "JobRunInfo.state": "succeeded",
+  "PartChange.action": "update",
+  "PartChange.kind": "service",
   "MigrationInfo.state": "finished",
   "NodeSummary.state": "ready",
   "PlacementReport.node": "n1",
@@ -40,7 +44,18 @@ const TEXTS: { readonly [field: string]: string } = {
 };
 
 /** A command would wait for ever or give up if one of these were set. */
-const LEFT_OUT = ["Volume.move", "ListKeptResponse.silent"];
+const LEFT_OUT = [
+  "Volume.move",
+  "ListKeptResponse.silent",
+  "ApplicationPlan.refusals",
+  "PartChange.fill",
+  "ListBackupsResponse.unreadable",
+  "AuditRecord.page",
+];
+/** A command would print only its words for a rare case if one of these were set. */
+const RARE = ["MigrationInfo.asleep"];
+/** These name the only item of a list beside them. */
+const NUMBERS: { readonly [field: string]: number } = { "RunJobResponse.run": 101 };
 
 /**
  * Returns how many messages are needed to show each value of the enums and each case of the oneofs, including
@@ -98,7 +113,8 @@ export function fullMessage(type: DescMessage, variant = 1, above: readonly stri
   for (const field of type.fields) {
     const cases = field.oneof?.fields;
     if (cases !== undefined && cases[variant % cases.length] !== field) continue;
-    if (isTooDeep(field.message) || LEFT_OUT.includes(`${type.name}.${field.localName}`)) continue;
+    if (isTooDeep(field.message) || [...LEFT_OUT, ...RARE].includes(`${type.name}.${field.localName}`))
+      continue;
     object[field.jsonName] =
       field.fieldKind === "list"
         ? field.listKind === "message"
@@ -144,6 +160,6 @@ function single(type: DescMessage, field: DescField, variant: number): JsonValue
     case ScalarType.UINT64:
       return String(field.name.endsWith("at_ms") ? SOME_TIME_MS + number * 60_000 : 1_000 + number);
     default:
-      return 100 + number;
+      return NUMBERS[`${type.name}.${localName}`] ?? 100 + number;
   }
 }

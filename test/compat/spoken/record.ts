@@ -12,14 +12,16 @@ import { checkOut, importFrom, NEWEST } from "../tree.ts";
 import { CASES } from "./cases.ts";
 import { configurationsOf } from "./configuration.ts";
 import { commandsOf, converse, spokenFolder, type Exchange } from "./conversation.ts";
+import { routesOf } from "./http.ts";
 import { INTERFACES, libraryTypesOf, logVersionsOf } from "./interfaces.ts";
+import { recordOutputs } from "./output.ts";
 import { protocolOf, startStandInApi } from "./stand-in-api.ts";
 import { tablesOf, type Tables } from "./tables.ts";
 
 const VERSION_FOLDER = spokenFolder(NEWEST);
 /** These commands work on machines or with other services than the API. Only their flags are recorded. */
 const WITHOUT_API =
-  /^(godwit|dev|init|join|leave|doctor|certificate|control-plane|upgrade|cluster|login|image pull)\b/;
+  /^(godwit|dev|init|join|leave|doctor|certificate|control-plane|upgrade|cluster|login|logout|access invite|image pull|node leaving --agent-config)\b/;
 
 const write = (name: string, text: string): Promise<void> => writeFile(join(VERSION_FOLDER, name), text);
 const lines = (list: readonly string[]): string => `${list.join("\n")}\n`;
@@ -39,7 +41,7 @@ async function eventKindsOf(tree: string): Promise<string[]> {
 function checkCoverage(commands: readonly string[]): void {
   const calls = CASES.map((line) => ` ${line} `);
   const missing = commands.filter((line) => {
-    if (WITHOUT_API.test(line) || line.endsWith(" arguments") || / (--api|--output|-o) /.test(line))
+    if (WITHOUT_API.test(line) || line.endsWith(" arguments") || / (--api|--context|--output|-o) /.test(line))
       return false;
     const [, name = "", flag = ""] = /^(.*) (--?[\w-]+)/.exec(line) ?? [];
     return !calls.some((call) => call.startsWith(` ${name} `) && call.includes(` ${flag} `));
@@ -100,6 +102,8 @@ const documents = exchanges.map((exchange) =>
   stringify(exchange, { lineWidth: 0, aliasDuplicateObjects: false }),
 );
 await write("exchanges.yaml", documents.join("---\n"));
+await recordOutputs(NEWEST, folder);
+await write("http.yaml", stringify(await routesOf(folder, NEWEST), { lineWidth: 0 }));
 
 // The first case of each command that can print JSON is enough.
 const firstCases = Map.groupBy(

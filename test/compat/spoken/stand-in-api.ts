@@ -32,7 +32,7 @@ import { fullMessage } from "./full-message.ts";
 
 const run = promisify(execFile);
 const BUF = new URL("../../../node_modules/.bin/buf", import.meta.url).pathname;
-const SERVICE = "godwit.v1.Godwit";
+export const SERVICE = "godwit.v1.Godwit";
 /** States that these calls send one after the other. A dry run sends only the first. */
 const STATES: { readonly [call: string]: readonly string[] } = {
   Drain: ["planned", "drained"],

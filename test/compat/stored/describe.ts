@@ -9,9 +9,11 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { checkOut, NEWEST } from "../tree.ts";
 import { storedFolder, unpack } from "./archive.ts";
-import { hostOf, stateOf } from "./host.ts";
-import { backupsOf, restoreCluster, secretsOf, settingsOf, usesOf } from "./outside.ts";
+import { contextsOf } from "./contexts.ts";
+import { clusterOf, hostOf } from "./host.ts";
+import { backupsOf, restoreCluster, secretsOf, settingsOf, USES, usesOf } from "./outside.ts";
 import { answersOf, QUESTIONS, steady } from "./questions.ts";
+import { sleepersOf } from "./sleepers.ts";
 import { volumesOf } from "./volumes.ts";
 
 export async function describe(tree: string): Promise<void> {
@@ -26,7 +28,10 @@ export async function describe(tree: string): Promise<void> {
   for (const name of ["host", "replicas", "outside", "log", "snapshots"])
     await unpack(NEWEST, name, folder(name));
   const outside = folder("outside");
-  const state = await stateOf(tree, folder("log"));
+  const cluster = await clusterOf(tree, folder("log"));
+  const { state } = cluster;
+  await write("sleepers.yaml", await sleepersOf(tree, folder("host"), cluster));
+  await write("contexts.yaml", await contextsOf(tree, outside));
   await write("host.yaml", await hostOf(tree, folder("host"), state));
   await write("volumes.yaml", {
     volumes: await volumesOf(tree, folder("host/data/volumes"), "n1", state),
@@ -40,7 +45,7 @@ export async function describe(tree: string): Promise<void> {
   const interview = {
     questions: QUESTIONS,
     settings: await settingsOf(outside),
-    more: (address: string) => usesOf(tree, outside, address),
+    more: (address: string) => usesOf(tree, outside, address, USES),
   };
   const answers = await answersOf(tree, folder("log"), interview);
   await write("answers.yaml", steady(answers, await answersOf(tree, folder("snapshots"), interview)));

@@ -25,8 +25,8 @@ export async function withStore<T>(store: string, use: (nats: NatsServer) => Pro
   return await use(nats);
 }
 
-/** Returns the cluster's state as the tree's scheduler reads it from the snapshots and the log. */
-export async function stateOf(tree: string, store: string): Promise<Cluster["state"]> {
+/** Returns the cluster as the tree's scheduler reads it from the snapshots and the log. */
+export async function clusterOf(tree: string, store: string): Promise<Cluster> {
   type Open = typeof import("../../../scheduler/log/open.ts");
   type Read = typeof import("../../../scheduler/log/read-entries.ts");
   const { openLog } = await importFrom<Open>(tree, "scheduler/log/open.ts");
@@ -40,12 +40,15 @@ export async function stateOf(tree: string, store: string): Promise<Cluster["sta
       const { last } = await opened.log.bounds();
       for await (const entry of readEntries(opened.log, opened.replica.sequence + 1, last))
         opened.replica.apply(entry);
-      return opened.replica.cluster.state;
+      return opened.replica.cluster;
     } finally {
       await connection.close();
     }
   });
 }
+
+export const stateOf = async (tree: string, store: string): Promise<Cluster["state"]> =>
+  (await clusterOf(tree, store)).state;
 
 /**
  * Describes a host.

@@ -29,17 +29,26 @@ export const settingsOf = async (folder: string) => ({
   sealKey: await readFile(join(folder, "seal-key"), "utf8"),
 });
 
-/** Uses the token, checks the exported audit trail, and reads a configuration file and a file from a backup. */
-export async function usesOf(tree: string, folder: string, address: string): Promise<Answers> {
+/** These commands print text, and may read files of the folder. */
+export const USES = [
+  "audit --verify audit.jsonl",
+  "config cat --project team motd",
+  "backup get db /data/plain -",
+  "job logs migrate.shop",
+  "diff shop.yaml",
+];
+
+/** Uses the token, and runs some of `USES`. */
+export async function usesOf(
+  tree: string,
+  folder: string,
+  address: string,
+  lines: readonly string[],
+): Promise<Answers> {
   const answers: { [question: string]: Answers[string] } = {};
   const token = await readFile(join(folder, "token"), "utf8");
   for await (const { line, stdout } of speak(tree, address, ["whoami -o json"], { token }))
     answers[line] = documentsOf(stdout);
-  const lines = [
-    "audit --verify audit.jsonl",
-    "config cat --project team motd",
-    "backup get db /data/plain -",
-  ];
   for await (const { exitCode, line, stdout } of speak(tree, address, lines, { files: folder })) {
     if (exitCode !== 0) throw new Error(`'godwit ${line}' ended with exit code ${exitCode}`);
     answers[line] = stdout;

@@ -16,7 +16,7 @@ import { withStore } from "./host.ts";
 /** Questions for a new recording. Tests ask those that a recording has answers to. */
 export const QUESTIONS = [
   "ps",
-  ...["web", "files", "pinned", "moved", "guarded", "db"].map((name) => `inspect ${name}`),
+  ...["web", "files", "pinned", "moved", "guarded", "db", "sleeper"].map((name) => `inspect ${name}`),
   "service ls",
   "service inspect site",
   "project ls",
@@ -40,8 +40,19 @@ export const QUESTIONS = [
   "token ls",
   "access ls",
   "audit",
+  "app ls",
+  "app inspect shop",
+  "service inspect writer.shop",
+  "service history site",
+  "job ls",
+  "job inspect migrate.shop",
+  "job inspect nightly.shop",
+  "backup definitions ls",
+  "drain-on-shutdown",
+  "verify-moves",
+  "direct-moves",
 ].map((line) => `${line} -o json`);
-const CLOCK = new URL("clock.ts", import.meta.url).pathname;
+const CLOCK = new URL("../clock.ts", import.meta.url).pathname;
 /** Number of attempts until the API leads. */
 const ATTEMPTS = 120;
 const ATTEMPT_MS = 500;

@@ -14,6 +14,7 @@ import { words } from "../spoken/conversation.ts";
 import { checkOut, NEWEST } from "../tree.ts";
 import { pack, storedFolder } from "./archive.ts";
 import { backUpCluster } from "./cluster-backup.ts";
+import { storeContexts } from "./contexts.ts";
 import { describe } from "./describe.ts";
 import { answersOf } from "./questions.ts";
 import { until } from "../../support/until.ts";
@@ -32,6 +33,23 @@ spread: [{ over: node }]
 update: { batch: 1, pause: 0s, order: start-first, monitor: 1s, timeout: 2m, onFailure: rollback }
 disruption: { maxUnavailable: 1 }
 container: { image: tiny, env: { VERSION: ${env} }, stopGrace: 1s, project: team, limits: { memory: 16m, cpus: 0.1, disk: 64m } }
+`;
+
+const APPLICATION = `
+application: shop
+x-container: &container { image: tiny, stopGrace: 1s }
+services:
+  writer:
+    after: { migrate: succeeded }
+    container: { <<: *container, volumes: ["common:/volume"], configs: ["greeting:/etc/greeting:mode=0440"], aliases: [store] }
+  reader:
+    container: { <<: *container, volumes: ["common:/volume:ro"], networks: [inner] }
+jobs:
+  migrate: { retries: 2, container: { <<: *container, command: [/once] } }
+  nightly: { schedule: "0 3 * * *", timeZone: Europe/Berlin, container: { <<: *container, command: [/once] } }
+volumes: { common: { size: 512m, copies: 2, fs: xfs } }
+networks: { inner: {} }
+configs: { greeting: { text: hello } }
 `;
 
 // The recordings must not name this machine. restic notes the host name, and agents report the kernel's release.
@@ -68,16 +86,9 @@ async function importImage(): Promise<void> {
   const root = join(scratch, "root");
   await mkdir(join(root, "etc/old"), { recursive: true });
   await mkdir(join(root, "data"));
-  await run("gcc", [
-    "-Os",
-    "-static",
-    "-nostdlib",
-    "-fno-stack-protector",
-    "-s",
-    "-o",
-    join(root, "pause"),
-    PAUSE,
-  ]);
+  const flags = ["-Os", "-static", "-nostdlib", "-fno-stack-protector", "-s", PAUSE];
+  await run("gcc", [...flags, "-o", join(root, "pause")]);
+  await run("gcc", [...flags, "-DENDS", "-o", join(root, "once")]);
   for (const name of ["etc/goes", "etc/changes", "etc/old/one", "etc/old/two"])
     await writeFile(join(root, name), `${name} of the image\n`);
   await run("tar", ["-C", root, "-cf", join(scratch, "tiny.tar"), "."]);
@@ -88,6 +99,21 @@ async function importImage(): Promise<void> {
 async function rootOf(container: string): Promise<string> {
   const { id = "" } = (await containers()).find(({ name }) => name === container) ?? {};
   return join(DATA, "hosts/n1/state/containers", id, "root");
+}
+
+async function initOf(container: string): Promise<number> {
+  const text = await readFile(join(await rootOf(container), "../record.json"), "utf8");
+  return (JSON.parse(text) as { status: { init: { pid: number } } }).status.init.pid;
+}
+
+async function untilReplicated(volume: string): Promise<void> {
+  const writtenAtMs = Date.now();
+  await until("the replica to have everything", async () => {
+    const { replica } = JSON.parse(await godwit(`volume inspect ${volume} -o json`)) as {
+      readonly replica: { readonly node: string; readonly copiedAt: string | null } | null;
+    };
+    return replica?.node === "n2" && Date.parse(replica.copiedAt ?? "") > writtenAtMs;
+  });
 }
 
 /** Makes a container with a secret, networks and a replicated volume, and takes snapshots and a backup of it. */
@@ -108,11 +134,7 @@ async function fillDatabase(): Promise<void> {
       "--network back:10.1.0.5 --address office --allow from=project:default,port=5432 --hostname database --cap-drop MKNOD --tmpfs /tmp:1m db tiny",
   );
   await godwit(`dev exec n1 -- sh ${FILES_SCRIPT} ${await rootOf("db")}`);
-  const { pid } = (
-    JSON.parse(await readFile(join(await rootOf("db"), "../record.json"), "utf8")) as {
-      status: { init: { pid: number } };
-    }
-  ).status.init;
+  const pid = await initOf("db");
   const volume = `/proc/${pid}/root/volume`;
   await run("cp", ["-a", `/proc/${pid}/root/data/plain`, `/proc/${pid}/root/data/attributes`, volume]);
   await writeFile(`${volume}/day`, "monday\n");
@@ -120,16 +142,27 @@ async function fillDatabase(): Promise<void> {
   await writeFile(`${volume}/day`, "tuesday\n");
   await godwit("snapshot create db tuesday");
   await writeFile(`${volume}/day`, "wednesday\n", { flush: true });
-  const writtenAtMs = Date.now();
+  await untilReplicated("data");
   await godwit("backup init");
   await godwit("backup create db");
-  await until("the replica to have everything", async () => {
-    const { replica } = JSON.parse(await godwit("volume inspect data -o json")) as {
-      readonly replica: { readonly node: string; readonly copiedAt: string | null } | null;
-    };
-    return replica?.node === "n2" && Date.parse(replica.copiedAt ?? "") > writtenAtMs;
-  });
   await godwit("stop db");
+}
+
+/** Makes an application with jobs, whose services share a replicated XFS volume with a snapshot. */
+async function fillApplication(): Promise<void> {
+  const file = join(outside, "shop.yaml");
+  await writeFile(file, APPLICATION);
+  await godwit("node cordon n2");
+  await godwit(`apply ${file}`);
+  await godwit("node uncordon n2");
+  const volume = `/proc/${await initOf("writer-1.shop")}/root/volume`;
+  await writeFile(`${volume}/day`, "thursday\n");
+  await godwit("volume snapshot create common.shop thursday");
+  await writeFile(`${volume}/day`, "friday\n", { flush: true });
+  await untilReplicated("common.shop");
+  await godwit("job run nightly.shop");
+  await godwit("job suspend nightly.shop");
+  await godwit("backup definitions create");
 }
 
 async function fillAccess(): Promise<void> {
@@ -149,11 +182,14 @@ async function fill(): Promise<void> {
   await godwit("node label n2 zone=b");
   await godwit("project set team --memory 1g --cpus 4 --disk 10g --containers 20");
   await godwit("placement pack");
+  await godwit("drain-on-shutdown on --deadline 4m");
+  await godwit("direct-moves on");
   await godwit('balance set --policy recommend --threshold 25 --window "Mon-Fri 22:00-06:00"');
 
   // Without n3, the volume's replica goes to n2.
   await godwit("node cordon n3");
   await fillDatabase();
+  await fillApplication();
   await godwit("node uncordon n3");
 
   const run = (rest: string): Promise<string> => godwit(`run --stop-grace 1s ${rest}`);
@@ -163,6 +199,8 @@ async function fill(): Promise<void> {
   await run("--node n2 --migration never --constraint zone=b pinned tiny");
   await run("--node n1 --restart on-failure moved tiny");
   await run("--node n3 gone tiny");
+  await run("--node n1 --sleep-after 1h --tmpfs /tmp:1m --verify-moves sleeper tiny");
+  await godwit("sleep sleeper");
 
   await godwit(`dev exec n1 -- sh ${FILES_SCRIPT} ${await rootOf("files")}`);
   await godwit("stop files");
@@ -239,6 +277,7 @@ try {
     const { sealKey } = JSON.parse(await readFile(join(DATA, "api.json"), "utf8")) as { sealKey: string };
     await writeFile(join(outside, "seal-key"), sealKey);
     await backUpCluster(tree, store, sealKey, outside);
+    await storeContexts(tree.folder, outside);
     await pack(NEWEST, outside, "outside");
   } finally {
     await godwit("dev down");

@@ -25,9 +25,17 @@ export async function volumesOf(
   const found: { [name: string]: object } = {};
   const ids = await readdir(folder);
   for (const known of Object.values(state.volumes).filter(({ id }) => ids.includes(id))) {
-    const { copies, id, name, sizeBytes } = known;
+    const { copies, fileSystem, id, name, sizeBytes } = known;
     const generation = known.generation + (known.node === node ? 0 : 1);
-    const order = VolumeOrder.create({ copies, generation, id, name, role: VolumeRole.HOME, sizeBytes });
+    const order = VolumeOrder.create({
+      copies,
+      fileSystem,
+      generation,
+      id,
+      name,
+      role: VolumeRole.HOME,
+      sizeBytes,
+    });
     // Earlier trees take the logger in place of the host.
     const done = (): Promise<void> => Promise.resolve();
     const host = { node, logger: silent, byId: () => undefined, giveBack: done, whileStill: done };
