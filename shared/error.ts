@@ -41,6 +41,9 @@ export class GodwitError extends Error {
 
   static from(value: unknown, code: ErrorCode = "internal"): GodwitError {
     if (value instanceof GodwitError) return value;
+    // A `using` whose disposal fails after another error hides both reasons behind a fixed message.
+    if (value instanceof Error && "suppressed" in value && "error" in value)
+      return joinErrors([value.suppressed, value.error], code);
     if (value instanceof Error) {
       if (value.name === "AbortError") return new GodwitError("cancelled", value.message, { cause: value });
       return new GodwitError(code, value.message, { cause: value });
@@ -49,5 +52,14 @@ export class GodwitError extends Error {
   }
 }
 
+/** Returns an error with the code of the first one, and the messages of all. */
+export function joinErrors(errors: readonly unknown[], usualCode?: ErrorCode): GodwitError {
+  const { code, retryable } = GodwitError.from(errors[0], usualCode);
+  return new GodwitError(code, [...new Set(errors.map(messageOf))].join("; "), {
+    cause: errors[0],
+    retryable,
+  });
+}
+
 /** Returns the message of anything that was thrown. */
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const messageOf = (error: unknown): string => GodwitError.from(error).message;

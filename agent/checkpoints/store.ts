@@ -16,6 +16,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
+import { attemptAllSync } from "../../shared/attempt-all.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { isId } from "../../proto/contract/ids.ts";
 import {
@@ -245,8 +246,7 @@ export class CheckpointStore implements AsyncDisposable {
         this.#receptions.delete(id);
       }
     } finally {
-      closeSync(descriptor);
-      rmSync(part, { force: true });
+      attemptAllSync([() => closeSync(descriptor), () => rmSync(part, { force: true })]);
     }
   }
 }

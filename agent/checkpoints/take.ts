@@ -148,17 +148,9 @@ export async function takeCheckpoint(
     throw diskError(error);
   } finally {
     const now = record();
-    if (now?.status.kind === "frozen") {
-      await thaw(runtime, now);
-      blackoutMs = performance.now() - frozenAtMs;
-      const { init, startedAtMs } = now.status;
-      inputs.setStatus({
-        kind: "running",
-        init,
-        startedAtMs,
-        ...(copy === undefined ? {} : { dumped: true }),
-      });
-    }
+    const thawed = now && (await thaw(runtime, now));
+    blackoutMs = performance.now() - frozenAtMs;
+    if (thawed !== undefined) inputs.setStatus({ ...thawed, ...(copy !== undefined && { dumped: true }) });
   }
   // Finish the file only now that the container runs again: the disk may be slow.
   try {

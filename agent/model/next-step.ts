@@ -42,6 +42,8 @@ export type Step =
   | { readonly kind: "copy"; readonly migrationId: string }
   /** Source: the migration was aborted, so let the container run again. */
   | { readonly kind: "thaw" }
+  /** Repeat what has failed in a thaw or a clean-up. Only when nothing else is to be done. */
+  | { readonly kind: "finish" }
   /** The container runs but is unhealthy: stop it, so that it is restarted. */
   | { readonly kind: "give-up" }
   /** The spec has changed in fields that need no restart. */

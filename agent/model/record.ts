@@ -88,6 +88,8 @@ export type RecordStatus =
       readonly message: string;
       readonly failed: boolean;
       readonly startAtMs: number;
+      /** Why a part of its clean-up has failed. The step "finish" repeats that. */
+      readonly unfinished?: string | undefined;
     }
   /** From the first side effect of a start until the container runs. */
   | { readonly kind: "starting" }
@@ -99,6 +101,8 @@ export type RecordStatus =
       readonly following?: FollowingMemory;
       /** CRIU has dumped this process before, so no rehearsal is needed. */
       readonly dumped?: true;
+      /** Why a part of the work around its last thaw or restore has failed. The step "finish" repeats that. */
+      readonly unfinished?: string | undefined;
     }
   /**
    * Frozen for a move. `sent` says whether the target may have received everything. If it is "no", this host
@@ -142,6 +146,11 @@ export type RecordStatus =
       readonly failure?: string;
     };
 
+export type RunningStatus = Extract<RecordStatus, { kind: "running" }>;
+
+export const unfinishedOf = (status: RecordStatus | undefined): string | undefined =>
+  status?.kind === "running" || status?.kind === "stopped" ? status.unfinished : undefined;
+
 /**
  * Whether this host may by itself resume a container that it froze or stopped for a move. It may not once the
  * target may have received everything, however long this host hears nothing. Silence can mean a lost link,
@@ -165,7 +174,7 @@ export function decodeRecord(text: string): ContainerRecord {
 /** Whether a container runs while some of its memory is still on its source host, after a post-copy migration. */
 export const lacksMemory = (
   status: RecordStatus | undefined,
-): status is Extract<RecordStatus, { kind: "running" }> & { readonly following: FollowingMemory } =>
+): status is RunningStatus & { readonly following: FollowingMemory } =>
   status?.kind === "running" && status.following !== undefined;
 
 /** Returns the saved state of a container that is asleep, or has not finished waking. */

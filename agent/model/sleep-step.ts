@@ -82,7 +82,7 @@ export function leavingSleeperStep(
   return copy && !hasFailed ? { kind: "copy", migrationId } : step;
 }
 
-const isToStop = (desired: DesiredAllocation, record: ContainerRecord): boolean =>
+export const isToStop = (desired: DesiredAllocation, record: ContainerRecord): boolean =>
   desired.desired !== DesiredState.RUNNING || desired.restartGeneration > record.restartGeneration;
 
 /** Returns why the container must not fall asleep. A sleep that is under way is called off for the same reasons. */

@@ -22,6 +22,9 @@ const LONGEST_RETRY_MS = 1_000;
 /** A restarted shim has all containers attached again within this time. */
 const BACK_WITHIN_MS = 5_000;
 
+/** A shim that hangs must not hold up the steps of containers for ever. */
+const ANSWER_WITHIN_MS = 15_000;
+
 interface Waiting {
   readonly resolve: (answer: ShimAnswer & { ok: true }) => void;
   readonly reject: (error: GodwitError) => void;
@@ -127,12 +130,18 @@ export class ShimClient implements Disposable {
     this.#shims.end();
   }
 
-  #request(request: ShimRequest): Promise<ShimAnswer & { ok: true }> {
+  async #request(request: ShimRequest): Promise<ShimAnswer & { ok: true }> {
     const socket = this.#socket;
-    if (socket === undefined) return Promise.reject(gone());
+    if (socket === undefined) throw gone();
     this.#lastId += 1;
     const id = this.#lastId;
-    return new Promise((resolve, reject) => {
+    const giveUp = (): void => {
+      this.#waiting.get(id)?.reject(new GodwitError("unavailable", "the shim does not answer"));
+      this.#waiting.delete(id);
+    };
+    // If it was this process that stood still, the answer is read before the immediate runs.
+    using _late = setTimeout(() => setImmediate(giveUp), ANSWER_WITHIN_MS);
+    return await new Promise((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
       socket.write(`${JSON.stringify({ id, ...request })}\n`);
     });

@@ -6,6 +6,7 @@
 import { existsSync, linkSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
+import { attemptAllSync } from "../../shared/attempt-all.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { fieldsOf, FILES_MAGIC, imageEntries, REMAP_MAGIC } from "../criu/dump-files/image-entries.ts";
 import { setModified } from "../native/files.ts";
@@ -63,9 +64,8 @@ export class RemapLinks implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const { path } of this.#links)
-      for (const name of [path, heldAs(path)]) rmSync(name, { force: true });
-    this.keep();
+    const names = this.#links.flatMap(({ path }) => [path, heldAs(path)]);
+    attemptAllSync([...names.map((name) => () => rmSync(name, { force: true })), () => this.keep()]);
   }
 }
 

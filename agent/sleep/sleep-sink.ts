@@ -1,5 +1,6 @@
 /** Takes the place of the stream to a target, and writes a copy into the files of a sleep. */
 
+import { attemptAll } from "../../shared/attempt-all.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { SealedFileWriter } from "../checkpoints/sealed-file.ts";
@@ -136,7 +137,6 @@ export class SleepSink implements ImageSender {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.allSettled([this.finish()]);
-    this.#stream[Symbol.dispose]();
-    await this.#pages[Symbol.asyncDispose]();
+    await attemptAll([() => this.#stream[Symbol.dispose](), () => this.#pages[Symbol.asyncDispose]()]);
   }
 }

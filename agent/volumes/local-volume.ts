@@ -2,6 +2,7 @@
 
 import type { Logger } from "pino";
 
+import { attemptAll } from "../../shared/attempt-all.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { type FileSystem, fileSystemOf } from "../../proto/contract/volumes.ts";
 import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
@@ -304,9 +305,7 @@ export class LocalVolume {
 
   /** Trims the disk first, since a copy that is only kept does not need its free blocks. */
   async #unmount(): Promise<void> {
-    this.files.close();
-    await this.#disk.trimAll();
-    await unmountBelow(this.folder);
+    await attemptAll([() => this.files.close(), () => this.#disk.trimAll(), () => unmountBelow(this.folder)]);
   }
 
   /** Sets this copy aside as a kept copy, and starts an empty one. Call it inside `change`. */

@@ -3,6 +3,7 @@
  * time, because programs rely on write order: a database's data must not be ahead of its log.
  */
 
+import { attemptAll } from "../../shared/attempt-all.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { describe } from "./snapshot-names.ts";
@@ -101,7 +102,13 @@ export class ReplicaMarks {
       return isGood;
     } finally {
       if (this.#marks !== taken)
-        for (const [volume, { name }] of taken) await volume.change(() => volume.files.drop(name));
+        await attemptAll(
+          [...taken].map(
+            ([volume, { name }]) =>
+              () =>
+                volume.change(() => volume.files.drop(name)),
+          ),
+        );
     }
   }
 }

@@ -1,5 +1,6 @@
 /** Periodic upkeep of a volume on its node: enforces its size and deletes snapshots that are no longer needed. */
 
+import { attemptAll } from "../../shared/attempt-all.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { isFull } from "../native/disk-room.ts";
 import type { LocalVolume } from "./local-volume.ts";
@@ -52,8 +53,10 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     const terms = { isNearlyFull, forReplica: copies > 1 && !isInTheWay, nowMs };
     const needed = terms.forReplica ? ofLastMove : [];
     const outdated = outdatedMarks(snapshots, terms).filter((mark) => !needed.includes(mark));
-    for (const snapshot of [...outdated, ...expired]) await files.drop(snapshot);
-    if (isNearlyFull) await files.freeRoom();
-    await volume.enforce();
+    await attemptAll([
+      ...[...outdated, ...expired].map((snapshot) => () => files.drop(snapshot)),
+      () => isNearlyFull && files.freeRoom(),
+      () => volume.enforce(),
+    ]);
   });
 }

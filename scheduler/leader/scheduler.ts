@@ -14,6 +14,7 @@ import type { Applied } from "../log/replica.ts";
 import { takeSnapshot } from "../log/snapshots.ts";
 import { Snapshotter } from "../log/snapshotter.ts";
 import { formatBytes, formatSeconds } from "../model/quantity.ts";
+import { containerWarnings } from "../plan/container-warnings.ts";
 import { eventsOf, projectOfEvent } from "../resources/events.ts";
 import type { ObservedMoves } from "../plan/observed-cluster.ts";
 import { backupWarnings } from "../resources/backups/schedule.ts";
@@ -321,7 +322,7 @@ export class RunningScheduler implements Scheduler {
     if (paused !== "") warnings.push(`the balancer has paused itself: ${paused}`);
     const stranded = strandedWarning(this.#cluster);
     if (stranded !== undefined) warnings.push(stranded);
-    warnings.push(...sleepWarnings(this.#cluster));
+    warnings.push(...sleepWarnings(this.#cluster), ...containerWarnings(this.#cluster, this.#seen));
     warnings.push(...nodeWarnings(this.#cluster, this.#leader));
     if (this.#leader !== undefined)
       warnings.push(

@@ -69,6 +69,7 @@ const COUNTS = [
 
 function boundAllocation(observed: ObservedAllocation): void {
   observed.message = shorten(observed.message, LONGEST_WORDS);
+  observed.warning &&= shorten(observed.warning, LONGEST_WORDS);
   boundUsage(observed);
   if (observed.sleep !== undefined) boundSleep(observed.sleep);
   if (observed.blockers.length > 0)

@@ -22,6 +22,8 @@ export interface NodeSeen {
   readonly info: NodeInfo | undefined;
   /** Reported containers by id. */
   readonly allocations: ReadonlyMap<string, ObservedAllocation>;
+  /** The warnings among them, by container. They are few, and `status` should not have to search for them. */
+  readonly warnings?: ReadonlyMap<string, string>;
   /**
    * Whether the node had taken in its present Desired when it reported. If so, a container that it does not
    * list is not there.
@@ -72,6 +74,7 @@ export class NodePicture implements NodeSeen {
   images: ReadonlySet<string> = new Set<string>();
   readonly allocations = new Map<string, ObservedAllocation>();
   readonly checkpoints = new Map<string, CheckpointReport>();
+  readonly warnings = new Map<string, string>();
   readonly open = new Set<string>();
   /** Containers by the slot numbers of the agent's present session. */
   #slots: (ObservedAllocation | undefined)[] = [];
@@ -153,6 +156,7 @@ export class NodePicture implements NodeSeen {
     const slot = this.allocations.get(id)?.slot ?? 0;
     if (this.#slots[slot]?.containerId === id) this.#slots[slot] = undefined;
     this.allocations.delete(id);
+    this.warnings.delete(id);
     this.open.add(id);
   }
   #list(observed: ObservedAllocation): void {
@@ -161,6 +165,8 @@ export class NodePicture implements NodeSeen {
     if (blockers.length === 0) observed.blockers = NONE;
     if (needs.length === 0) observed.needs = NONE;
     this.allocations.set(containerId, observed);
+    if (observed.warning) this.warnings.set(containerId, observed.warning);
+    else this.warnings.delete(containerId);
     this.open.add(containerId);
     if (slot > 0 && slot < MAX_SLOTS) this.#slots[slot] = observed;
   }

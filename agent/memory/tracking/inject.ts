@@ -12,6 +12,7 @@
 
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
@@ -78,8 +79,10 @@ export function makeUserfaultfdIn(pid: number, whileStopped?: (userfaultfd: numb
     }
     return userfaultfd;
   } finally {
-    for (const thread of stopped) thread.detach();
-    letGo([...threads.values()].filter((thread) => !stopped.has(thread)));
+    attemptAllSync([
+      ...[...stopped].map((thread) => () => thread.detach()),
+      () => letGo([...threads.values()].filter((thread) => !stopped.has(thread))),
+    ]);
   }
 }
 
@@ -95,12 +98,13 @@ const LET_GO_MS = 3_000;
  */
 function letGo(threads: readonly TracedThread[]): void {
   const deadlineMs = performance.now() + LET_GO_MS;
-  for (const thread of threads) {
+  const release = (thread: TracedThread): void => {
     const stop = thread.waitForStop(deadlineMs);
     if (stop === undefined)
       throw new GodwitError("unavailable", `thread ${thread.tid} did not stop and cannot be released`);
     if (stop.kind !== "gone") thread.detach();
-  }
+  };
+  attemptAllSync(threads.map((thread) => () => release(thread)));
 }
 
 /**
@@ -119,8 +123,7 @@ function callsIn<T>(
   try {
     return body((number, first) => call(thread, registers.forCall(instruction, number, first)));
   } finally {
-    thread.setRegisters(registers);
-    thread.setSignalMask(mask);
+    attemptAllSync([() => thread.setRegisters(registers), () => thread.setSignalMask(mask)]);
     // Stop the thread once more, at a point where the kernel checks whether to restart the thread's own
     // system call.
     thread.interrupt();

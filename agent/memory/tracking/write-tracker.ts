@@ -2,6 +2,7 @@
 
 import type { Logger } from "pino";
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import type { ProcessMemory } from "../process-memory.ts";
 import type { WriteMarks } from "./marks.ts";
 import { SoftDirtyBits } from "./soft-dirty.ts";
@@ -54,8 +55,8 @@ export class WriteTracker implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const process of this.#processes.values()) process[Symbol.dispose]();
+    const parts = [...this.#processes.values(), this.tracer];
     this.#processes.clear();
-    this.tracer?.[Symbol.dispose]();
+    attemptAllSync(parts.map((part) => () => part?.[Symbol.dispose]()));
   }
 }

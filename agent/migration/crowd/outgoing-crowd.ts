@@ -65,6 +65,8 @@ export class OutgoingCrowd implements AsyncDisposable {
     this.#copy = copy;
     this.#child = spawn(program, words, { cwd: "/" });
     this.#exited = once(this.#child, "close").catch(() => undefined); // the missing answer reports it
+    const killing = runtime.onKill(() => this.#child.kill("SIGKILL"));
+    void this.#exited.then(() => killing[Symbol.dispose]());
     this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
     this.#child.stdin.on("error", () => undefined); // the same
     this.#child.stderr.on("data", (text: Buffer) => (this.#complaint = String(text).trim()));

@@ -6,6 +6,7 @@ import { existsSync } from "node:fs";
 
 import type { Logger } from "pino";
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { findWriters, type KnownWriters, type Writers } from "../../runtime/layer/writers.ts";
 import type { Copied } from "./copied.ts";
@@ -105,7 +106,7 @@ export class FilesCopy implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const part of [this.#records, ...this.#trees]) part[Symbol.dispose]();
+    attemptAllSync([this.#records, ...this.#trees].map((part) => () => part[Symbol.dispose]()));
   }
 
   #writers(): Promise<Writers> {

@@ -7,6 +7,7 @@ import { statSync } from "node:fs";
 
 import type { Logger } from "pino";
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { compareLayers, withOtherNames } from "../../runtime/layer/compare.ts";
 import { SentBlocks } from "../../runtime/layer/file-blocks.ts";
@@ -229,7 +230,6 @@ export class TreeCopy implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#journal?.[Symbol.dispose]();
-    this.#written?.[Symbol.dispose]();
+    attemptAllSync([() => this.#journal?.[Symbol.dispose](), () => this.#written?.[Symbol.dispose]()]);
   }
 }

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
 import { filesOfProcess } from "../../criu/dump-files/process-files.ts";
@@ -131,7 +132,9 @@ export class Processes implements Part {
   }
 
   async undo(): Promise<void> {
-    this.#blockedSessions?.[Symbol.dispose]();
-    await this.crowd?.[Symbol.asyncDispose]();
+    await attemptAll([
+      () => this.#blockedSessions?.[Symbol.dispose](),
+      () => this.crowd?.[Symbol.asyncDispose](),
+    ]);
   }
 }

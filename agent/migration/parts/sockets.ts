@@ -5,6 +5,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import type { Amounts } from "../../model/forecast.ts";
@@ -90,7 +91,9 @@ export class Sockets implements Part {
   }
 
   async undo(): Promise<void> {
-    if (!this.#isHeld) this.plug.dropStragglers();
-    await this.#settings?.[Symbol.asyncDispose]();
+    await attemptAll([
+      () => this.#isHeld || this.plug.dropStragglers(),
+      () => this.#settings?.[Symbol.asyncDispose](),
+    ]);
   }
 }

@@ -19,7 +19,7 @@ import { listDumpFiles, makeDumpFolder } from "../files/dump-folder.ts";
 import { PageBuffer } from "../pages/page-copier.ts";
 import { reasonOf } from "../reason.ts";
 import { freezeAtRest, settleConnections, unplug } from "../source/freeze-processes.ts";
-import { thaw, thawAfterDump } from "../source/thaw.ts";
+import { thaw } from "../source/thaw.ts";
 import { PreparedDump } from "../source/prepared-dump.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
@@ -120,11 +120,12 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     throw reason;
   } finally {
     const now = record();
-    if (now !== undefined) await (isDumped ? thawAfterDump : thaw)(runtime, now);
+    const thawed =
+      now && (await thaw(runtime, now, { isIntact: isDumped && running.unfinished === undefined }));
     if (frozenAtMs !== undefined) inputs.frozenFor(performance.now() - frozenAtMs);
     if (isDumped) refusal = await refusalElsewhere(host.criuVersion, runtime, before);
     const isKnownToWork = refusal === undefined && (isDumped || (running.dumped === true && !isRefused));
-    inputs.setStatus({ kind: "running", init, startedAtMs, ...(isKnownToWork ? { dumped: true } : {}) });
+    if (thawed !== undefined) inputs.setStatus({ ...thawed, ...(isKnownToWork && { dumped: true }) });
   }
   if (refusal !== undefined) throw refusal;
 }

@@ -31,6 +31,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
   await using undo = new AsyncDisposableStack();
   using afterwards = new DisposableStack();
   const waitingDump = undo.use(await PreparedDump.start(host, running.init.pid, runtime.paths.images));
+  undo.use(runtime.onKill(() => waitingDump.session[Symbol.asyncDispose]()));
   const copy: Copy = {
     ...job,
     signal: pilot.signal,

@@ -5,6 +5,7 @@
 
 import { closeSync } from "node:fs";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
 import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
@@ -61,10 +62,6 @@ export class PreparedDump implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    try {
-      await this.session[Symbol.asyncDispose]();
-    } finally {
-      closeSync(this.pageSocket);
-    }
+    await attemptAll([() => this.session[Symbol.asyncDispose](), () => closeSync(this.pageSocket)]);
   }
 }

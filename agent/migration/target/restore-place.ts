@@ -2,6 +2,7 @@
 
 import { closeSync, openSync } from "node:fs";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { Admission } from "../admission/admission.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { planFile } from "../../criu/restore-plan.ts";
@@ -103,9 +104,11 @@ export class RestorePlace implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await this.session[Symbol.asyncDispose]();
-    await this.socketSetter?.[Symbol.asyncDispose]();
-    this.pipes[Symbol.dispose]();
+    await attemptAll([
+      () => this.session[Symbol.asyncDispose](),
+      () => this.socketSetter?.[Symbol.asyncDispose](),
+      () => this.pipes[Symbol.dispose](),
+    ]);
   }
 }
 

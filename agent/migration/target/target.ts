@@ -2,6 +2,7 @@
 
 import { rm } from "node:fs/promises";
 
+import { attemptAll, attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { canRestore } from "../../../proto/contract/criu-release.ts";
 import { platformDifference } from "../../../proto/contract/platform.ts";
@@ -314,8 +315,12 @@ async function restoreDump(
  * the move had cut them off.
  */
 export function releaseNetwork(runtime: ContainerRuntime): number {
-  releaseClosings(runtime.attachment);
-  return resetCutOff(runtime.paths.images, runtime.attachment.namespacePath);
+  let reset = 0;
+  attemptAllSync([
+    () => releaseClosings(runtime.attachment),
+    () => (reset = resetCutOff(runtime.paths.images, runtime.attachment.namespacePath)),
+  ]);
+  return reset;
 }
 
 /**
@@ -332,8 +337,10 @@ export const stopFilling = (runtime: ContainerRuntime): void => endFilling(runti
 
 /** Removes the dump once it is no longer needed, which gives its memory back to the host. */
 export async function dropImage(runtime: ContainerRuntime): Promise<void> {
-  endFilling(runtime.paths.lazyPages);
-  await runtime.removePlaceholder();
-  await unmountAndRemove(runtime.paths.images);
-  await rm(`${runtime.paths.bundle}/init.pid`, { force: true });
+  await attemptAll([
+    () => endFilling(runtime.paths.lazyPages),
+    () => runtime.removePlaceholder(),
+    () => unmountAndRemove(runtime.paths.images),
+    () => rm(`${runtime.paths.bundle}/init.pid`, { force: true }),
+  ]);
 }

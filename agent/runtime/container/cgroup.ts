@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { attemptAll, attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -245,6 +246,12 @@ export class ContainerCgroup {
     return read(`${this.freezerPath}/freezer.state`).trim() === "FROZEN";
   }
 
+  /** A freeze that one task holds up has stopped all the others. */
+  isFreezingOrFrozen(): boolean {
+    const { control, thawed } = this.freezer;
+    return ![thawed, ""].includes(read(control).trim()) || this.isFrozen();
+  }
+
   /** Freezes the cgroup. Resolves when every task inside is frozen. Idempotent. */
   async freeze(signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + FREEZE_DEADLINE_MS;
@@ -458,17 +465,17 @@ export class ContainerCgroup {
   /** @param disk "major:minor" */
   limitIo(rates: Rates, disk: string): void {
     this.#io = { rates, disk };
-    for (const setting of ioSettings(rates, disk, this.#v2)) this.#set(setting);
+    attemptAllSync(ioSettings(rates, disk, this.#v2).map((setting) => () => this.#set(setting)));
   }
 
   /** Lifts the container's I/O throttling until the result is disposed. */
   liftIoRates(): Disposable {
-    const lifted = new DisposableStack();
-    if (this.#io === undefined) return lifted;
+    using lifted = new DisposableStack();
+    if (this.#io === undefined) return lifted.move();
     const { disk, rates } = this.#io;
     lifted.defer(() => this.limitIo(rates, disk));
     this.limitIo({}, disk);
-    return lifted;
+    return lifted.move();
   }
 
   weighIo(weight: number | undefined, sharing: DiskSharing): void {
@@ -541,7 +548,7 @@ export class ContainerCgroup {
         }
       }
     };
-    for (const folder of this.#folders.values()) await removeFolder(folder);
+    await attemptAll(this.#folders.values().map((folder) => () => removeFolder(folder)));
   }
 }
 

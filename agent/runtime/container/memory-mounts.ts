@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname } from "node:path";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { hasRelay, RELAY_PROGRAM } from "../../../proto/contract/sandbox.ts";
 import { MAX_SECRET_BYTES, MAX_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
@@ -209,7 +210,7 @@ function fillDev(spec: ContainerSpec, dev: string): void {
 }
 
 export async function dropMemoryMounts({ dev, shm, tmpfs }: ContainerPaths): Promise<void> {
-  for (const folder of [tmpfs, shm, dev]) await unmountBelow(folder);
+  await attemptAll([tmpfs, shm, dev].map((folder) => () => unmountBelow(folder)));
 }
 
 const isMounted = ({ folder }: MemoryMount): boolean => hasOwnFileSystem(folder);

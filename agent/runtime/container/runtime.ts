@@ -1,10 +1,11 @@
 /** Starts, stops and removes the containers of this host, and prepares what a restored one needs. */
 
-import { closeSync, existsSync } from "node:fs";
+import { closeSync, constants, existsSync, openSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
@@ -72,12 +73,15 @@ export class ContainerRuntime {
   readonly disk: QuotaDisk;
   readonly storage: ContainerStorage;
   readonly sleeper: SleeperLink;
+  /** What a start is doing, for the warning that it takes long. It completes the sentence "its host is …". */
+  startStage = "";
   readonly #host: RuntimeHost;
+  readonly #killers = new Set<() => unknown>();
   /**
    * Reading ends of the output pipes. The container's writes succeed as long as one reader is open: the
    * shim's or these.
    */
-  #spareReaders: readonly number[] = [];
+  #spareReaders: readonly (number | undefined)[] = [];
   #plug: NetworkPlug | undefined;
   #isAbandoned = false;
 
@@ -116,8 +120,10 @@ export class ContainerRuntime {
   async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const { spec } = record;
     // Fetch the image first, so that nothing is half made while that takes long, or if it fails.
+    this.startStage = "fetching its image";
     await this.#host.images.ensure(record.image, signal);
     this.#isAbandoned = false;
+    this.startStage = "preparing its files and its network";
     await this.tearDown();
     this.sleeper.forget();
     await this.dropSleep();
@@ -130,6 +136,7 @@ export class ContainerRuntime {
       takeOverEtc(this.paths.rootfs, record, givenEtc),
     );
     checkMountPoints(spec, this.paths.rootfs);
+    this.startStage = "mounting its volumes and secrets";
     await this.mountVolumes(record);
     await this.storage.mount(spec, signal);
     fillEtc(this.paths.rootfs, record, (layerInVolume(spec, this.paths) ?? this.paths).upper);
@@ -140,6 +147,7 @@ export class ContainerRuntime {
       dropPingCapability(this.paths.rootfs);
     await this.writeBundle(record, this.paths.rootfs, boundFilesOf(spec, this.paths));
     signal.throwIfAborted();
+    this.startStage = "waiting for runc and the shim";
     using pipes = new OutputPipes();
     const launcher = isGuest(spec) ? ["nsenter", `--time=${this.paths.timeNamespace}`] : [];
     const pid = await this.#host.runc
@@ -192,24 +200,22 @@ export class ContainerRuntime {
   /** Kills CRIU and the tasks of a restore that was interrupted before they ran. The dump stays. */
   async discardHalfRestored(): Promise<void> {
     await this.cgroup.killAll();
-    endFilling(this.paths.lazyPages);
-    await this.#detachOutput();
-    // Sockets that had left TCP repair mode linger, and would conflict with a second restore.
-    await this.#detachNetwork();
-    await unmountBelow(this.paths.rootfs);
-    await this.removePlaceholder();
-    await this.#host.runc.forget(this.id);
+    await attemptAll([
+      () => endFilling(this.paths.lazyPages),
+      () => this.#detachOutput(),
+      // Sockets that had left TCP repair mode linger, and would conflict with a second restore.
+      () => this.#detachNetwork(),
+      () => unmountBelow(this.paths.rootfs),
+      () => this.removePlaceholder(),
+      () => this.#host.runc.forget(this.id),
+    ]);
   }
 
   async removePlaceholder(): Promise<void> {
-    for (const folder of [
-      stagedPath(this.paths, this.paths.placeholderRootfs),
-      this.paths.placeholderRootfs,
-      this.paths.placeholderUpper,
-      this.paths.placeholderWork,
-    ]) {
-      await unmountAndRemove(folder);
-    }
+    const { placeholderRootfs: rootfs, placeholderUpper: upper, placeholderWork: work } = this.paths;
+    await attemptAll(
+      [stagedPath(this.paths, rootfs), rootfs, upper, work].map((folder) => () => unmountAndRemove(folder)),
+    );
   }
 
   /**
@@ -322,14 +328,17 @@ export class ContainerRuntime {
   }
 
   async #detachNetwork(): Promise<void> {
-    this.#dropPlug();
-    this.sleeper.stopListening();
-    await this.#host.network.detach(this.id);
+    await attemptAll([
+      () => this.#dropPlug(),
+      () => this.sleeper.stopListening(),
+      () => this.#host.network.detach(this.id),
+    ]);
   }
 
   #dropPlug(): void {
-    this.#plug?.[Symbol.dispose]();
+    const plug = this.#plug;
     this.#plug = undefined;
+    plug?.[Symbol.dispose]();
   }
 
   /** @param files a placeholder has none, because they and their mount points have not arrived yet */
@@ -395,14 +404,26 @@ export class ContainerRuntime {
    * are found through the container's processes.
    */
   async reattachOutput({ spec }: Pick<ContainerRecord, "spec">, init: InitProcess): Promise<void> {
-    const [stdout, stderr] = this.#spareReaders.map((descriptor) => `/proc/${process.pid}/fd/${descriptor}`);
-    const names = this.outputNames(init);
-    const find = (name: string, descriptor: number): string =>
-      findPipe(name, `/proc/${init.pid}/fd/${descriptor}`, this.cgroup.processes());
-    await this.#attach(spec, init, {
-      stdout: stdout ?? find(names.stdout, 1),
-      stderr: stderr ?? find(names.stderr, 2),
-    });
+    await this.#attach(spec, init, { stdout: this.#findOutput(init, 1), stderr: this.#findOutput(init, 2) });
+  }
+
+  /**
+   * Opens the pipes of a frozen container that an earlier agent has started. A dump takes them from the shim, and
+   * without any reader the container's next write would end it with SIGPIPE.
+   */
+  holdOutput(init: InitProcess): void {
+    if (this.#spareReaders.length > 0) return;
+    this.#spareReaders = [this.#findOutput(init, 1), this.#findOutput(init, 2)].map((path) =>
+      path === "" ? undefined : openSync(path, constants.O_RDONLY | constants.O_NONBLOCK),
+    );
+  }
+
+  /** Returns a path that opens the pipe, or "" if the container has closed it. */
+  #findOutput(init: InitProcess, descriptor: 1 | 2): string {
+    const spare = this.#spareReaders[descriptor - 1];
+    if (spare !== undefined) return `/proc/${process.pid}/fd/${spare}`;
+    const name = this.outputNames(init)[descriptor === 1 ? "stdout" : "stderr"];
+    return findPipe(name, `/proc/${init.pid}/fd/${descriptor}`, this.cgroup.processes());
   }
 
   /** Returns the names of the pipes that carry the container's output, whichever of its processes have them open. */
@@ -432,11 +453,35 @@ export class ContainerRuntime {
 
   /** Sends the stop signal, and SIGKILL after the grace period. Resolves when none of its processes runs. */
   async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
-    const deadlineMs = performance.now() + stopGraceMs(record.spec);
-    this.cgroup.thaw();
-    if (this.isRunning(init)) await this.#askToStop(record, init, signal);
-    while (this.isRunning(init) && performance.now() < deadlineMs && !signal.aborted) await delay(20);
+    await this.askToEnd(record, init, signal);
     await this.cgroup.killAll();
+  }
+
+  /** Sends the stop signal, and waits until the first process has ended or the grace period is over. Never rejects. */
+  async askToEnd(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
+    const deadlineMs = performance.now() + stopGraceMs(record.spec);
+    await attemptAll([
+      () => this.cgroup.thaw(),
+      () => this.isRunning(init) && this.#askToStop(record, init, signal),
+    ]).catch((err: unknown) =>
+      this.#host.logger.warn(
+        { container: this.id, err },
+        "could not ask the container to stop; it will be killed after its grace period",
+      ),
+    );
+    while (this.isRunning(init) && performance.now() < deadlineMs && !signal.aborted) await delay(20);
+  }
+
+  /** Kills the container, and the programs that work on it from outside, so that no step waits for them any more. */
+  async kill(): Promise<void> {
+    // A killed process is gone only when its tracer is, so neither may wait for the other.
+    await Promise.all([this.cgroup.killAll(), attemptAll([...this.#killers])]);
+  }
+
+  /** Has `kill` end such a program, until the result is disposed. */
+  onKill(end: () => unknown): Disposable {
+    this.#killers.add(end);
+    return { [Symbol.dispose]: () => void this.#killers.delete(end) };
   }
 
   async #askToStop({ image, spec }: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
@@ -460,18 +505,25 @@ export class ContainerRuntime {
 
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */
   async tearDown(): Promise<void> {
+    // Nothing is taken away from processes that still live.
     if (!this.#isAbandoned) await this.cgroup.killAll();
-    await this.#detachOutput();
-    this.#dropSpareReaders();
-    await this.#detachNetwork();
-    await this.storage.unmount();
-    await unmountAndRemove(this.paths.staging);
-    await unmountBelow(this.paths.dir);
-    await this.removePlaceholder();
-    endFilling(this.paths.lazyPages);
-    await unmountAndRemove(this.paths.images);
-    await this.#host.runc.forget(this.id);
-    if (!this.#isAbandoned) await this.cgroup.remove();
+    const releaseAll = (): Promise<void> =>
+      attemptAll([
+        // A shim that is late may still be about to open the spare readers by their numbers.
+        ["disconnect its output", () => this.#detachOutput().then(() => this.#dropSpareReaders())],
+        ["remove its network", () => this.#detachNetwork()],
+        () => this.storage.unmount(),
+        () => unmountAndRemove(this.paths.staging),
+        () => unmountBelow(this.paths.dir),
+        () => this.removePlaceholder(),
+        () => endFilling(this.paths.lazyPages),
+      ]);
+    await attemptAll([
+      // While the dump's emptied folder exists, a sleeper's next step repeats all this; see `clearRemains`.
+      () => releaseAll().then(() => unmountAndRemove(this.paths.images)),
+      () => this.#host.runc.forget(this.id),
+      () => this.#isAbandoned || this.cgroup.remove(),
+    ]);
   }
 
   /**
@@ -492,8 +544,8 @@ export class ContainerRuntime {
 
   /** Tears the container down and removes its files too: nothing is left of it. */
   async remove(): Promise<void> {
-    await this.tearDown();
-    this.sleeper.forget();
+    await attemptAll([() => this.tearDown(), () => this.sleeper.forget()]);
+    // Files are deleted only when nothing uses them. The record goes last, so that a failed removal is repeated.
     await unmountAndRemove(this.paths.data);
     await forgetRecord(this.#host.config, this.id);
     await unmountAndRemove(this.paths.dir);
@@ -508,7 +560,7 @@ export class ContainerRuntime {
   }
 
   #dropSpareReaders(): void {
-    for (const descriptor of this.#spareReaders) closeSync(descriptor);
+    for (const descriptor of this.#spareReaders) if (descriptor !== undefined) closeSync(descriptor);
     this.#spareReaders = [];
   }
 }

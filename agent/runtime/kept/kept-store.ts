@@ -22,6 +22,7 @@ import { basename, join } from "node:path";
 
 import type { Logger } from "pino";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
@@ -269,12 +270,26 @@ export class KeptStore implements AsyncDisposable {
     const nowMs = performance.now();
     const notes = nowMs - this.#notedAtMs > NOTE_AGE_MS;
     if (notes) this.#notedAtMs = nowMs;
-    for (const [id, kept] of this.#copies) {
+    const age = async (id: string, kept: Kept): Promise<void> => {
       if (this.isOn && ageOf(kept) >= this.#keepMs) {
         this.#logger.info({ copy: id }, "removing kept files that have expired");
         await this.#remove(id);
       } else if (notes) this.#describe(kept);
-    }
+    };
+    await attemptAll([
+      () =>
+        attemptAll(
+          this.#copies.entries().map(
+            ([id, kept]) =>
+              () =>
+                age(id, kept),
+          ),
+        ),
+      () => this.#keepReserve(),
+    ]);
+  }
+
+  async #keepReserve(): Promise<void> {
     for (;;) {
       const { freeBytes, reserveBytes } = this.#disk();
       if (freeBytes >= reserveBytes || !(await this.#removeOldest("the disk is nearly full"))) return;

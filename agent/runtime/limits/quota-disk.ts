@@ -305,9 +305,10 @@ export class QuotaDisk {
     await this.dropBallast();
     // Discard now: after shrinking, no trim reaches the part beyond the end of the file system.
     await this.#discard(Discard.atOnce);
+    await using undo = new AsyncDisposableStack();
+    undo.defer(() => this.#discard(Discard.byTrim));
     if (this.#keepsFreedRoom) await this.trimAll();
     const { code, stderr } = await runCommand(...resize, LONG);
-    await this.#discard(Discard.byTrim);
     if (code !== 0)
       this.#logger.warn({ stderr }, "could not shrink a file system; its ballast takes up the difference");
   }

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync } from "node:fs";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
@@ -170,6 +171,8 @@ async function removeLink(attachment: Attachment): Promise<void> {
 }
 
 export async function removeAttachment(attachment: Attachment): Promise<void> {
-  await removeLink(attachment);
-  if (existsSync(attachment.namespacePath)) await mustRun("ip", ["netns", "del", attachment.namespace]);
+  await attemptAll([
+    () => removeLink(attachment),
+    () => existsSync(attachment.namespacePath) && mustRun("ip", ["netns", "del", attachment.namespace]),
+  ]);
 }

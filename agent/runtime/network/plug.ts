@@ -1,5 +1,6 @@
 /** Connects a container to the container network and disconnects it. */
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { interfaceIndexOf, RouteSocket } from "../../native/netlink.ts";
 import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
@@ -85,20 +86,24 @@ export class NetworkPlug implements Disposable {
    * packets that were held for it here or at its source. Returns their number.
    */
   plugIn(hold?: Hold): number {
-    // Connect the link before delivering packets. Otherwise the container's answers would be lost.
-    // If somebody has just deleted the bridge, the repair connects the link to the next one.
-    this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.plugged });
-    for (const index of [LOOPBACK_INDEX, ...this.#links.map((link) => link.index)])
-      this.#inside.setLink(index, { group: 0 });
-    // This host's own bridge must learn the address too before anything arrives through it.
-    this.announce();
-    // End the hold only now. A packet that arrives at this moment may be delivered twice, but a lost one
-    // would delay its connection by 200 ms.
-    hold?.end();
-    const held = hold?.deliver(this.#hostIndex) ?? 0;
-    const late = this.#stragglers?.deliver() ?? 0;
-    this.dropStragglers();
-    return held + late;
+    let delivered = 0;
+    attemptAllSync([
+      // Connect the link before delivering packets. Otherwise the container's answers would be lost.
+      // If somebody has just deleted the bridge, the repair connects the link to the next one.
+      () => this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.plugged }),
+      ...[LOOPBACK_INDEX, ...this.#links.map((link) => link.index)].map(
+        (index) => () => this.#inside.setLink(index, { group: 0 }),
+      ),
+      // This host's own bridge must learn the address too before anything arrives through it.
+      () => this.announce(),
+      // End the hold only now. A packet that arrives at this moment may be delivered twice, but a lost one
+      // would delay its connection by 200 ms.
+      () => hold?.end(),
+      () => (delivered += hold?.deliver(this.#hostIndex) ?? 0),
+      () => (delivered += this.#stragglers?.deliver() ?? 0),
+      () => this.dropStragglers(),
+    ]);
+    return delivered;
   }
 
   /** Connects a sleeper, which stays muted until `plugIn`, and announces its address; see sleeper-link.ts. */
@@ -144,8 +149,7 @@ export class NetworkPlug implements Disposable {
   }
 
   dropStragglers(): void {
-    this.#stragglers?.[Symbol.dispose]();
-    this.#stragglers = undefined;
+    this.releaseStragglers()?.[Symbol.dispose]();
   }
 
   /** Disconnects the container: nothing that its sockets send leaves the host, and nothing reaches them. */

@@ -8,6 +8,7 @@
 
 import type { Logger } from "pino";
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import { ConcurrencyLimit } from "../../../shared/async/concurrency-limit.ts";
 import { macBytes } from "../../model/addresses.ts";
 import type { ContainerRecord } from "../../model/record.ts";
@@ -231,9 +232,7 @@ export class SleeperLink implements Hold {
 
   /** Closes the socket, which would keep a removed namespace alive. The held packets stay for the next `listen`. */
   stopListening(): void {
-    this.end();
-    this.#read();
-    this.#close();
+    attemptAllSync([() => this.end(), () => this.#read(), () => this.#close()]);
   }
 
   #close(): void {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 
 import type { Logger } from "pino";
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { LEADER_FILE, PROCESS_FILE, readText, removeExecFolder } from "./runc-exec.ts";
 import {
   childrenOf,
@@ -20,8 +21,7 @@ const SESSION_FOLDER = /^[0-9a-f]{16}$/;
 /** Ends the execs of an agent that was killed: nobody reads their output any more, and they would hinder a move. */
 export async function endLeftovers(scratchDir: string, logger: Logger): Promise<void> {
   await mkdir(scratchDir, { recursive: true, mode: 0o700 });
-  for (const name of await readdir(scratchDir)) {
-    if (!SESSION_FOLDER.test(name)) continue;
+  const end = async (name: string): Promise<void> => {
     const folder = join(scratchDir, name);
     // The folder's name is random, so a process that has it in its arguments is the runc of this exec.
     const runcs = await processesWithArgument(join(folder, PROCESS_FILE));
@@ -36,7 +36,9 @@ export async function endLeftovers(scratchDir: string, logger: Logger): Promise<
     for (const pid of runcs) signal(pid, "SIGKILL");
     await removeExecFolder(folder);
     logger.info({ session: name }, "ended an exec session from before the agent's restart");
-  }
+  };
+  const names = (await readdir(scratchDir)).filter((name) => SESSION_FOLDER.test(name));
+  await attemptAll(names.map((name) => () => end(name)));
 }
 
 async function readLeader(folder: string): Promise<SessionLeader | undefined> {

@@ -1,5 +1,7 @@
 /** Brings one container on this host to the state that the leader orders. */
 
+import { LONGEST_WORDS, shorten } from "../../../shared/text/shorten.ts";
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import type { Sight } from "../../../proto/contract/report-book.ts";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -16,6 +18,7 @@ import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { CONTAINER_GONE_SUBJECT } from "../../../proto/contract/subjects.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import { Finishing } from "./finishing.ts";
 import { HealthMonitor } from "./health-monitor.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { thaw } from "../../migration/source/thaw.ts";
@@ -53,6 +56,7 @@ import { CurrentStep } from "./current-step.ts";
 import { IdleWatch } from "./idle-watch.ts";
 import { Sleeping } from "./sleeping.ts";
 import { SleepCause, type WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
+import { Watchdog } from "./watchdog.ts";
 
 /** Delay before a failed step is retried; the cause may be temporary. */
 const RETRY_MS = 1_000;
@@ -81,6 +85,8 @@ export class Allocation {
   readonly #briefFreeze: BriefFreeze;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
+  readonly #finishing: Finishing;
+  readonly #watchdog: Watchdog;
   readonly #leaves: (reason: "moved" | "removed") => Promise<void>;
   #desired: DesiredAllocation | undefined;
   #isDiscarded = false;
@@ -141,6 +147,8 @@ export class Allocation {
       isOurs,
       isToGo: () => this.#nextStep().kind === "remove",
     });
+    this.#finishing = new Finishing(this.#container, this.#lifecycle);
+    this.#watchdog = new Watchdog(this.#container, this.#currentStep);
     this.#loop = this.#run();
   }
 
@@ -204,6 +212,8 @@ export class Allocation {
   check(): void {
     this.#container.catchUp();
     this.#idle.look();
+    if (this.#ordered) this.#watchdog.look(this.#desired);
+    if (this.#finishing.isDue) this.#wakeUp();
     const { record, status } = this.#container;
     if (record !== undefined && "init" in record.status) this.runtime.storage.probe(record.spec);
     const isNeeded =
@@ -249,12 +259,14 @@ export class Allocation {
       ...(silent === undefined ? [] : [silentStorageBlocker(silent)]),
       ...(isHere ? this.#rehearsing.obstacles : []),
     ];
+    const warning = this.#watchdog.overdue ?? this.#finishing.warning;
     const nowMs = Date.now();
     const inMs = restartInMs(record, this.#desired, nowMs);
     return {
       seen: {
         ...observe(record, this.#currentStep.step, findings, obstacles),
         restartInMs: inMs,
+        warning: warning && shorten(warning, LONGEST_WORDS),
         sleep: this.#sleeping.report(this.#idle.idleSinceMs),
       },
       restartAtMs: inMs === 0 ? 0 : nowMs + inMs,
@@ -378,11 +390,13 @@ export class Allocation {
           await this.runtime.abandon();
         await this.#lifecycle.noticeExit();
         while (this.#briefFreeze.over !== undefined) await this.#briefFreeze.over;
-        this.#fenceRecovery.thawIfHeld();
         this.#sleeping.follow(this.#desired);
         const step = this.#nextStep();
+        // A stop thaws the container itself, and goes on if that fails.
+        if (step.kind !== "stop") this.#fenceRecovery.thawIfHeld();
         this.#group.follow(this.#desired, step);
         if (step.kind !== "rehearse") this.#rehearsing.putOff("another step is in progress");
+        if (step.kind === "none" || step.kind === "wait") this.#watchdog.failure = undefined;
         if (step.kind === "none") {
           await this.#wake.promise;
           continue;
@@ -396,7 +410,9 @@ export class Allocation {
         }
         this.#begin(step);
         await this.#take(step);
+        this.#watchdog.failure = undefined;
       } catch (error) {
+        this.#watchdog.failure = GodwitError.from(error).message;
         this.#container.logger.warn(
           { err: error, step: this.#currentStep.step.kind },
           "a step failed; trying again",
@@ -420,9 +436,15 @@ export class Allocation {
   /** Call this when the host's fence has been lifted. Returns whether the container runs again. */
   resume(): boolean {
     this.runtime.cgroup.isHeld = false;
-    const isRunning = this.#fenceRecovery.resume();
-    this.#wakeUp();
-    return isRunning;
+    try {
+      return this.#fenceRecovery.resume();
+    } catch (error) {
+      // The host's other containers must be thawed all the same. The loop tries this one again.
+      this.#container.logger.error({ err: error }, "could not thaw the container");
+      return false;
+    } finally {
+      this.#wakeUp();
+    }
   }
 
   #nextStep(): Step {
@@ -438,6 +460,8 @@ export class Allocation {
     }
     const step = nextStep(this.#desired, this.#observed());
     if (this.#errands.isAsked && (step.kind === "none" || step.kind === "wait")) return { kind: "errand" };
+    if (step.kind === "none" && this.#finishing.isDue && belongsHere(this.#desired, this.record))
+      return { kind: "finish" };
     if (step.kind === "none" && this.#sleeping.isDue(this.#desired, this.#idle.isChecking))
       return { kind: "sleep" };
     if (step.kind === "none" && this.#sleeping.needsPreparing(this.#desired)) return { kind: "prepare-wake" };
@@ -520,6 +544,8 @@ export class Allocation {
         return await this.#copy(step.migrationId);
       case "thaw":
         return await this.#thaw();
+      case "finish":
+        return await this.#finishing.take();
       case "receive":
         return await this.#arrival.receive(
           this.#wanted(),
@@ -553,20 +579,27 @@ export class Allocation {
   /** Takes over what an earlier agent of this host left running. */
   async #adopt(): Promise<void> {
     const { record, status } = this.#container;
-    try {
-      if (this.runtime.disk.exists) await this.runtime.disk.mount();
+    const takeOver = async (): Promise<void> => {
       if (record !== undefined && status?.kind === "running" && this.runtime.isRunning(status.init)) {
-        await this.runtime.reattachOutput(record, status.init);
-        // If the container is frozen, the leader's first orders tell whether it may run. Its usual CPU limit
-        // is set again: a move that ended with the earlier agent may have lowered it.
-        this.runtime.cgroup.limitCpu(record.spec.limits?.cpuMillis ?? 0);
-        this.#arrival.dropImage();
+        await attemptAll([
+          () => this.runtime.reattachOutput(record, status.init),
+          // If the container is frozen, the leader's first orders tell whether it may run. Its usual CPU limit
+          // is set again: a move that ended with the earlier agent may have lowered it.
+          () => this.runtime.cgroup.limitCpu(record.spec.limits?.cpuMillis ?? 0),
+          () => this.#arrival.dropImage(),
+        ]);
       } else if (sleepOf(status) !== undefined) await this.#sleeping.sleeper.recover();
       else await this.#arrival.adopt();
-      this.#arrival.follow(this.#desired);
-      // The earlier agent may have died during a freeze, for which it had lifted the limits of I/O.
-      if (record !== undefined && (status?.kind === "running" || status?.kind === "frozen"))
-        await this.runtime.applyOwnLimits(record.spec);
+    };
+    const hasProcesses = status?.kind === "running" || status?.kind === "frozen";
+    try {
+      await attemptAll([
+        () => this.runtime.disk.exists && this.runtime.disk.mount(),
+        takeOver,
+        () => this.#arrival.follow(this.#desired),
+        // The earlier agent may have died during a freeze, for which it had lifted the limits of I/O.
+        () => record && hasProcesses && this.runtime.applyOwnLimits(record.spec),
+      ]);
     } catch (error) {
       this.#container.logger.error(
         { err: error },
@@ -639,13 +672,13 @@ export class Allocation {
   async #thaw(): Promise<void> {
     const record = this.#container.record;
     if (record?.status.kind !== "frozen") return;
-    const { migrationId, init, startedAtMs } = record.status;
+    const { migrationId } = record.status;
     await this.#departure.endService();
     const isWanted = (): boolean =>
       !this.#ordered || nextStep(this.#desired, this.#observed()).kind !== "remove";
-    if (!(await thaw(this.runtime, record, isWanted))) return;
-    this.#departure.stayed();
-    this.#container.found({ kind: "running", init, startedAtMs });
+    const running = await thaw(this.runtime, record, { isWanted });
+    if (running === undefined) return;
+    this.#container.found(running);
     // If an agent died during a copy, its dump is still here, and nobody else would remove it.
     this.#arrival.dropImage();
     // An agent that was restarted during the copy has lost the stream, so the move cannot continue.
@@ -658,6 +691,7 @@ export class Allocation {
         .begin(migrationId, Role.SOURCE, MigrationPhase.COPYING)
         .fail(new GodwitError("unavailable", "the source's agent restarted during the copy"));
     }
+    this.#departure.stayed();
   }
 
   #arrivalOrder(migrationId: string, phase: MigrationPhase): IncomingOrder {

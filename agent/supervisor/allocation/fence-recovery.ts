@@ -56,7 +56,7 @@ export class FenceRecovery {
   thawIfHeld(): void {
     const { host, runtime, status } = this.#container;
     if (host.fence.isClosed || status?.kind !== "running") return;
-    if (this.#verdicts.isOurs() && runtime.cgroup.isFrozen()) this.#container.thaw();
+    if (this.#verdicts.isOurs() && runtime.cgroup.isFreezingOrFrozen()) this.#container.thaw();
   }
 
   /**

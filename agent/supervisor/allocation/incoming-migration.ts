@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
+import { attemptAll, faultOf } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import {
   type DesiredAllocation,
@@ -257,8 +258,7 @@ export class IncomingMigration {
       "giving the container back to its source",
     );
     this.#container.setStatus({ kind: "restoring", migrationId, stage: "given-up", failure });
-    await this.#endFollowing();
-    await this.#clear();
+    await attemptAll([() => this.#endFollowing(), () => this.#clear()]);
     progress.giveUp(failure);
   }
 
@@ -305,14 +305,18 @@ export class IncomingMigration {
       !(await mayHaveResumed(runtime.paths.images, () => runtime.cgroup.processes()))
     )
       return false;
-    if (runtime.isRunning(init)) {
-      // CRIU may have finished on its own, before these steps were taken.
-      (await runtime.plug(record)).plugIn(hold);
-      await host.runc.adoptInit(id, init.pid, init.startTicks, runtime.paths.rootfs);
-      await runtime.applyLimits(record.spec);
-      await runtime.reattachOutput(record, init);
-    }
-    this.#runs(init, undefined);
+    let unfinished: string | undefined;
+    // CRIU may have finished on its own, before these steps were taken. The container runs even if they fail.
+    if (runtime.isRunning(init))
+      unfinished = await faultOf(
+        attemptAll([
+          ["connect its network", async () => (await runtime.plug(record)).plugIn(hold)],
+          () => host.runc.adoptInit(id, init.pid, init.startTicks, runtime.paths.rootfs),
+          () => runtime.applyLimits(record.spec),
+          ["connect its output", () => runtime.reattachOutput(record, init)],
+        ]),
+      );
+    this.#runs(init, undefined, unfinished);
     return true;
   }
 
@@ -334,8 +338,15 @@ export class IncomingMigration {
 
   async #settleImage(): Promise<void> {
     const { runtime, logger } = this.#container;
-    const cutOff = releaseNetwork(runtime);
-    if (cutOff > 0) logger.warn({ connections: cutOff }, "reset connections that did not survive the move");
+    const release = (): void => {
+      const cutOff = releaseNetwork(runtime);
+      if (cutOff > 0) logger.warn({ connections: cutOff }, "reset connections that did not survive the move");
+    };
+    await attemptAll([release, () => this.#dropWhenFilled()]);
+  }
+
+  async #dropWhenFilled(): Promise<void> {
+    const { runtime, logger } = this.#container;
     if (!(await isFilled(runtime, this.#lifetime.signal)) && !this.#isLost) {
       // The container has read no wrong data, since its accesses to the missing pages are still blocked. But
       // it can never run on.
@@ -348,10 +359,12 @@ export class IncomingMigration {
     await this.#endFollowing();
     // Until the record has been written, only the dump's folder shows that the container has run.
     await this.#container.recorded(this.#lifetime.signal);
-    await dropImage(runtime);
-    // The container has woken from these files, or a sleep was interrupted. No sleep begins before this has ended.
-    if (runtime.hasSleepFiles) await runtime.dropSleep();
-    await this.#isWhole();
+    await attemptAll([
+      () => dropImage(runtime),
+      // The container has woken from these files, or a sleep was interrupted. No sleep begins before this has ended.
+      () => runtime.hasSleepFiles && runtime.dropSleep(),
+      () => this.#isWhole(),
+    ]);
   }
 
   /**
@@ -384,7 +397,7 @@ export class IncomingMigration {
     await this.#endFollowing();
   }
 
-  #runs(init: InitProcess, progress: MigrationProgress | undefined): void {
+  #runs(init: InitProcess, progress: MigrationProgress | undefined, unfinished?: string): void {
     const { status } = this.#container;
     const following = status?.kind === "restoring" ? status.following : undefined;
     this.#container.found({
@@ -392,6 +405,7 @@ export class IncomingMigration {
       init,
       startedAtMs: Date.now(),
       dumped: true,
+      unfinished,
       ...(following === undefined ? {} : { following }),
     });
     this.#following?.requestAll();

@@ -20,6 +20,7 @@ const PUT_OFF: readonly Step["kind"][] = [
   "rehearse",
   "errand",
   "give-up",
+  "finish",
 ];
 /** A save is repeated once after a fault that passes, such as the renewal of the lease in the middle of it. */
 const TRIES = 2;

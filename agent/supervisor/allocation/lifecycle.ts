@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
+import { attemptAll, faultOf } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -42,8 +43,7 @@ export class Lifecycle {
     const exitCode = await this.#exitCode(status.init.pid);
     this.#kills.note(runtime.cgroup.outOfMemoryKills());
     const message = this.#whyEnded(exitCode);
-    await runtime.tearDown();
-    if (runtime.hasSleepFiles) await runtime.dropSleep();
+    const unfinished = await this.cleanUp();
     // The container's next cgroup counts OOM kills from 0 again.
     this.#kills.note(0);
     this.#noticeRecovery(status.startedAtMs);
@@ -53,6 +53,7 @@ export class Lifecycle {
       failed: false,
       message,
       startAtMs: this.#startAgainAtMs(),
+      unfinished,
     });
   }
 
@@ -72,7 +73,7 @@ export class Lifecycle {
     const again = previous?.status.kind === "stopped";
     // An earlier agent died while it was stopping the container.
     if (previous?.status.kind === "halted" && runtime.isRunning(previous.status.init))
-      await this.#end(previous, previous.status.init, signal);
+      await runtime.halt(previous, previous.status.init, signal);
     // A restart that a user asked for resets the backoff.
     const isWanted = desired.restartGeneration > (previous?.restartGeneration ?? 0);
     const record = this.#container.begin(desired, {
@@ -88,7 +89,7 @@ export class Lifecycle {
     } catch (error) {
       const failure = GodwitError.from(error);
       logger.warn({ err: failure }, "the container could not be started");
-      await runtime.tearDown();
+      const unfinished = await this.cleanUp();
       // The container is no longer wanted, or the agent stops. That is not a failure: the container starts
       // again if it is still wanted.
       if (signal.aborted) return;
@@ -97,6 +98,7 @@ export class Lifecycle {
         exitCode: 127,
         failed: true,
         message: failure.message,
+        unfinished,
         startAtMs: this.#startAgainAtMs(),
       });
     }
@@ -119,15 +121,19 @@ export class Lifecycle {
       else if (delayMs > 0) await delay(delayMs, undefined, { signal });
       if (this.#container.isPaused) this.#container.setPaused(false);
       exitCode = (await this.#end(record, status.init, signal)) ?? (kills ? KILLED : 0);
-    } else await runtime.tearDown();
-    if (status.kind === "asleep") {
-      // It has got no stop signal.
-      exitCode = KILLED;
-      runtime.sleeper.forget();
-      await runtime.dropSleep();
     }
+    // A sleeper has got no stop signal.
+    if (status.kind === "asleep") exitCode = KILLED;
+    const unfinished = await this.cleanUp();
     this.#container.recover();
-    this.#container.found({ kind: "stopped", exitCode, failed: false, message: "stopped", startAtMs: 0 });
+    this.#container.found({
+      kind: "stopped",
+      exitCode,
+      failed: false,
+      message: "stopped",
+      startAtMs: 0,
+      unfinished,
+    });
   }
 
   /** Stops a container that cannot be saved. It starts again after the boot, unless it must never be restarted. */
@@ -139,6 +145,7 @@ export class Lifecycle {
     if (host.fence.isClosed) await runtime.cgroup.killAll();
     if (this.#container.isPaused) this.#container.setPaused(false);
     const exitCode = (await this.#end(record, record.status.init, signal)) ?? KILLED;
+    const unfinished = await this.cleanUp();
     const failed = record.spec.restart !== RestartPolicy.NEVER && !isRestarted(record.spec, exitCode);
     this.#container.recover();
     this.#container.found({
@@ -146,6 +153,7 @@ export class Lifecycle {
       exitCode,
       failed,
       message: STOPPED_FOR_SHUTDOWN + why,
+      unfinished,
       startAtMs: 0,
     });
   }
@@ -157,23 +165,38 @@ export class Lifecycle {
     const { init, startedAtMs } = record.status;
     logger.warn({ why }, "restarting the unhealthy container");
     const exitCode = (await this.#end(record, init, signal)) ?? -1;
+    const unfinished = await this.cleanUp();
     this.#noticeRecovery(startedAtMs);
     this.#container.found({
       kind: "stopped",
       exitCode,
       failed: true,
       message: `unhealthy: ${why}`,
+      unfinished,
       startAtMs: this.#startAgainAtMs(),
     });
   }
 
-  /** Ends the processes and tears the container down. The shim forgets their exit code then, so it is read between. */
+  /** Ends the processes and returns their exit code, which the shim forgets in the clean-up. */
   async #end(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<number | undefined> {
+    await this.#container.runtime.halt(record, init, signal);
+    return await this.#exitCode(init.pid).catch((err: unknown) => {
+      this.#container.logger.warn({ err }, "could not learn the exit code of the stopped container");
+      return -1;
+    });
+  }
+
+  /**
+   * Tears the container down, and returns why a part of that has failed. The container counts as stopped all the same,
+   * so this throws only if one of its processes is left.
+   */
+  async cleanUp(): Promise<string | undefined> {
     const { runtime } = this.#container;
-    await runtime.halt(record, init, signal);
-    const exitCode = await this.#exitCode(init.pid);
-    await runtime.tearDown();
-    return exitCode;
+    const fault = await faultOf(
+      attemptAll([() => runtime.tearDown(), () => runtime.sleeper.forget(), () => runtime.dropSleep()]),
+    );
+    if (fault !== undefined && runtime.cgroup.isPopulated) throw new GodwitError("internal", fault);
+    return fault;
   }
 
   #noticeRecovery(startedAtMs: number): void {

@@ -1,5 +1,6 @@
 /** Moves a container from this host to another one. */
 
+import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation, MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -189,17 +190,21 @@ export class OutgoingMigration implements Disposable {
     this.#copied = this.#crowd = undefined;
     const { host } = this.#container;
     const overheadMs = performance.now() - copied.orderedAtMs - copied.forecastMs;
-    host.costs.learn((costs) => learnOverhead(costs, overheadMs));
-    if (copied.recording !== undefined) host.pageCache.keep(copied.recording);
-    copied.tracking[Symbol.dispose]();
+    attemptAllSync([
+      () => host.costs.learn((costs) => learnOverhead(costs, overheadMs)),
+      () => copied.recording && host.pageCache.keep(copied.recording),
+      () => copied.tracking[Symbol.dispose](),
+    ]);
   }
 
   /** Call this when the move for which the container was copied has failed. */
   stayed(): void {
     const copied = this.#copied;
     this.#copied = undefined;
-    if (copied?.recording !== undefined) this.#container.host.pageCache.drop(copied.recording);
-    copied?.tracking[Symbol.dispose]();
+    attemptAllSync([
+      () => copied?.recording && this.#container.host.pageCache.drop(copied.recording),
+      () => copied?.tracking[Symbol.dispose](),
+    ]);
   }
 
   /** Stops measuring. */

@@ -8,9 +8,10 @@
  * | waking | The dump's folder tells whether the container has run. If a reboot has taken that, it counts as having run. |
  */
 
+import { attemptAll } from "../../../shared/attempt-all.ts";
 import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { SleepCause, SleepOrder } from "../../../proto/gen/godwit/v1/sleep.ts";
-import { GodwitError } from "../../../shared/error.ts";
+import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { AsleepStatus, ContainerRecord, Sleep } from "../../model/record.ts";
 import { afterFailedWake, type WakeFailures } from "../../model/sleep-step.ts";
 import { syncRecord } from "../../runtime/container/record-store.ts";
@@ -80,8 +81,7 @@ export class Sleeper {
       "fell asleep",
     );
     try {
-      runtime.fallAsleep();
-      await runtime.tearDown();
+      await attemptAll([() => runtime.fallAsleep(), () => runtime.tearDown()]);
     } catch (error) {
       logger.error({ err: error }, "could not remove what is left of the sleeping container; trying again");
     }
@@ -148,9 +148,16 @@ export class Sleeper {
       return ranAtMs;
     } catch (error) {
       logger.warn({ err: error }, "the container could not be woken");
-      await this.recover();
+      await this.recover().catch(async (left: unknown) => {
+        // The saved memory is not to blame for this, but a stop must not wait for further wakes.
+        await this.#failed(new GodwitError("unavailable", messageOf(left)));
+        throw left;
+      });
       if (container.status?.kind === "running") return performance.now();
-      if (container.status?.kind === "asleep" && !signal.aborted) await this.#failed(GodwitError.from(error));
+      const failure = GodwitError.from(signal.aborted ? signal.reason : error);
+      // A wake that a stop has cut short counts as failed, or the stop would begin with another one.
+      const hasFailed = !signal.aborted || failure.code === "deadline";
+      if (container.status?.kind === "asleep" && hasFailed) await this.#failed(failure);
       return undefined;
     }
   }

@@ -42,6 +42,9 @@ class SimCgroup {
   isFrozen(): boolean {
     return this.#copy?.state === "frozen";
   }
+  isFreezingOrFrozen(): boolean {
+    return this.isFrozen();
+  }
   processes(): number[] {
     const copy = this.#copy;
     return copy === undefined ? [] : [copy.init.pid];
@@ -168,6 +171,14 @@ export class ContainerRuntime {
     this.sleeper.stopListening();
     this.#machine.volumes.mounts.delete(this.id);
     await sleep(random.between(0, 10));
+  }
+
+  async askToEnd(): Promise<void> {
+    await sleep(100);
+  }
+
+  async kill(): Promise<void> {
+    await this.cgroup.killAll();
   }
 
   fallAsleep(): void {}

@@ -1,18 +1,27 @@
 /** Replaces agent/migration/source/thaw.ts. */
 
 import type { ContainerRuntime } from "../../../agent/runtime/container/runtime.ts";
-import type { ContainerRecord } from "../../../agent/model/record.ts";
+import { type ContainerRecord, type RunningStatus } from "../../../agent/model/record.ts";
 import { context } from "../context.ts";
 import { sleep } from "./timers.ts";
 
 export async function thaw(
   runtime: ContainerRuntime,
   record: ContainerRecord,
-  isWanted = (): boolean => true,
-): Promise<boolean> {
-  if (record.status.kind !== "frozen") return false;
-  await sleep(context().random.between(0, 20));
-  if (!isWanted()) return false;
+  { isWanted = (): boolean => true } = {},
+): Promise<RunningStatus | undefined> {
+  if (record.status.kind !== "frozen") return undefined;
+  const { init, startedAtMs } = record.status;
+  const tookMs = context().random.between(0, 20);
+  await sleep(tookMs);
+  if (!isWanted()) return undefined;
   runtime.cgroup.thaw();
-  return true;
+  return {
+    kind: "running",
+    init,
+    startedAtMs,
+    ...(tookMs > 17 && { unfinished: "the shim does not answer" }),
+  };
 }
+
+export const finishThaw = (): Promise<void> => sleep(5);

@@ -566,7 +566,11 @@ export interface ObservedAllocation {
     | number
     | undefined;
   /** Absent: it has never slept here, nor been asked to. While it sleeps, `needs` and `most_cpus` stay as they were. */
-  sleep?: SleepReport | undefined;
+  sleep?:
+    | SleepReport
+    | undefined;
+  /** What is wrong with the container, as the rest of a sentence that begins with its name. `status` warns of it. */
+  warning?: string | undefined;
 }
 
 export interface ReportReply {
@@ -2832,6 +2836,7 @@ function createBaseObservedAllocation(): ObservedAllocation {
     diskUsedBytes: undefined,
     residentBytes: undefined,
     sleep: undefined,
+    warning: undefined,
   };
 }
 
@@ -2914,6 +2919,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     }
     if (message.sleep !== undefined) {
       SleepReport.encode(message.sleep, writer.uint32(21602).fork()).join();
+    }
+    if (message.warning !== undefined) {
+      writer.uint32(27202).string(message.warning);
     }
     return writer;
   },
@@ -3139,6 +3147,14 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
             message.sleep = SleepReport.decode(reader, reader.uint32());
             continue;
           }
+          case 3400: {
+            if (tag !== 27202) {
+              break;
+            }
+
+            message.warning = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3243,6 +3259,7 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
         ? globalThis.Number(object.resident_bytes)
         : undefined,
       sleep: isSet(object.sleep) ? SleepReport.fromJSON(object.sleep) : undefined,
+      warning: isSet(object.warning) ? globalThis.String(object.warning) : undefined,
     };
   },
 
@@ -3326,6 +3343,9 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     if (message.sleep !== undefined) {
       obj.sleep = SleepReport.toJSON(message.sleep);
     }
+    if (message.warning !== undefined) {
+      obj.warning = message.warning;
+    }
     return obj;
   },
 
@@ -3366,6 +3386,7 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     message.sleep = (object.sleep !== undefined && object.sleep !== null)
       ? SleepReport.fromPartial(object.sleep)
       : undefined;
+    message.warning = object.warning ?? undefined;
     return message;
   },
 };
