@@ -41,3 +41,4 @@ export type { ServicePlan, ServiceWait } from "./resources/services/resource.ts"
 export type { DrainProgress } from "./resources/maintenance/progress.ts";
 export type { ProjectView } from "./resources/placement/resource.ts";
 export type { MovePlan } from "./resources/migrations/resource.ts";
+export { concernsHost } from "./model/spec-update.ts";

@@ -62,6 +62,8 @@ export interface Observation {
   readonly sentMigration?: string | undefined;
   /** The last checkpoint that was begun here, whether it succeeded or not. */
   readonly begunCheckpoint?: string | undefined;
+  /** The host has just failed to apply the ordered settings. */
+  readonly isAmendmentPutOff?: boolean;
   /** It is present while the container is asleep. */
   readonly sleeper?: SleeperObservation | undefined;
   readonly nowMs: number;
@@ -191,7 +193,7 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
     case "running":
       if (desired.desired === DesiredState.STOPPED) return { kind: "stop" };
       if (desired.restartGeneration > record.restartGeneration) return { kind: "stop" };
-      if (desired.spec !== undefined && isAmended(record.spec, desired.spec)) return { kind: "amend" };
+      if (isToAmend(desired, observed)) return { kind: "amend" };
       if (desired.paused === true) return record.paused === true ? NONE : { kind: "pause" };
       if (record.paused === true) return { kind: "unpause" };
       if (
@@ -202,7 +204,7 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
         return { kind: "give-up" };
       return checkpointStep(desired, observed);
     case "stopped": {
-      if (desired.spec !== undefined && isAmended(record.spec, desired.spec)) return { kind: "amend" };
+      if (isToAmend(desired, observed)) return { kind: "amend" };
       if (desired.desired !== DesiredState.RUNNING) return NONE;
       if (desired.restartGeneration > record.restartGeneration) return { kind: "start" };
       if (!status.failed && !isRestarted(record.spec, status.exitCode)) return NONE;
@@ -212,6 +214,9 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
     }
   }
 }
+
+const isToAmend = ({ spec }: DesiredAllocation, { isAmendmentPutOff, record }: Observation): boolean =>
+  isAmendmentPutOff !== true && spec !== undefined && record !== undefined && isAmended(record.spec, spec);
 
 const checkpointStep = ({ checkpoint }: DesiredAllocation, { begunCheckpoint }: Observation): Step =>
   checkpoint === undefined || checkpoint.id === begunCheckpoint

@@ -70,6 +70,7 @@ const COUNTS = [
 function boundAllocation(observed: ObservedAllocation): void {
   observed.message = shorten(observed.message, LONGEST_WORDS);
   observed.warning &&= shorten(observed.warning, LONGEST_WORDS);
+  observed.settingsFailure &&= shorten(observed.settingsFailure, LONGEST_WORDS);
   boundUsage(observed);
   if (observed.sleep !== undefined) boundSleep(observed.sleep);
   if (observed.blockers.length > 0)

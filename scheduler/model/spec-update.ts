@@ -78,3 +78,21 @@ export const changedSettings = (before: ContainerSpec, after: ContainerSpec, kin
       (kind === undefined || CHANGES[setting] === kind) &&
       !sameValue(valueOf(before, setting), valueOf(after, setting)),
   );
+
+/** The host puts these into effect by itself. The other live settings work as soon as the log has them. */
+const OF_HOST: readonly string[] = [
+  "limits",
+  "ports",
+  "networking",
+  "restart",
+  "backoff",
+  "sleepAfterSeconds",
+  "stopGraceSeconds",
+  "stopSignal",
+] satisfies Setting[];
+
+/** Whether an update is done only when the host says so. One that changes nothing may repeat one that has failed. */
+export function concernsHost(before: ContainerSpec, after: ContainerSpec): boolean {
+  const changed = changedSettings(before, after);
+  return changed.length === 0 || changed.some((setting) => OF_HOST.includes(setting));
+}

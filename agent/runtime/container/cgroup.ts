@@ -451,6 +451,14 @@ export class ContainerCgroup {
 
   /** Sets the limits of memory, processes and CPU time. Those that are 0 or absent are lifted. */
   applyLimits({ cpuMillis = 0, memoryBytes = 0, pids = 0 }: Partial<Resources> = {}): void {
+    attemptAllSync([
+      () => this.limitMemory(memoryBytes),
+      () => this.limitPids(pids),
+      () => this.limitCpu(cpuMillis),
+    ]);
+  }
+
+  limitMemory(memoryBytes: number): void {
     this.#write(
       "memory",
       "memory.max",
@@ -458,8 +466,10 @@ export class ContainerCgroup {
       `${memoryBytes || "max"}`,
       `${memoryBytes || -1}`,
     );
+  }
+
+  limitPids(pids: number): void {
     this.#write("pids", "pids.max", "pids.max", `${pids || "max"}`, `${pids || "max"}`);
-    this.limitCpu(cpuMillis);
   }
 
   /** @param disk "major:minor" */

@@ -10,6 +10,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
+import { LIMIT_KINDS } from "../../model/amendment.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
 import type { RuntimeHost } from "./runtime-host.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
@@ -264,9 +265,11 @@ export class ContainerRuntime {
   }
 
   /** Changes the limits of a container that may be running. */
-  async applyLimits(spec: ContainerSpec, before = spec): Promise<void> {
-    await enforceLimits(this, spec.limits, before.limits);
-    fitMemoryMounts(spec, this.paths);
+  async applyLimits(spec: ContainerSpec, before = spec, kinds = LIMIT_KINDS): Promise<void> {
+    await attemptAll([
+      () => enforceLimits(this, spec.limits, before.limits, kinds),
+      ["resize its tmpfs mounts", () => kinds.includes("memory") && fitMemoryMounts(spec, this.paths)],
+    ]);
   }
 
   /** Applies the limits if there are any that runc does not set. */

@@ -236,6 +236,14 @@ export class HostNetwork implements Disposable {
     if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
   }
 
+  /** Resolves when the container's ports and rules are in force as the present orders and directory have them. */
+  async confirmRules(containerId: string): Promise<void> {
+    await this.#whenReadyFor(containerId);
+    const { rules } = this.#upkeep;
+    await rules.run();
+    if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
+  }
+
   /**
    * Call this when no process of the container runs. Idempotent. The rules go first, because kernels differ in what
    * becomes of a chain whose interface is gone.

@@ -2,7 +2,7 @@
 
 import { LONGEST_WORDS, shorten } from "../../../shared/text/shorten.ts";
 import { attemptAll } from "../../../shared/attempt-all.ts";
-import type { Sight } from "../../../proto/contract/report-book.ts";
+import { type Seen, type Sight } from "../../../proto/contract/report-book.ts";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -18,6 +18,7 @@ import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { CONTAINER_GONE_SUBJECT } from "../../../proto/contract/subjects.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import { Amending } from "./amending.ts";
 import { Finishing } from "./finishing.ts";
 import { HealthMonitor } from "./health-monitor.ts";
 import type { AgentContext } from "../agent-context.ts";
@@ -85,6 +86,7 @@ export class Allocation {
   readonly #briefFreeze: BriefFreeze;
   readonly #account: MigrationAccount;
   readonly #fenceRecovery: FenceRecovery;
+  readonly #amending: Amending;
   readonly #finishing: Finishing;
   readonly #watchdog: Watchdog;
   readonly #leaves: (reason: "moved" | "removed") => Promise<void>;
@@ -147,6 +149,7 @@ export class Allocation {
       isOurs,
       isToGo: () => this.#nextStep().kind === "remove",
     });
+    this.#amending = new Amending(this.#container);
     this.#finishing = new Finishing(this.#container, this.#lifecycle);
     this.#watchdog = new Watchdog(this.#container, this.#currentStep);
     this.#loop = this.#run();
@@ -213,7 +216,7 @@ export class Allocation {
     this.#container.catchUp();
     this.#idle.look();
     if (this.#ordered) this.#watchdog.look(this.#desired);
-    if (this.#finishing.isDue) this.#wakeUp();
+    if (this.#finishing.isDue || this.#amending.failureOf(this.#desired?.spec) !== undefined) this.#wakeUp();
     const { record, status } = this.#container;
     if (record !== undefined && "init" in record.status) this.runtime.storage.probe(record.spec);
     const isNeeded =
@@ -259,14 +262,13 @@ export class Allocation {
       ...(silent === undefined ? [] : [silentStorageBlocker(silent)]),
       ...(isHere ? this.#rehearsing.obstacles : []),
     ];
-    const warning = this.#watchdog.overdue ?? this.#finishing.warning;
     const nowMs = Date.now();
     const inMs = restartInMs(record, this.#desired, nowMs);
     return {
       seen: {
         ...observe(record, this.#currentStep.step, findings, obstacles),
         restartInMs: inMs,
-        warning: warning && shorten(warning, LONGEST_WORDS),
+        ...this.#troubles(),
         sleep: this.#sleeping.report(this.#idle.idleSinceMs),
       },
       restartAtMs: inMs === 0 ? 0 : nowMs + inMs,
@@ -277,6 +279,18 @@ export class Allocation {
         memoryKills: this.#kills.note(this.runtime.cgroup.outOfMemoryKills()),
       }),
     };
+  }
+
+  #troubles(): Pick<Seen, "settingsFailure" | "settingsPending" | "warning"> {
+    const { overdue } = this.#watchdog;
+    const settingsPending = this.#amending.isPending(this.#desired?.spec);
+    const failure = settingsPending ? this.#amending.failureOf(this.#desired?.spec) : undefined;
+    const isInTheWay = settingsPending && !["none", "amend"].includes(this.#currentStep.step.kind);
+    const [warning, settingsFailure] = [
+      overdue ?? this.#finishing.warning ?? (failure && `runs without a setting of its update: ${failure}`),
+      failure ?? (isInTheWay ? overdue && `it ${overdue}` : undefined),
+    ].map((text) => text && shorten(text, LONGEST_WORDS));
+    return { settingsFailure, settingsPending, warning };
   }
 
   /**
@@ -475,6 +489,7 @@ export class Allocation {
       begunCheckpoint: this.#checkpointing.begun,
       sentMigration: this.#account.sent,
       failedMigrations: this.#account.failed,
+      isAmendmentPutOff: this.#amending.isPutOff(this.#desired?.spec),
       sleeper: this.#sleeping.observed(),
       nowMs: Date.now(),
     };
@@ -559,7 +574,7 @@ export class Allocation {
       case "give-up":
         return await this.#lifecycle.giveUp(this.#health.output, this.#currentStep.signal);
       case "amend":
-        return await this.#container.amend(this.#wanted().spec ?? ContainerSpec.fromPartial({}));
+        return await this.#amending.take(this.#wanted().spec ?? ContainerSpec.fromPartial({}));
       case "settle":
         return this.#container.setStatus({
           kind: "stopped",

@@ -6,9 +6,10 @@ import { pino } from "pino";
 import { expect, onTestFinished, test } from "vitest";
 
 import { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
-import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { decodeRecord, type RecordStatus } from "../../model/record.ts";
+import { Amending } from "./amending.ts";
 import { RecordedContainer } from "./container.ts";
 
 const ID = "00000000000000aa";
@@ -94,4 +95,37 @@ test("a container that is forgotten is no longer written to disk", () => {
   setDisk(true);
   container.catchUp();
   expect([container.record, written()]).toEqual([undefined, undefined]);
+});
+
+test("a limit that the host cannot set is reported and set back, and the other settings take effect", async () => {
+  const { container } = made();
+  container.found(RUNNING);
+  const pinned: (string | undefined)[] = [];
+  Object.assign(container.runtime.cgroup, {
+    exists: () => true,
+    limitPids: () => {
+      throw new Error("EINVAL");
+    },
+    pinTo: (cpus?: string) => {
+      if (pinned.push(cpus) === 1) throw new Error("ENOSPC");
+    },
+    weighCpu: () => undefined,
+  });
+  const amending = new Amending(container);
+  const wanted = ContainerSpec.create({
+    stopGraceSeconds: 3,
+    limits: { pids: 9, cpuWeight: 50, cpuset: "1" },
+  });
+  await amending.take(wanted);
+  expect(amending.failureOf(wanted)).toBe("could not set --pids: EINVAL; could not set --cpuset: ENOSPC");
+  expect(pinned).toEqual(["1", undefined]);
+  expect(container.record?.spec).toEqual(
+    ContainerSpec.create({ stopGraceSeconds: 3, limits: { cpuWeight: 50 } }),
+  );
+  expect([amending.isPending(wanted), amending.isPutOff(wanted)]).toEqual([true, true]);
+
+  const other = ContainerSpec.create({ limits: { cpuset: "1" } });
+  expect([amending.failureOf(other), amending.isPutOff(other)]).toEqual([undefined, false]);
+  await amending.take(other);
+  expect(amending.isPending(other)).toBe(false);
 });

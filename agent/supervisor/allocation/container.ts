@@ -10,7 +10,6 @@ import { ContainerSpec, Image, type HealthState } from "../../../proto/gen/godwi
 import { readRecord, writeRecord } from "../../runtime/container/record-store.ts";
 import { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { AgentContext } from "../agent-context.ts";
-import { amended, hasOtherLimits } from "../../model/amendment.ts";
 import type { ContainerRecord, RecordStatus, SleepNotes } from "../../model/record.ts";
 
 const LOOK_MS = 100;
@@ -150,12 +149,12 @@ export class RecordedContainer {
     if (this.#record !== undefined) this.#record = { ...this.#record, recentRestarts: 0 };
   }
 
-  /** Takes over those changes of the spec that need no restart. Persists before it returns. */
-  async amend(wanted: ContainerSpec): Promise<void> {
+  /** Records settings that are in effect. If the record is not written before a crash, they are applied again. */
+  setSpec(spec: ContainerSpec): void {
     if (this.#record === undefined) throw new GodwitError("internal", "a spec without a record");
-    // Apply the limits before writing the record, so that the change is repeated if the agent dies in between.
-    if (hasOtherLimits(this.#record.spec, wanted)) await this.runtime.applyLimits(wanted, this.#record.spec);
-    this.#write({ ...this.#record, spec: amended(this.#record.spec, wanted) });
+    this.#record = { ...this.#record, spec };
+    this.#persist();
+    this.changed();
   }
 
   /** Gives the unchanged container a newer epoch. Persists before it returns. */

@@ -14,6 +14,7 @@ import { resolveSpec, withLxcfs } from "../../model/resolve-spec.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { command } from "../../plan/command.ts";
 import { type PlacementView, viewPlacement } from "../../plan/placement/view.ts";
+import { settingsProgress, type SettingsProgress } from "../../plan/settings-progress.ts";
 import { NODE_PIDS } from "../../state/capacity.ts";
 import { type Cluster, publisherOf } from "../../state/cluster.ts";
 import {
@@ -209,6 +210,10 @@ export class ContainerOperations extends Operations {
         checksPorts: true,
       }),
     );
+  }
+
+  settingsProgress(id: string): SettingsProgress {
+    return settingsProgress(this.cluster, this.seen, id);
   }
 
   /** Resolves when the removal is recorded. Refuses to remove a running container without `force`. */

@@ -19,11 +19,11 @@ import type {
 import { GodwitError } from "../../../shared/error.ts";
 import { signalNumber } from "../../../shared/linux/signals.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { concernsHost, type Scheduler } from "../../../scheduler/mod.ts";
 import { demand, sight } from "../access/scope.ts";
 import { authorizeSpec, checkPrivileges } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
-import { follow } from "../follow.ts";
+import { follow, waitFor } from "../follow.ts";
 import { sendSignal } from "../session/signal.ts";
 import { containerInfo } from "../view/container.ts";
 import { migrationInfo, type MigrationRecord } from "../view/migration.ts";
@@ -32,6 +32,9 @@ import type { Calls } from "../calls.ts";
 
 const ACTIONS = ["start", "stop", "restart", "kill", "pause", "unpause", "sleep", "wake"] as const;
 const isAction = (word: string): word is (typeof ACTIONS)[number] => ACTIONS.some((one) => one === word);
+
+/** Clients give a call 30 s, of which a change of leader may take a good part. */
+const HOST_PATIENCE_MS = 10_000;
 
 export class ContainerService {
   readonly #scheduler: Scheduler;
@@ -51,8 +54,9 @@ export class ContainerService {
     return this.#withNotice(info);
   }
 
-  #withNotice(info: ContainerInfo): ContainerInfo {
-    return { ...info, notice: this.#scheduler.containers.portNotices(info.id).join("; ") || undefined };
+  #withNotice(info: ContainerInfo, others: readonly string[] = []): ContainerInfo {
+    const notices = [...this.#scheduler.containers.portNotices(info.id), ...others];
+    return { ...info, notice: notices.join("; ") || undefined };
   }
 
   async list(request: ListContainersRequest): Promise<ListContainersResponse> {
@@ -70,7 +74,13 @@ export class ContainerService {
 
   async inspect(request: ContainerRef): Promise<ContainerInfo> {
     const { nameOrId, prefix: byPrefix = false } = request;
-    return this.#info(findContainer(this.#scheduler.state(), nameOrId, { byPrefix }).id);
+    const { id } = findContainer(this.#scheduler.state(), nameOrId, { byPrefix });
+    const progress = this.#scheduler.containers.settingsProgress(id);
+    return {
+      ...this.#info(id),
+      ...(progress.kind === "pending" && { settingsPending: true }),
+      ...(progress.kind === "failed" && { settingsFailure: progress.why }),
+    };
   }
 
   async why(request: ContainerRef): Promise<WhyReport> {
@@ -139,7 +149,7 @@ export class ContainerService {
     return this.#view(id) ?? before;
   }
 
-  async update({ nameOrId, ...change }: UpdateContainerRequest): Promise<ContainerInfo> {
+  async update({ nameOrId, ...change }: UpdateContainerRequest, signal: AbortSignal): Promise<ContainerInfo> {
     const { id } = findContainer(this.#scheduler.state(), nameOrId);
     const { diskUsedBytes = 0, memoryBytes, sleep, spec, state } = this.#info(id);
     const usedBytes = sleep?.asleep?.memoryBytes ?? memoryBytes;
@@ -162,7 +172,36 @@ export class ContainerService {
       ...change,
       after: change.after && withFullNames(this.#scheduler, change.after, spec, false),
     });
-    return this.#withNotice(this.#info(id));
+    const info = this.#info(id);
+    // After a restart, it is the start that fails if the host cannot apply a setting.
+    const waits = !change.restart && spec && info.spec && concernsHost(spec, info.spec);
+    return waits ? await this.#whenApplied(id, signal) : this.#withNotice(info);
+  }
+
+  async #whenApplied(id: string, signal: AbortSignal): Promise<ContainerInfo> {
+    const read = () => this.#scheduler.containers.settingsProgress(id);
+    const ended = (): ReturnType<typeof read> | undefined => (read().kind === "pending" ? undefined : read());
+    const progress = await waitFor(
+      this.#scheduler,
+      signal,
+      HOST_PATIENCE_MS,
+      () => "the host is late",
+      ended,
+    ).catch((error: unknown) => {
+      if (GodwitError.from(error).code !== "deadline") throw error;
+      return read();
+    });
+    const info = this.#info(id);
+    const name = info.spec?.name ?? id;
+    if (progress.kind === "failed")
+      throw new GodwitError("internal", `${name} is not fully updated: ${progress.why}`);
+    return {
+      ...this.#withNotice(info, [
+        ...(progress.kind === "unknown" ? [progress.why] : []),
+        ...(info.state === "asleep" ? [`${name} is asleep, and the change takes effect when it wakes`] : []),
+      ]),
+      ...(progress.kind === "pending" && { settingsPending: true }),
+    };
   }
 
   async remove(request: RemoveContainerRequest): Promise<RemoveContainerResponse> {
@@ -202,6 +241,9 @@ export const containerHandlers = (calls: Calls, containers: ContainerService) =>
     ],
     setDesired: [inProject("run"), calls.change((request) => containers.setDesired(request))],
     signalContainer: [inProject("run"), calls.unary((request, signal) => containers.signal(request, signal))],
-    updateContainer: [inProject("run"), calls.change((request) => containers.update(request))],
+    updateContainer: [
+      inProject("run"),
+      calls.change((request, signal) => containers.update(request, signal)),
+    ],
     removeContainer: [inProject("run"), calls.change((request) => containers.remove(request))],
   }) satisfies Handlers;

@@ -59,7 +59,9 @@ function newerSettings(
   const isSameStart =
     ordered?.imageDigest === record.spec.imageDigest &&
     record.restartGeneration <= (known?.restartGeneration ?? 0);
-  if (isSameStart && !isAmended(record.spec, ordered)) return undefined;
+  // Agents before version 0.4 do not record changed rules of the network.
+  const held = { ...record.spec, networking: ordered?.networking };
+  if (isSameStart && !isAmended(held, ordered)) return undefined;
   // A host knows the volumes of a service's container by their full names.
   const volumes = record.spec.volumes.map((mount) =>
     service !== "" && isOwnVolume(mount)
@@ -67,7 +69,7 @@ function newerSettings(
       : mount,
   );
   return withoutDefaults(
-    isSameStart ? amended(ordered, record.spec) : { ...record.spec, volumes },
+    isSameStart ? amended(ordered, held) : { ...record.spec, volumes },
     state,
     known,
   );

@@ -570,7 +570,15 @@ export interface ObservedAllocation {
     | SleepReport
     | undefined;
   /** What is wrong with the container, as the rest of a sentence that begins with its name. `status` warns of it. */
-  warning?: string | undefined;
+  warning?:
+    | string
+    | undefined;
+  /** It has processes, and not all settings of its orders are in effect. Absent: the agent is too old to say. */
+  settingsPending?:
+    | boolean
+    | undefined;
+  /** Why the host could not apply them. It keeps trying. */
+  settingsFailure?: string | undefined;
 }
 
 export interface ReportReply {
@@ -2837,6 +2845,8 @@ function createBaseObservedAllocation(): ObservedAllocation {
     residentBytes: undefined,
     sleep: undefined,
     warning: undefined,
+    settingsPending: undefined,
+    settingsFailure: undefined,
   };
 }
 
@@ -2922,6 +2932,12 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     }
     if (message.warning !== undefined) {
       writer.uint32(27202).string(message.warning);
+    }
+    if (message.settingsPending !== undefined) {
+      writer.uint32(27208).bool(message.settingsPending);
+    }
+    if (message.settingsFailure !== undefined) {
+      writer.uint32(27218).string(message.settingsFailure);
     }
     return writer;
   },
@@ -3155,6 +3171,22 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
             message.warning = reader.string();
             continue;
           }
+          case 3401: {
+            if (tag !== 27208) {
+              break;
+            }
+
+            message.settingsPending = reader.bool();
+            continue;
+          }
+          case 3402: {
+            if (tag !== 27218) {
+              break;
+            }
+
+            message.settingsFailure = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3260,6 +3292,16 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
         : undefined,
       sleep: isSet(object.sleep) ? SleepReport.fromJSON(object.sleep) : undefined,
       warning: isSet(object.warning) ? globalThis.String(object.warning) : undefined,
+      settingsPending: isSet(object.settingsPending)
+        ? globalThis.Boolean(object.settingsPending)
+        : isSet(object.settings_pending)
+        ? globalThis.Boolean(object.settings_pending)
+        : undefined,
+      settingsFailure: isSet(object.settingsFailure)
+        ? globalThis.String(object.settingsFailure)
+        : isSet(object.settings_failure)
+        ? globalThis.String(object.settings_failure)
+        : undefined,
     };
   },
 
@@ -3346,6 +3388,12 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
     if (message.warning !== undefined) {
       obj.warning = message.warning;
     }
+    if (message.settingsPending !== undefined) {
+      obj.settingsPending = message.settingsPending;
+    }
+    if (message.settingsFailure !== undefined) {
+      obj.settingsFailure = message.settingsFailure;
+    }
     return obj;
   },
 
@@ -3387,6 +3435,8 @@ export const ObservedAllocation: MessageFns<ObservedAllocation> = {
       ? SleepReport.fromPartial(object.sleep)
       : undefined;
     message.warning = object.warning ?? undefined;
+    message.settingsPending = object.settingsPending ?? undefined;
+    message.settingsFailure = object.settingsFailure ?? undefined;
     return message;
   },
 };

@@ -425,7 +425,15 @@ export interface ContainerInfo {
     | boolean
     | undefined;
   /** Absent: it is awake, and nothing is known of an earlier sleep. */
-  sleep?: SleepInfo | undefined;
+  sleep?:
+    | SleepInfo
+    | undefined;
+  /** Only in the answers to UpdateContainer and InspectContainer: its host has not confirmed its settings yet. */
+  settingsPending?:
+    | boolean
+    | undefined;
+  /** Only in the answer to InspectContainer: why its settings are not all in effect. */
+  settingsFailure?: string | undefined;
 }
 
 export interface WhyReport {
@@ -3712,6 +3720,8 @@ function createBaseContainerInfo(): ContainerInfo {
     notice: undefined,
     hadEnded: undefined,
     sleep: undefined,
+    settingsPending: undefined,
+    settingsFailure: undefined,
   };
 }
 
@@ -3806,6 +3816,12 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     }
     if (message.sleep !== undefined) {
       SleepInfo.encode(message.sleep, writer.uint32(21602).fork()).join();
+    }
+    if (message.settingsPending !== undefined) {
+      writer.uint32(27200).bool(message.settingsPending);
+    }
+    if (message.settingsFailure !== undefined) {
+      writer.uint32(27210).string(message.settingsFailure);
     }
     return writer;
   },
@@ -4063,6 +4079,22 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
             message.sleep = SleepInfo.decode(reader, reader.uint32());
             continue;
           }
+          case 3400: {
+            if (tag !== 27200) {
+              break;
+            }
+
+            message.settingsPending = reader.bool();
+            continue;
+          }
+          case 3401: {
+            if (tag !== 27210) {
+              break;
+            }
+
+            message.settingsFailure = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4161,6 +4193,16 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
         ? globalThis.Boolean(object.had_ended)
         : undefined,
       sleep: isSet(object.sleep) ? SleepInfo.fromJSON(object.sleep) : undefined,
+      settingsPending: isSet(object.settingsPending)
+        ? globalThis.Boolean(object.settingsPending)
+        : isSet(object.settings_pending)
+        ? globalThis.Boolean(object.settings_pending)
+        : undefined,
+      settingsFailure: isSet(object.settingsFailure)
+        ? globalThis.String(object.settingsFailure)
+        : isSet(object.settings_failure)
+        ? globalThis.String(object.settings_failure)
+        : undefined,
     };
   },
 
@@ -4256,6 +4298,12 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     if (message.sleep !== undefined) {
       obj.sleep = SleepInfo.toJSON(message.sleep);
     }
+    if (message.settingsPending !== undefined) {
+      obj.settingsPending = message.settingsPending;
+    }
+    if (message.settingsFailure !== undefined) {
+      obj.settingsFailure = message.settingsFailure;
+    }
     return obj;
   },
 
@@ -4304,6 +4352,8 @@ export const ContainerInfo: MessageFns<ContainerInfo> = {
     message.sleep = (object.sleep !== undefined && object.sleep !== null)
       ? SleepInfo.fromPartial(object.sleep)
       : undefined;
+    message.settingsPending = object.settingsPending ?? undefined;
+    message.settingsFailure = object.settingsFailure ?? undefined;
     return message;
   },
 };
@@ -18373,6 +18423,10 @@ export const GodwitService = {
     responseSerialize: (value: ContainerInfo): Buffer => Buffer.from(ContainerInfo.encode(value).finish()),
     responseDeserialize: (value: Buffer): ContainerInfo => ContainerInfo.decode(value),
   },
+  /**
+   * Changes a container's settings, and waits up to 10 s for its host; after that the answer has settings_pending. Fails if
+   * the host is silent or could not apply a setting. The change stays recorded then, and the host keeps trying.
+   */
   updateContainer: {
     path: "/godwit.v1.Godwit/UpdateContainer" as const,
     requestStream: false as const,
@@ -19562,6 +19616,10 @@ export interface GodwitServer extends UntypedServiceImplementation {
   setDesired: handleUnaryCall<SetDesiredRequest, ContainerInfo>;
   /** Sends a signal to the first process of a running container. If that ends it, its restart policy applies. */
   signalContainer: handleUnaryCall<SignalContainerRequest, ContainerInfo>;
+  /**
+   * Changes a container's settings, and waits up to 10 s for its host; after that the answer has settings_pending. Fails if
+   * the host is silent or could not apply a setting. The change stays recorded then, and the host keeps trying.
+   */
   updateContainer: handleUnaryCall<UpdateContainerRequest, ContainerInfo>;
   removeContainer: handleUnaryCall<RemoveContainerRequest, RemoveContainerResponse>;
   exec: handleBidiStreamingCall<ExecRequest, ExecResponse>;
@@ -19939,6 +19997,10 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ContainerInfo) => void,
   ): ClientUnaryCall;
+  /**
+   * Changes a container's settings, and waits up to 10 s for its host; after that the answer has settings_pending. Fails if
+   * the host is silent or could not apply a setting. The change stays recorded then, and the host keeps trying.
+   */
   updateContainer(
     request: UpdateContainerRequest,
     callback: (error: ServiceError | null, response: ContainerInfo) => void,
