@@ -3,6 +3,7 @@
 import { flushCompileCache } from "node:module";
 
 import { GodwitError } from "../shared/error.ts";
+import { CONTAINERS_CGROUP } from "./runtime/container/paths.ts";
 import type { ExecService } from "./sessions/exec/exec-service.ts";
 import { pruneImages } from "./runtime/image/pruner.ts";
 import { describeNode } from "./supervisor/node/host-info.ts";
@@ -12,6 +13,7 @@ import { memoFile } from "./leaving/memo-file.ts";
 import { LeavingQuestions } from "./leaving/questions.ts";
 import { serveSocket } from "./leaving/socket.ts";
 import { GoingDown } from "./supervisor/node/going-down.ts";
+import { retiredIncarnationOf, retireIncarnation } from "./supervisor/node/incarnation.ts";
 import { Node } from "./supervisor/node/node.ts";
 import { returnMemoryAfterMoves } from "./supervisor/memory-return.ts";
 import { Reporter } from "./supervisor/node/reporter.ts";
@@ -49,7 +51,7 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   );
   warnOfLacks(host);
   const info = await describeNode(host);
-  const reporter = new Reporter(host, info, incarnation);
+  const reporter = new Reporter(host, info, incarnation, retiredIncarnationOf(config.stateDir));
   wakeReporter = reporter.wake;
   fence.changed = reporter.wake;
   const node = new Node(host, info, reporter.wake);
@@ -59,6 +61,12 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   stack.use(returnMemoryAfterMoves(() => host.blackouts.isAnyUnderWay || node.migrationReports().length > 0));
   stack.use(new Replication(host));
   removeEmptyFolders(config, logger);
+  let isShuttingDown = false;
+  // This runs when the node has ended its last step, so nothing can start a container any more.
+  stack.defer(() => {
+    if (isShuttingDown && !host.cgroups.container(CONTAINERS_CGROUP).isPopulated)
+      retireIncarnation(config.stateDir, incarnation);
+  });
   node.start();
   stack.use(node);
   stack.use(
@@ -92,5 +100,6 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
     if (stop.signal.aborted) resolve();
     stop.signal.addEventListener("abort", () => resolve(), { once: true });
   });
+  isShuttingDown = leaving.isShuttingDown;
   logger.info("the agent stops; its containers go on");
 }

@@ -49,6 +49,8 @@ export interface LeavingSurroundings {
 }
 
 export class HostLeaving implements Disposable {
+  /** Whether the host has said that it shuts down, even if the cluster does not drain such hosts. */
+  isShuttingDown = false;
   readonly #around: LeavingSurroundings;
   #stage: LeavingStage = LeavingStage.UNSPECIFIED;
   /** `beganAtMs` is by the wall clock, which the next agent shares. */
@@ -71,6 +73,7 @@ export class HostLeaving implements Disposable {
       this.#bootedAtMs = performance.now();
       around.memo.write(undefined);
     } else if (memo.shutdown !== undefined) {
+      this.isShuttingDown = true;
       const passedMs = Math.max(0, Date.now() - memo.shutdown.beganAtMs);
       this.#shutdown = { ...memo.shutdown, sinceMs: performance.now() - passedMs };
       this.#stage = memo.isSaving ? LeavingStage.SAVING : LeavingStage.MOVING;
@@ -103,6 +106,7 @@ export class HostLeaving implements Disposable {
 
   /** Begins a shutdown, unless one has begun. Returns false if the cluster does not drain hosts that shut down. */
   shutDown({ isControl, kind }: ShutdownQuestion): boolean {
+    this.isShuttingDown = true;
     if (this.#shutdown !== undefined) return true;
     if (this.#shutdownMs === 0 && this.deadline === undefined) return false;
     this.#shutdown = { isControl, kind, beganAtMs: Date.now(), sinceMs: performance.now() };

@@ -66,6 +66,24 @@ test("a second agent of the same name is refused while the first one lives", asy
   await until("the twin to run the container", () => twin.held.get(id)?.state === AllocationState.RUNNING);
 });
 
+test("a host that has shut down in good order is admitted at once, and a copy of it is not", async () => {
+  await using cluster = await SimulatedCluster.start();
+  const { s } = await cluster.up(0, { leaseMs: 600_000 });
+  const boot = (id: string) => cluster.agent("n1", { incarnation: `0123456789abcdef-${id}` });
+  const refusalOf = ({ replies }: SimulatedAgent): string => replies.at(-1)?.refusal ?? "";
+  const first = await boot("a");
+  await until("the first boot to be admitted", () => first.replies.some(({ accepted }) => accepted));
+  await first[Symbol.asyncDispose]();
+  const second = await boot("b");
+  await until("a boot without proof to wait", () => refusalOf(second).includes("has booted again"));
+  second.retiredIncarnation = first.incarnation;
+  await until("it to be admitted", () => s.state().nodes["n1"]?.incarnation === second.incarnation);
+  const copy = await boot("c");
+  copy.retiredIncarnation = first.incarnation;
+  await until("the copy to be refused", () => refusalOf(copy).includes("give this one another name"));
+  expect(s.state().nodes["n1"]?.incarnation).toBe(second.incarnation);
+});
+
 test("a node that shows another stream key is refused until an operator trusts it", async () => {
   await using cluster = await SimulatedCluster.start();
   const { s, agents } = await cluster.up(2, { leaseMs: 500 });

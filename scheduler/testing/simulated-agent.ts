@@ -54,6 +54,7 @@ const ASLEEP = Asleep.create({
 export class SimulatedAgent implements AsyncDisposable {
   readonly info: NodeInfo;
   readonly incarnation: string;
+  retiredIncarnation: string | undefined;
   /** Containers on this host, including frozen ones. */
   readonly held = new Map<string, Held>();
   readonly replies: ReportReply[] = [];
@@ -359,6 +360,7 @@ export class SimulatedAgent implements AsyncDisposable {
         nowMs: performance.now(),
       }),
       incarnation: this.incarnation,
+      retiredIncarnation: this.retiredIncarnation,
       desiredRevision: this.#orders.revision,
       desiredEpoch: this.#orders.leaderEpoch,
       ...(this.hasFence ? (this.#leaseMs === undefined ? {} : { fenceMs: this.#leaseMs }) : { fenceMs: 0 }),

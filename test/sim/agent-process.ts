@@ -206,7 +206,7 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
   const begin = (thread: LeaseThread | undefined): void => {
     world.trace(`${machine.name} agent starts`);
     const host = hostOf(machine, owner, thread, () => wake());
-    const reporter = new Reporter(host, infoOf(machine), machine.bootedAs);
+    const reporter = new Reporter(host, infoOf(machine), machine.bootedAs, machine.retired);
     wake = reporter.wake;
     const node = new CheckedNode(host, infoOf(machine), reporter.wake);
     if (context().data !== undefined) serveStorage(host, node);

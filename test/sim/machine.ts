@@ -96,6 +96,8 @@ export class Machine {
   /** Called when the fence has closed, while an agent listens. */
   onFenced: (() => void) | undefined;
   boots = 1;
+  /** The last incarnation that has shut down with nothing running. */
+  retired: string | undefined;
   /** Number of earlier machines with the same name. */
   generation = 0;
   /** Files with the containers' records. */

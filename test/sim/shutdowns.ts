@@ -85,6 +85,7 @@ export function scheduleShutdowns(cluster: SimCluster, operator: Operator, until
     };
     const look = (): void => {
       if (machine.boots !== boot || !machine.isUp) return;
+      if (isOver && machine.copies.size === 0) machine.retired = machine.bootedAs;
       if (isOver || world.nowMs > answeredAtMs + AGENT_PATIENCE_MS) return cycle(machine, boot);
       const { agent, leaving } = machine.leaving ?? {};
       if (leaving !== undefined && agent === machine.agent) world.after(0, agent, () => ask(leaving));

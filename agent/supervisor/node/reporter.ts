@@ -55,6 +55,7 @@ export class Reporter implements AsyncDisposable {
   readonly #host: AgentContext;
   readonly #info: NodeInfo;
   readonly #incarnation: string;
+  readonly #retired: string | undefined;
   #wake: PromiseWithResolvers<void> = Promise.withResolvers();
   #loop: Promise<void> = Promise.resolve();
   #closed = false;
@@ -72,7 +73,7 @@ export class Reporter implements AsyncDisposable {
   #leaving: HostLeaving | undefined;
   #previousCpu: { atMs: number; usageUsec: number } | undefined;
 
-  constructor(host: AgentContext, info: NodeInfo, incarnation: string) {
+  constructor(host: AgentContext, info: NodeInfo, incarnation: string, retired?: string) {
     this.#host = host;
     this.#connection = host.connection;
     this.#rights = new NatsRights(host.connection, host.config.node);
@@ -80,6 +81,7 @@ export class Reporter implements AsyncDisposable {
     this.#labelFaults = checkLabels(host.config.labels ?? {}).faults;
     this.#info = info;
     this.#incarnation = incarnation;
+    this.#retired = retired;
     this.#book = new ReportBook(Number(bootTimeNs() / 1_000n));
   }
 
@@ -155,6 +157,7 @@ export class Reporter implements AsyncDisposable {
         nowMs: performance.now(),
       }),
       incarnation: this.#incarnation,
+      retiredIncarnation: this.#answered === true ? undefined : this.#retired,
       migrations: node.migrationReports(),
       desiredRevision: node.revision,
       desiredEpoch: node.leaderEpoch,

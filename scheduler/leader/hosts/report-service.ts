@@ -1,6 +1,7 @@
 /** Answers the agents' reports: lets nodes join, renews leases, sends orders. */
 
 import type { Logger } from "pino";
+import { machineOf } from "../../../proto/contract/incarnation.ts";
 import { encoded } from "../../../proto/encoded.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
@@ -88,8 +89,11 @@ export class ReportService implements Disposable {
   readonly #joining = new Map<string, Promise<Verdict>>();
   /** Why a machine that claims to be a node is refused, and when it last asked, by node. */
   readonly #refusals = new Map<string, { readonly why: string; readonly atMs: number }>();
-  /** Node names that a second machine claims. */
-  readonly #refusedNames = new Set<string>();
+  /** The other incarnation that claims a node's name, by node. It is a rival unless it may be the node's next boot. */
+  readonly #claims = new Map<
+    string,
+    { readonly incarnation: string; readonly sinceMs: number; readonly isRival: boolean }
+  >();
   /** Maps a reported description of a node to the equal one in the log. */
   readonly #same = new WeakMap<NodeInfo, NodeInfo>();
   /** Outdated copies of containers for which a log message has been written. Each is mentioned only once. */
@@ -174,7 +178,7 @@ export class ReportService implements Disposable {
       this.#reply(message, { accepted: false, refusal });
       return;
     }
-    const checked = this.#checkMember(info, report.incarnation);
+    const checked = this.#checkMember(info, report);
     const verdict = checked instanceof Promise ? await checked : checked;
     if (verdict.kind === "silent" || !leading()) return;
     if (verdict.kind === "refused") this.#reply(message, { accepted: false, refusal: verdict.why });
@@ -321,7 +325,7 @@ export class ReportService implements Disposable {
     return report;
   }
 
-  #checkMember(info: NodeInfo, incarnation: string): Verdict | Promise<Verdict> {
+  #checkMember(info: NodeInfo, { incarnation, retiredIncarnation }: Report): Verdict | Promise<Verdict> {
     const { cluster, logger, nowMs } = this.#options;
     const node = cluster.state.nodes[info.name];
     // Only hosts that are marked as stolen are checked here. The log checks all others when they join.
@@ -339,7 +343,6 @@ export class ReportService implements Disposable {
     if (node?.incarnation === incarnation) {
       // The node is known and only its description may have changed. Accept the report at once, and update
       // the log later.
-      this.#refusedNames.delete(info.name);
       // Grant no lease before the log says that the node is back, so that none of its containers is started
       // elsewhere any more.
       if (node.state === NodeState.LOST) return this.#welcome(info.name);
@@ -349,11 +352,11 @@ export class ReportService implements Disposable {
         });
       return { kind: "accepted" };
     }
-    const why = node === undefined ? undefined : this.#nameTaken(info.name, node);
-    if (why === undefined) return this.#join(info, incarnation);
-    if (!this.#refusedNames.has(info.name)) logger.warn({ node: info.name, incarnation }, why);
-    this.#refusedNames.add(info.name);
-    return { kind: "refused", why };
+    const isFree = node === undefined || node.incarnation === retiredIncarnation;
+    const why = isFree ? undefined : this.#nameTaken(info.name, node, incarnation);
+    if (why !== undefined) return { kind: "refused", why };
+    this.#claims.delete(info.name);
+    return this.#join(info, incarnation);
   }
 
   /** Compares two descriptions and remembers equal ones, because a node's description hardly ever changes. */
@@ -366,8 +369,8 @@ export class ReportService implements Disposable {
   }
 
   /** Says why another machine may not take the node's name yet; undefined when it may. */
-  #nameTaken(name: string, node: Node): string | undefined {
-    const { nowMs, reports } = this.#options;
+  #nameTaken(name: string, node: Node, incarnation: string): string | undefined {
+    const { logger, nowMs, reports } = this.#options;
     const nowIs = nowMs();
     // The containers of the machine that had the name before must be frozen first, if that machine has a fence.
     const freeFromMs =
@@ -376,10 +379,17 @@ export class ReportService implements Disposable {
     const lastMs = reports.lastReportMs(name);
     const when =
       lastMs === undefined ? "before this leader took over" : `${formatSeconds(nowIs - lastMs)} ago`;
-    return (
-      `another agent already reports as node ${name} (incarnation ${node.incarnation}, last report ${when}): give this one another name, ` +
-      `or stop the other one and wait ${formatSeconds(freeFromMs - nowIs)} for its lease to end`
-    );
+    const earlier = this.#claims.get(name);
+    const sinceMs = earlier?.incarnation === incarnation ? earlier.sinceMs : nowIs;
+    const isRival = machineOf(incarnation) !== machineOf(node.incarnation) || (lastMs ?? -Infinity) > sinceMs;
+    const left = formatSeconds(freeFromMs - nowIs);
+    const why = isRival
+      ? `another agent already reports as node ${name} (incarnation ${node.incarnation}, last report ${when}): give this one another name, ` +
+        `or stop the other one and wait ${left} for its lease to end`
+      : `node ${name} has booted again, and is admitted in ${left}, when the lease of its last boot has ended`;
+    if (earlier?.isRival !== isRival) logger.warn({ node: name, incarnation }, why);
+    this.#claims.set(name, { incarnation, sinceMs, isRival });
+    return why;
   }
 
   /** Records in the log that a lost node is back. The agent gets no answer until then. */

@@ -404,7 +404,14 @@ export interface Report {
     | LeavingReport
     | undefined;
   /** The host has booted a few minutes ago, after it had saved its containers. */
-  hasJustBooted?: boolean | undefined;
+  hasJustBooted?:
+    | boolean
+    | undefined;
+  /**
+   * An earlier incarnation of this machine that has shut down with no container running, and never reports again. If it
+   * is the node's present one, its lease need not be waited for.
+   */
+  retiredIncarnation?: string | undefined;
 }
 
 /**
@@ -1025,6 +1032,7 @@ function createBaseReport(): Report {
     certificateExpiresAtMs: undefined,
     leaving: undefined,
     hasJustBooted: undefined,
+    retiredIncarnation: undefined,
   };
 }
 
@@ -1141,6 +1149,9 @@ export const Report: MessageFns<Report> = {
     }
     if (message.hasJustBooted !== undefined) {
       writer.uint32(22408).bool(message.hasJustBooted);
+    }
+    if (message.retiredIncarnation !== undefined) {
+      writer.uint32(27202).string(message.retiredIncarnation);
     }
     return writer;
   },
@@ -1456,6 +1467,14 @@ export const Report: MessageFns<Report> = {
             message.hasJustBooted = reader.bool();
             continue;
           }
+          case 3400: {
+            if (tag !== 27202) {
+              break;
+            }
+
+            message.retiredIncarnation = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1590,6 +1609,11 @@ export const Report: MessageFns<Report> = {
         : isSet(object.has_just_booted)
         ? globalThis.Boolean(object.has_just_booted)
         : undefined,
+      retiredIncarnation: isSet(object.retiredIncarnation)
+        ? globalThis.String(object.retiredIncarnation)
+        : isSet(object.retired_incarnation)
+        ? globalThis.String(object.retired_incarnation)
+        : undefined,
     };
   },
 
@@ -1703,6 +1727,9 @@ export const Report: MessageFns<Report> = {
     if (message.hasJustBooted !== undefined) {
       obj.hasJustBooted = message.hasJustBooted;
     }
+    if (message.retiredIncarnation !== undefined) {
+      obj.retiredIncarnation = message.retiredIncarnation;
+    }
     return obj;
   },
 
@@ -1755,6 +1782,7 @@ export const Report: MessageFns<Report> = {
       ? LeavingReport.fromPartial(object.leaving)
       : undefined;
     message.hasJustBooted = object.hasJustBooted ?? undefined;
+    message.retiredIncarnation = object.retiredIncarnation ?? undefined;
     return message;
   },
 };
