@@ -16,8 +16,6 @@ import { type Belongings, PROGRAM } from "./belongings.ts";
 const MIB = 2 ** 20;
 /** With the lowest priority, no container has to make room for a trial. */
 const PRIORITY = -1_000_000;
-/** After a long blackout, TCP may wait two minutes before it sends a request again. */
-const CHECK_WITHIN_MS = 300_000;
 const LAST_WORDS_WITHIN_MS = 30_000;
 
 type Role = "server" | "client";
@@ -148,7 +146,7 @@ export class Pair {
   }
 
   #wait<T>(reason: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const terms = { hint: () => "see 'godwit events'", limitMs: CHECK_WITHIN_MS };
+    const terms = { hint: () => "see 'godwit events'" };
     return patiently(terms, this.#signal, (signal, waitsFor) => {
       waitsFor(reason);
       return work(signal);
