@@ -9,7 +9,7 @@ const compose = (day: string): string => `
 services:
   db:
     image: redis
-    command: [sh, -c, "echo begun; printenv DAY >>/data/days; exec sleep 1000000"]
+    command: [sh, -c, "echo begun; echo $$DAY >>/data/days; exec sleep 1000000"]
     environment: { DAY: ${day} }
     stop_grace_period: 1s
     volumes: ["days:/data"]

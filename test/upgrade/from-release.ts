@@ -18,6 +18,7 @@ import { checkOut, RELEASES, releasesSince, REPOSITORY } from "../compat/tree.ts
 import { RedisClient } from "../demo/client-process.ts";
 import { ClusterUser, type ContainerRow, type MoveRow } from "../e2e/cluster-user.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
+import { CommandProcess } from "../e2e/command-process.ts";
 import { checkDeploy, deploy } from "./deploy-script.ts";
 import { Parts } from "./parts.ts";
 import { checkWakes, putToSleep, SLEEPERS } from "./sleepers.ts";
@@ -37,6 +38,7 @@ const MEGABYTES = 20;
  * Long enough that a host does not count as lost on a busy machine, on which an agent takes long to start.
  */
 const LEASE_MS = 60_000;
+const COMMAND_MS = 600_000;
 const PATIENCE_MS = 180_000;
 /** This program prints one line when it starts. A second line would show that it was restarted. */
 const TELLS = ["sh", "-c", "echo begun; exec sleep 1000000"];
@@ -62,21 +64,23 @@ await using cleanUp = new AsyncDisposableStack();
 cleanUp.defer(() => rm(scratch, { recursive: true }));
 cleanUp.defer(async () => void (await devDown(DATA)));
 
-/** Runs the released version's own command, as programs do. */
-async function released(...args: string[]): Promise<string> {
-  const env = { ...process.env, GODWIT_DEV_DATA: DATA, GODWIT_API: api };
-  return (await run(process.execPath, [oldCli, ...args], { env, maxBuffer: 2 ** 26 })).stdout;
-}
-let api = "";
-
 say(
   `a cluster of ${release.name} (${release.commit}): three hosts, ${SCHEDULERS} schedulers and nats-servers`,
 );
-await released("dev", "up", "--no-announce", "--schedulers", SCHEDULERS, "--lease-ms", String(LEASE_MS));
+const env = { ...process.env, GODWIT_DEV_DATA: DATA };
+const up = ["dev", "up", "--no-announce", "--schedulers", SCHEDULERS, "--lease-ms", String(LEASE_MS)];
+await run(process.execPath, [oldCli, ...up], { env });
 const dev = DevCluster.open(DATA);
-({ api } = dev);
-const user = new ClusterUser(api);
+const user = new ClusterUser(dev.api);
 const parts = new Parts(dev);
+const oldCommand = cleanUp.use(new CommandProcess(old.folder, { env: { ...env, GODWIT_API: dev.api } }));
+
+/** Runs the released version's own command. */
+async function released(...args: string[]): Promise<string> {
+  const { code, stderr, stdout } = await oldCommand.run(args, COMMAND_MS);
+  strictEqual(code, 0, `godwit ${args.join(" ")}: ${stderr}`);
+  return stdout;
+}
 
 await released("image", "import", "redis", REDIS_IMAGE);
 const backupId = isFirst ? undefined : await storeData(released);
