@@ -1,6 +1,7 @@
 /** Makes the user namespace of a system container, and the network and time namespaces that belong to it. */
 
 import { spawn } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { statSync, writeFileSync } from "node:fs";
 import { uptime } from "node:os";
 
@@ -12,6 +13,13 @@ import { unmountBelow } from "../../native/remove-tree.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 
 const TIMEOUT_MS = 30_000;
+
+/**
+ * Picks a user of the host, above all those of guests, to own a user namespace. The kernel counts the inotify instances,
+ * watches and queued signals of a whole namespace against its owner's limits, so all guests of root would share its 128
+ * instances. An owner has no files, and two guests that get the same one by chance only share those limits.
+ */
+const newOwner = (): number => randomInt(GUEST_ROOT + GUEST_IDS, 2 ** 31);
 
 /** Returns unshare's options for a time namespace whose clocks start now, as after a boot. CRIU keeps them in moves. */
 function ownClocks(): string[] {
@@ -27,7 +35,9 @@ function ownClocks(): string[] {
  * @param networkName Name of the network namespace for `ip netns`.
  */
 export async function makeGuestNamespaces(paths: ContainerPaths, networkName: string): Promise<void> {
-  using holder = spawn("unshare", ["--user", "--net", ...ownClocks(), "cat"], {
+  // The capability is for hosts that allow no user namespaces to ordinary users.
+  const asOwner = [`--reuid=${newOwner()}`, "--inh-caps=+sys_admin", "--ambient-caps=+sys_admin"];
+  using holder = spawn("setpriv", [...asOwner, "unshare", "--user", "--net", ...ownClocks(), "cat"], {
     cwd: "/",
     timeout: TIMEOUT_MS,
   });
