@@ -9,6 +9,7 @@ import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { type CriuNotification, CriuSession } from "./criu-session.ts";
 import { DumpRefused } from "./dump-refused.ts";
 import { PARENT_FOLDER } from "./dump-files/parent-image.ts";
+import { RestoreWatch } from "./restore-watch.ts";
 
 /** Largest deleted but still open file that CRIU copies into the dump. */
 export const GHOST_LIMIT_BYTES = 1024 * 1024 * 1024;
@@ -63,6 +64,8 @@ export interface RestoreInputs {
   /** Index of the target's network namespace among the session's inherited descriptors. */
   readonly netnsIndex: number;
   readonly session: CriuSession;
+  /** Returns a number that grows while CRIU or its tasks work, or undefined while they may stand still. */
+  readonly work: () => number | undefined;
   /** A pager serves this dump: pages marked as lazy are left to it. */
   readonly lazy: boolean;
   /**
@@ -184,30 +187,37 @@ export async function restore(inputs: RestoreInputs): Promise<void> {
       logLevel: LOG_LEVEL,
       logFile: "restore.log",
     });
-    const log = `${inputs.imagesDir}/restore.log`;
-    const notified: CriuNotification = async (script, pid) => {
-      if (script === "setup-namespaces") inputs.onInit(pid);
-      if (script === "post-setup-namespaces") await inputs.onMounted();
-      if (script === "post-restore") await inputs.onRestored();
-      if (script === "network-unlock") inputs.onFinishing();
-      if (script === "may-resume") await inputs.onReady();
-      if (script === "pre-resume") await inputs.onResuming();
-    };
-    const response = await inputs.session
-      .run(RequestType.RESTORE, options, notified)
-      .catch(async (error: unknown) => {
-        // The library of the crowd ends CRIU at once when it fails.
-        if (!(await readFile(log, "utf8").catch(() => "")).includes(CROWD_FAILED)) throw error;
-        return { success: false, crErrmsg: "" };
-      });
-    if (!response.success)
-      throw new GodwitError(
-        "internal",
-        `CRIU cannot restore it: ${await reason(log, response.crErrmsg ?? "")}`,
-      );
+    await runRestore(inputs, options);
   } finally {
     closeSync(images);
   }
+}
+
+async function runRestore(inputs: RestoreInputs, options: Options): Promise<void> {
+  const { session } = inputs;
+  const log = `${inputs.imagesDir}/restore.log`;
+  using watch = new RestoreWatch(log, inputs.work, () => void session[Symbol.asyncDispose]());
+  const notified: CriuNotification = async (script, pid) => {
+    watch.isCriusTurn = false;
+    if (script === "setup-namespaces") inputs.onInit(pid);
+    if (script === "post-setup-namespaces") await inputs.onMounted();
+    if (script === "post-restore") await inputs.onRestored();
+    if (script === "network-unlock") inputs.onFinishing();
+    if (script === "may-resume") await inputs.onReady();
+    if (script === "pre-resume") await inputs.onResuming();
+    watch.isCriusTurn = true;
+  };
+  const response = await session.run(RequestType.RESTORE, options, notified).catch(async (error: unknown) => {
+    // CRIU cannot answer when the watch or the library of the crowd has ended it.
+    if (watch.verdict === undefined && !(await readFile(log, "utf8").catch(() => "")).includes(CROWD_FAILED))
+      throw error;
+    return { success: false, crErrmsg: watch.verdict };
+  });
+  if (!response.success)
+    throw new GodwitError(
+      "internal",
+      `CRIU cannot restore it: ${await reason(log, response.crErrmsg ?? "")}`,
+    );
 }
 
 const CROWD_FAILED = "Error (crowd)";
@@ -219,6 +229,10 @@ const HARMLESS = "Can't setup RLIMIT_NOFILE for self";
  * operator.
  */
 const MEANINGS: readonly (readonly [RegExp, string])[] = [
+  [
+    /Can't create inotify/,
+    "this host has too few inotify instances left; raise fs.inotify.max_user_instances",
+  ],
   [/fsnotify/, "a process has just begun to watch a file (inotify), or does so with fanotify; try again"],
   [/packetized mode/, "a process has a pipe in packet mode (O_DIRECT); it can be moved once that is closed"],
   [
@@ -265,6 +279,7 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
     /No space left on device|Cannot allocate memory/,
     "this host has too little free memory for the dump; try again when it has more",
   ],
+  [/can't write lsm profile/, "this host's AppArmor or SELinux refuses a process the label that it had"],
   [/wrong aio/, "a process has an AIO ring that is too small for this host's number of possible CPUs"],
   [/In-flight connection/, "a process has not accepted a new connection yet; try again"],
 ];

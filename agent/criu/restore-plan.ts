@@ -21,17 +21,14 @@ export interface FilledSegments {
  *
  * @param personalities By pid inside the container; other processes have none.
  * @param exitCodes Exit codes of processes that have ended, by pid inside the container.
- * @param isLazy Some memory is left to the pager.
  */
 export function writePlan(
   imagesDir: string,
   personalities: Iterable<readonly [number, number]>,
   exitCodes: Iterable<readonly [number, number]>,
-  isLazy: boolean,
   { ipcNamespace, memfds }: FilledSegments = { memfds: [] },
 ): void {
   const lines = [
-    ...(isLazy ? ["lazy 0 0\n"] : []),
     ...[...prepareTerminals(imagesDir)].map(([session, terminal]) => `terminal ${session} ${terminal}\n`),
     ...(ipcNamespace === undefined ? [] : [`ipc ${process.pid} ${ipcNamespace}\n`]),
     ...memfds.map((descriptor) => `segment ${process.pid} ${descriptor}\n`),

@@ -32,9 +32,10 @@
  * Exit codes. CRIU keeps only the lower seven bits of the exit code of a process that has ended and was not
  * waited for yet. A line "exit PID CODE" makes it end with all eight bits again.
  *
- * Huge pages. CRIU fills in some mappings and leaves others to the pager, while all lie side by side. A huge page for one
- * of the former would put zeros into the latter, and the pager cannot replace a page that exists. With a line "lazy 0 0"
- * there are no huge pages until CRIU has handed the mappings over and restores each process's own setting.
+ * Huge pages. Where they are always on, each page that CRIU fills in would bring 2 MiB of zeros with it, also in a
+ * mapping that had none: CRIU gives mappings their advice only later. A program with many stacks would outgrow its limit,
+ * and the pager could not replace the zeros. So there are no huge pages until CRIU restores each process's own setting.
+ * `addEmptyParents` in the agent sees to it that CRIU has filled in all pages by then.
  *
  * Cgroups. CRIU dumps them even when it is told to leave them alone. In a cgroup namespace it takes the threads
  * of one process for members of different cgroups, and then cannot restore them. Here it finds no cgroups at all.
@@ -275,6 +276,8 @@ static void read_plan(void)
 	FILE *file = path == NULL ? NULL : fopen(path, "re");
 	char line[128], what[16];
 	unsigned int number, value;
+	if (path != NULL && prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) != 0)
+		abort();
 	if (file == NULL)
 		return;
 	keep = dlsym(RTLD_DEFAULT, "fdstore_add");
@@ -284,8 +287,6 @@ static void read_plan(void)
 		plan = NULL;
 	while (plan != NULL && fgets(line, sizeof(line), file) != NULL && sscanf(line, "%15s %u %u", what, &number, &value) == 3) {
 		note_users(line);
-		if (strcmp(what, "lazy") == 0 && prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) != 0)
-			abort();
 		if (strcmp(what, "segment") == 0)
 			inherit_segment((pid_t)number, (int)value);
 		if (strcmp(what, "ipc") == 0)

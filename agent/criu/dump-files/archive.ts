@@ -1,8 +1,9 @@
-/** Reads the one file in which agent/c/criu/shortcuts/archive.c keeps CRIU's files of threads and TCP connections. */
+/** Reads and changes the one file in which agent/c/criu/shortcuts/archive.c keeps CRIU's files of threads and TCP connections. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 export const ARCHIVE = "godwit-archive.img";
 
@@ -36,6 +37,9 @@ export function partsOf(archive: Buffer): Map<string, Buffer> {
   return parts;
 }
 
+const archiveIn = (imagesDir: string): Buffer =>
+  existsSync(`${imagesDir}/${ARCHIVE}`) ? readFileSync(`${imagesDir}/${ARCHIVE}`) : Buffer.alloc(0);
+
 export interface DumpReader {
   /** The names of the files that are in the archive. */
   readonly archived: readonly string[];
@@ -44,10 +48,29 @@ export interface DumpReader {
 
 /** Reads the files of a dump, whether they are in its archive or not. */
 export function dumpReader(imagesDir: string): DumpReader {
-  const path = `${imagesDir}/${ARCHIVE}`;
-  const parts = partsOf(existsSync(path) ? readFileSync(path) : Buffer.alloc(0));
+  const parts = partsOf(archiveIn(imagesDir));
   return {
     archived: [...parts.keys()],
     read: (name) => parts.get(name) ?? readFileSync(`${imagesDir}/${name}`),
   };
+}
+
+/** Changes the named files of a dump, whether they are in its archive or not. */
+export function changeDumpFiles(
+  imagesDir: string,
+  changes: ReadonlyMap<string, (file: Buffer) => Buffer>,
+): void {
+  const write = (name: string, content: Buffer): void =>
+    replaceFileSync(`${imagesDir}/${name}`, content, "volatile");
+  const archive = archiveIn(imagesDir);
+  const parts = partsOf(archive);
+  for (const [name, change] of changes)
+    if (!parts.has(name)) write(name, change(readFileSync(`${imagesDir}/${name}`)));
+  const pieces = [...parts].flatMap(([name, part]) => {
+    const start = part.byteOffset - archive.byteOffset;
+    const [head, content] = [archive.subarray(start - Head.end, start), changes.get(name)?.(part) ?? part];
+    head.writeBigUInt64LE(BigInt(content.length), Head.bytes);
+    return [head, content];
+  });
+  if (parts.size > 0) write(ARCHIVE, Buffer.concat(pieces));
 }

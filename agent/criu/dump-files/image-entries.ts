@@ -9,6 +9,7 @@ import { Cursor, LENIENT, Wire } from "./cursor.ts";
 export const COMMON_MAGIC = 0x54564319;
 /** Second magic number of the file that lists all open files. */
 export const FILES_MAGIC = 0x56303138;
+export const CORE_MAGIC = 0x5505_3847;
 export const REMAP_MAGIC = 0x5913_3954;
 export const MEMFD_MAGIC = 0x4845_3499;
 /** First magic number of files that CRIU keeps for itself and that are not part of a dump. */

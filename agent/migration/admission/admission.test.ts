@@ -51,10 +51,10 @@ test("the file of a secret must not have arrived as a link", async () => {
   await expect(admit()).rejects.toThrow("the source of '/key' is not a regular file");
   rmSync(`${boundFolder(paths)}/0`);
   writeFileSync(`${boundFolder(paths)}/0`, "value");
-  await expect(admit()).resolves.toBeUndefined();
+  await expect(admit()).resolves.toEqual({ droppedProfiles: [] });
 });
 
-const edit = (file: string, field: readonly number[], value: number): void =>
+const edit = (file: string, field: readonly number[], value: number | string): void =>
   writeFileSync(
     `${paths.images}/${file}`,
     editedFile(readFileSync(`${paths.images}/${file}`), { file, field, value }),
@@ -94,6 +94,23 @@ test("a part of the archive is checked like a file, and cannot stand beside one"
   archive(honest);
   await prepare().admit(description, EXTERNAL_NETNS);
 });
+
+test.each(["a file", "the archive"])(
+  "a profile of AppArmor that is not loaded is dropped from %s",
+  async (place) => {
+    edit("core-1.img", [5, 10, 15], "not-loaded//&nor-this");
+    if (place === "the archive") {
+      const core = readFileSync(`${paths.images}/core-1.img`);
+      rmSync(`${paths.images}/core-1.img`);
+      writeFileSync(
+        `${paths.images}/${ARCHIVE}`,
+        Buffer.concat([words(1, 1, core.length, 0), core, words(2, 7, 4, 0, 99)]),
+      );
+    }
+    for (const droppedProfiles of [["not-loaded", "nor-this"], []])
+      expect(await prepare().admit(description, EXTERNAL_NETNS)).toEqual({ droppedProfiles });
+  },
+);
 
 test("a dump with an unexpected kind of file is refused by the source beforehand", async () => {
   const names = readdirSync(paths.images);

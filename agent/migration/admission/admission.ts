@@ -30,6 +30,7 @@ import { type Image, isImageFile, messagesIn, readImage } from "./image.ts";
 import { familiesToSeparate } from "./inheritance.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
 import type { LookAt } from "./open-files.ts";
+import { dropMissingProfiles } from "./profiles.ts";
 import { refuse } from "./refusal.ts";
 import { belongsToImage, isTmpfsArchive } from "./sent-files.ts";
 
@@ -102,13 +103,16 @@ export class Admission {
 
   /**
    * Checks a complete dump. The container's files must be mounted, and nothing may have been restored yet. If
-   * this host has to cover other paths in /proc than the source, or if CRIU would let a child inherit a wrong
-   * mapping, the dump is changed accordingly.
+   * this host has to cover other paths in /proc than the source, lacks a profile of AppArmor, or if CRIU would let
+   * a child inherit a wrong mapping, the dump is changed accordingly.
    *
    * @param networkKey name by which CRIU is given the container's network namespace
    * @throws GodwitError `refused`, with what was found
    */
-  async admit(description: CheckpointDescription, networkKey: string): Promise<void> {
+  async admit(
+    description: CheckpointDescription,
+    networkKey: string,
+  ): Promise<{ readonly droppedProfiles: readonly string[] }> {
     const { images } = this.#paths;
     const names = readdirSync(images);
     const image = await saying("this host rejects the dump", () => {
@@ -117,7 +121,13 @@ export class Admission {
     });
     separateFamilies(images, familiesToSeparate(image));
     // Such a container can unmount its /proc masks anyway. Its user namespace protects what they hide.
-    if (this.#rules.mayMount) return;
+    if (!this.#rules.mayMount) this.#adaptCovers(names);
+    // Where containers have a label, the dump has no other.
+    return { droppedProfiles: this.#rules.label === undefined ? dropMissingProfiles(images, image) : [] };
+  }
+
+  #adaptCovers(names: readonly string[]): void {
+    const { images } = this.#paths;
     for (const name of names.filter((one) => one.startsWith("mountpoints-"))) {
       const adapted = adaptCovers(readFileSync(`${images}/${name}`), this.#rules, existsSync);
       if (adapted !== undefined) writeFileSync(`${images}/${name}`, adapted, { mode: 0o600 });

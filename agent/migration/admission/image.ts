@@ -1,5 +1,6 @@
 /** Reads the files of a CRIU dump, each in the format that its name implies. Pure. */
 
+import { CORE_MAGIC } from "../../criu/dump-files/image-entries.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import {
   Clocks,
@@ -40,7 +41,7 @@ const many = <T>(magic: number, message: Message<T>): Kind<T> => ({ magic, messa
  * Kinds of files by their name without number and ".img". The magic numbers are those in CRIU's criu/include/magic.h.
  */
 const KINDS = {
-  core: one(0x5505_3847, Core),
+  core: one(CORE_MAGIC, Core),
   fdinfo: many(0x5621_3732, FileDescriptor),
   files: many(0x5630_3138, OpenFile),
   fs: one(0x5140_3912, Folders),

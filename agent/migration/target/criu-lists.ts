@@ -3,7 +3,7 @@
  * round is a folder of CRIU's files whose `parent` is the previous round.
  */
 
-import { rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 
 import { between, endOf, type Pages, union, without } from "../../memory/page-runs.ts";
 import { encodePagemap, markLazy, PageFlag } from "../../criu/dump-files/pagemap-image.ts";
@@ -97,6 +97,27 @@ export function linkParents(folder: string, last: number): void {
   for (let number = 2; number <= last; number += 1)
     link(`../${roundFolderOf(number - 1)}`, `${folder}/${roundFolderOf(number)}/parent`);
   if (last > 0) link(roundFolderOf(last), `${folder}/parent`);
+}
+
+/** No real file of pages has so high a number. */
+const NO_PAGES = { folder: "no-round", pagesId: 2 ** 31 - 1, runs: [] };
+
+/**
+ * Gives an empty parent to each process that has none. With a parent or a pager, CRIU fills a process's memory early,
+ * while agent/c/criu/corrections.c has huge pages turned off. Otherwise it would turn them on first. Idempotent.
+ */
+export function addEmptyParents(folder: string): void {
+  const parent = `${folder}/parent`;
+  if (!existsSync(parent)) {
+    mkdirSync(`${folder}/${NO_PAGES.folder}`, { recursive: true, mode: 0o700 });
+    link(NO_PAGES.folder, parent);
+  }
+  const present = new Set(readdirSync(parent));
+  const empty = encodePagemap(NO_PAGES.pagesId, []);
+  writeFileSync(pagesFileOf({ ...NO_PAGES, folder: parent }), "", { mode: 0o600 });
+  for (const name of readdirSync(folder))
+    if (/^pagemap-\d+\.img$/.test(name) && !present.has(name))
+      writeFileSync(`${parent}/${name}`, empty, { mode: 0o600 });
 }
 
 function link(to: string, path: string): void {

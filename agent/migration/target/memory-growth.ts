@@ -10,21 +10,27 @@ import { sharesLittle } from "../../model/move-costs.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 
+/** The agent logs a container's memory before its dump and after its restore with these words. Tests compare the two. */
+export const CHARGE_MESSAGE = "the memory is restored";
+
 /**
  * Must be called before the restored processes run, while the source can still take the container back.
  *
  * @param pids the restored processes
+ * @param chargedBytes what their cgroup holds now
  * @throws GodwitError `refused`
  */
 export function refuseGrowthOverLimit(
   cgroup: ContainerRuntime["cgroup"],
   pids: readonly number[],
+  chargedBytes: number,
   { memoryBytes, ownMemoryBytes: beforeBytes, segments }: CheckpointDescription,
   { memoryBytes: limitBytes = 0, swapBytes = Infinity }: Partial<Resources> = {},
 ): void {
   const dumpBytes = memoryBytes + (segments?.contentBytes ?? 0);
-  // The dump has a shared page once for each process, so its size is the worst case.
-  if (limitBytes === 0 || dumpBytes <= limitBytes || sharesLittle(dumpBytes, beforeBytes)) return;
+  // The dump has a shared page once for each process, so its size should be the worst case.
+  const worstBytes = Math.max(dumpBytes, chargedBytes);
+  if (limitBytes === 0 || worstBytes <= limitBytes || sharesLittle(worstBytes, beforeBytes)) return;
   let placedBytes = cgroup.sharedMemoryBytes();
   let pageTableBytes = 0;
   for (const pid of pids) {
@@ -33,15 +39,18 @@ export function refuseGrowthOverLimit(
     pageTableBytes += bytesIn(status, "VmPTE");
   }
   // The pager has yet to fill in the rest of the dump, and none of those pages will be shared.
-  const afterBytes = (cgroup.ownMemoryBytes() ?? 0) + Math.max(0, dumpBytes - placedBytes);
+  const afterBytes = chargedBytes + Math.max(0, dumpBytes - placedBytes);
   // The figure includes CRIU's own memory, which must not keep a nearly full container from moving.
   if (sharesLittle(afterBytes, beforeBytes)) return;
   const neededBytes = afterBytes + pageTableBytes;
   const freeSwapBytes = bytesIn(readText("/proc/meminfo"), "SwapFree");
   if (neededBytes <= limitBytes + Math.min(swapBytes, freeSwapBytes)) return;
+  const why = sharesLittle(dumpBytes, beforeBytes)
+    ? "its memory has grown in the restore"
+    : "its processes share memory that CRIU cannot share again";
   throw new GodwitError(
     "refused",
-    `its processes share memory that CRIU cannot share again, so it would need at least ${mebibytes(neededBytes)} ` +
+    `${why}, so it would need at least ${mebibytes(neededBytes)} ` +
       `after the move, and its limit is ${mebibytes(limitBytes)}; raise that with 'godwit update --memory', or use --mode cold`,
   );
 }

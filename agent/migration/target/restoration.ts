@@ -28,7 +28,8 @@ import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts
 import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
-import { refuseGrowthOverLimit } from "./memory-growth.ts";
+import { addEmptyParents } from "./criu-lists.ts";
+import { CHARGE_MESSAGE, refuseGrowthOverLimit } from "./memory-growth.ts";
 import { raiseOomScores } from "./oom-scores.ts";
 import { IncomingSegments } from "../segments/incoming-segments.ts";
 
@@ -111,8 +112,14 @@ export class Restoration implements AsyncDisposable {
   }
 
   async admit(): Promise<void> {
-    await this.#place.admission.admit(this.#description, EXTERNAL_NETNS);
-    keepBootId(this.#inputs.runtime.paths, this.#description.bootId);
+    const { host, migrationId, runtime } = this.#inputs;
+    const { droppedProfiles } = await this.#place.admission.admit(this.#description, EXTERNAL_NETNS);
+    if (droppedProfiles.length > 0)
+      host.logger.warn(
+        { migration: migrationId, profiles: droppedProfiles },
+        "processes go on without AppArmor profiles that this host has not loaded",
+      );
+    keepBootId(runtime.paths, this.#description.bootId);
   }
 
   async prepareSurroundings(): Promise<void> {
@@ -126,10 +133,11 @@ export class Restoration implements AsyncDisposable {
   /** Resolves when everything is restored and nothing runs yet. */
   async restore(): Promise<void> {
     const { record, runtime, signal } = this.#inputs;
-    const { closesConnections = false, lazy, pagerDied } = this.#options;
+    const { closesConnections = false, isWake = false, lazy, pagerDied } = this.#options;
     const { partialStderr, partialStdout, stderrPipe, stdoutPipe } = this.#description;
     const { admission, pipes, session } = this.#place;
     this.#writePlan();
+    if (!lazy) addEmptyParents(runtime.paths.images);
     // Check this before CRIU may have to wait for a page that nobody sends any more.
     signal.throwIfAborted();
     signal.addEventListener("abort", this.#abort, { once: true });
@@ -150,6 +158,9 @@ export class Restoration implements AsyncDisposable {
         closesConnections,
         lazy,
         session,
+        // A sleeper has no source to go back to, so it waits for a slow disk or server however long that takes.
+        work: () =>
+          isWake || runtime.cgroup.isFrozen() ? undefined : runtime.cgroup.cpuUsageUsec() || undefined,
         onInit: (pid) => {
           if (isGuest(record.spec)) checkInside(runtime.paths.userNamespace, pid);
           this.#init = runtime.initProcess(pid);
@@ -207,18 +218,24 @@ export class Restoration implements AsyncDisposable {
     const settings = (this.#settings = settingsIn(images));
     const segments = handOverSegments(images, this.#description, this.#options);
     if (host.criuCorrections !== undefined)
-      writePlan(images, personalitiesOf(settings), exitCodesOf(settings), this.#options.lazy, segments);
+      writePlan(images, personalitiesOf(settings), exitCodesOf(settings), segments);
   }
 
   #takeOver(): void {
-    const { record, runtime } = this.#inputs;
+    const { host, migrationId, record, runtime } = this.#inputs;
     const { placeholderPid } = this.#place;
     if (placeholderPid !== undefined) process.kill(placeholderPid, "SIGKILL");
     raiseOomScores(runtime.cgroup.processes());
     this.pids = runtime.cgroup.processes().filter((pid) => pid !== placeholderPid);
+    const afterBytes = runtime.cgroup.ownMemoryBytes() ?? 0;
     // Not for a checkpoint or a sleeper, which have no source to fall back to.
     if (this.#options.closesConnections !== true && this.#options.isWake !== true)
-      refuseGrowthOverLimit(runtime.cgroup, this.pids, this.#description, record.spec.limits);
+      refuseGrowthOverLimit(runtime.cgroup, this.pids, afterBytes, this.#description, record.spec.limits);
+    const beforeBytes = this.#description.ownMemoryBytes;
+    host.logger.info(
+      { migration: migrationId, name: record.spec.name, beforeBytes, afterBytes },
+      CHARGE_MESSAGE,
+    );
     this.#cgroupsEntered = this.#enterCgroups?.(this.pids);
     this.#cgroupsEntered?.catch(() => undefined); // awaited before the container runs
   }

@@ -104,6 +104,8 @@ struct maker {
 	const struct making *job;
 	char *stack;
 	struct rlimit open_files;
+	/* This is the process's own answer to PR_GET_THP_DISABLE: bit 0 is the setting, and the others are its flags. */
+	long has_no_huge_pages;
 	/* No step uses a descriptor number of `spare` or above. */
 	int spare, channel;
 	int last_id;
@@ -233,6 +235,7 @@ static long tidy(struct maker *maker)
 {
 	close_received(maker);
 	SYS(close, maker->channel);
+	TRY(SYS(prctl, PR_SET_THP_DISABLE, maker->has_no_huge_pages & 1, maker->has_no_huge_pages & ~1));
 	return SYS(setrlimit, RLIMIT_NOFILE, &maker->open_files);
 }
 
@@ -295,6 +298,9 @@ static long prepare(struct maker *maker, const struct making *job)
 	maker->count = maker->connections = maker->placed = 0;
 	TRY(SYS(getrlimit, RLIMIT_NOFILE, &maker->open_files));
 	TRY(SYS(setrlimit, RLIMIT_NOFILE, (&(struct rlimit){ maker->open_files.rlim_max, maker->open_files.rlim_max })));
+	/* A sibling gets the pages that it had, and no huge page around each of them. */
+	maker->has_no_huge_pages = TRY(SYS(prctl, PR_GET_THP_DISABLE));
+	TRY(SYS(prctl, PR_SET_THP_DISABLE, 1));
 	SYS(close, job->channel[1]);
 	return maker->channel = (int)move_aside(maker, job->channel[0]);
 }
