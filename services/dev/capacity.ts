@@ -73,22 +73,21 @@ export async function limitDisks(
   const hierarchy = isV2 ? hierarchies[0] : hierarchies.find(isBlkio);
   if (hierarchy === undefined)
     throw new GodwitError("refused", "--disk-rate needs the cgroup controller blkio");
-  const disk = await diskOf(plan.dataDir);
-  if (disk === undefined)
-    throw new GodwitError(
-      "refused",
-      `--disk-rate needs a block device, and ${plan.dataDir} is on none; choose another --data`,
-    );
-  const settings = ioSettings(
-    { ioReadRate: diskBytesPerSecond, ioWriteRate: diskBytesPerSecond },
-    disk,
-    isV2,
-  );
-  try {
-    for (const { name } of plan.nodes)
-      for (const { file, value } of settings)
+  const rates = { ioReadRate: diskBytesPerSecond, ioWriteRate: diskBytesPerSecond };
+  for (const { dir, name } of plan.nodes) {
+    const disk = await diskOf(dir);
+    if (disk === undefined)
+      throw new GodwitError(
+        "refused",
+        `--disk-rate needs a block device, and ${plan.dataDir} is on none; choose another --data`,
+      );
+    try {
+      for (const { file, value } of ioSettings(rates, disk, isV2))
         writeFileSync(join(clusterGroup(hierarchy, plan.key), name, file), value);
-  } catch (cause) {
-    throw new GodwitError("refused", `this kernel cannot apply --disk-rate: ${messageOf(cause)}`, { cause });
+    } catch (cause) {
+      throw new GodwitError("refused", `this kernel cannot apply --disk-rate: ${messageOf(cause)}`, {
+        cause,
+      });
+    }
   }
 }

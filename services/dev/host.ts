@@ -28,6 +28,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { enableControllers, isPureV2, joinGroup } from "./cgroups.ts";
 import type { HostOrder, LaunchOrder } from "./launch.ts";
 import { enterNamespacesOf, OWN_GROUP } from "./namespaces.ts";
+import { hostDir } from "./plan.ts";
 import { readRecord } from "./record.ts";
 
 function become(order: LaunchOrder): never {
@@ -56,7 +57,7 @@ function becomeHost(order: LaunchOrder, host: HostOrder): void {
   unshare(Namespace.mount | Namespace.uts | Namespace.cgroup);
   setHostName(host.name);
   mount("none", "/", null, MountFlag.recursive | MountFlag.private);
-  forgetForeignMounts(order.dataDir);
+  forgetForeignMounts(hostDir(order.dataDir, host.name));
   // CRIU keeps criu.kdat only on a tmpfs, and each host needs a /run of its own.
   mount("tmpfs", "/run", "tmpfs", MountFlag.noSuid | MountFlag.noDev, "mode=0755");
   renewSys(host);
@@ -83,12 +84,12 @@ const mounts = (): Mount[] => parseMountinfo(readFileSync("/proc/self/mountinfo"
  * it shows: network namespaces of other clusters (below /run/netns) and loop devices would outlive their own
  * removal until this host ends.
  */
-function forgetForeignMounts(dataDir: string): void {
+function forgetForeignMounts(ownDir: string): void {
   const isBelow = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
   const isForeign = ({ fileSystem, mountPoint, source }: Mount): boolean =>
     (mountPoint.startsWith("/run/") || fileSystem === "nsfs" || source.startsWith("/dev/loop")) &&
     mountPoint !== "/" &&
-    !isBelow(dataDir, mountPoint) &&
+    !isBelow(ownDir, mountPoint) &&
     !isBelow("/usr", mountPoint);
   // A mount cannot be reached while another one covers its folder, so this may take several passes. Where /run is
   // shared, as with systemd, each network namespace is also mounted beneath the mount at /run/netns. A mount may also

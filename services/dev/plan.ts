@@ -95,7 +95,7 @@ export function planCluster(dataDir: string, nodeCount: number, schedulerCount =
   const key = clusterKey(dataDir);
   const nodes = Array.from({ length: nodeCount }, (_, i): NodePlan => {
     const name = `n${i + 1}`;
-    const dir = join(dataDir, "hosts", name);
+    const dir = hostDir(dataDir, name);
     return {
       name,
       netns: netnsPrefix(key) + name,
@@ -146,6 +146,8 @@ const planSchedulers = (dataDir: string, count: number): SchedulerPlan[] =>
     socketPath: join(dataDir, "run", `api${number}.sock`),
     uiSocketPath: join(dataDir, "run", `web${number}.sock`),
   }));
+
+export const hostDir = (dataDir: string, name: string): string => join(dataDir, "hosts", name);
 
 export const markerPath = (dataDir: string): string => join(dataDir, "dev.json");
 

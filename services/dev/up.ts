@@ -12,6 +12,7 @@ import { clusterGroup, createGroup, isPureV2, readHierarchies } from "./cgroups.
 import { DevCluster } from "./cluster.ts";
 import { limitDisks } from "./capacity.ts";
 import { devDown } from "./down.ts";
+import { mountFileSystems } from "./file-systems.ts";
 import { createNetwork, listNetns } from "./ip.ts";
 import { lastWords, type Launched } from "./launch.ts";
 import { writeNatsConfig } from "./nats.ts";
@@ -57,6 +58,8 @@ export interface DevUpOptions extends StartSettings {
   readonly lxcfs?: boolean;
   /** Rate at which each host can read, and at which it can write. Default: no limit. */
   readonly diskBytesPerSecond?: number;
+  /** Gives each host a file system of its own, which a reboot of this machine destroys. Default: false. */
+  readonly ownFileSystems?: boolean;
   readonly signal?: AbortSignal;
   /** Called with each step, described for people. */
   readonly onProgress?: (step: string) => void;
@@ -184,6 +187,7 @@ async function start(
   for (const dir of [plan.logsDir, plan.secretsDir, plan.apiSocketDir, ...stores, ...spools]) {
     mkdirSync(dir, { mode: 0o700 });
   }
+  if (options.ownFileSystems === true) await mountFileSystems(plan);
   for (const { stateDir, dataDir } of plan.nodes) {
     mkdirSync(stateDir, { recursive: true, mode: 0o700 });
     mkdirSync(dataDir, { recursive: true, mode: 0o700 });

@@ -10,7 +10,7 @@ import { parseArgs } from "node:util";
 
 import Table from "cli-table3";
 
-import { TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { MAX_QUIET_MS, METHODS, runScenario, type Method, type Result } from "./balance/run.ts";
 import { CAPACITY, SCENARIOS } from "./balance/scenarios.ts";
 
@@ -33,10 +33,10 @@ for (const [name, scenario] of Object.entries(SCENARIOS).filter(([one]) => names
   const disk = diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond };
   // A rehearsal pauses each new container once, which would spoil the quiet value.
   await using cluster = await TestCluster.start(hosts, {
+    ...AS_IN_PRODUCTION,
     ...CAPACITY,
     ...disk,
     rehearsals: false,
-    verifyMoves: false,
   });
   for (const method of methods) {
     console.log(`\n${name} (${what}), ${method}`);

@@ -14,7 +14,7 @@ import { constants, createZstdCompress } from "node:zlib";
 
 import Table from "cli-table3";
 
-import { type MoveRow, REDIS_COMMAND, TestCluster, until } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, type MoveRow, REDIS_COMMAND, TestCluster, until } from "../e2e/cluster.ts";
 import { median } from "./statistics.ts";
 
 const PAGE_BYTES = 4096;
@@ -101,7 +101,7 @@ const table = new Table({
   colAligns: ["left", "right", "right", "right", "right", "right", "right"],
   style: { head: [], border: [] },
 });
-await using cluster = await TestCluster.start(2, { verifyMoves: false });
+await using cluster = await TestCluster.start(2, AS_IN_PRODUCTION);
 for (const [name, content] of Object.entries(CONTENTS)) {
   const rows: { readonly memory: Memory; readonly sentBytes: number }[] = [];
   for (let turn = 0; turn < moves; turn += 1) {

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 
 import { CLI } from "../e2e/cluster-user.ts";
-import { type MoveRow, PREFIX, TestCluster, until } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, type MoveRow, PREFIX, TestCluster, until } from "../e2e/cluster.ts";
 import { BenchAddress } from "./bench-address.ts";
 import { BenchHost, type HostAnswer } from "./bench-host.ts";
 import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
@@ -152,7 +152,7 @@ async function enginesOf(cluster: TestCluster, host: BenchHost, sharedDir: strin
 // podman keeps its state here. The host's runner covers these folders with memory, but cannot make them.
 for (const folder of ["/var/lib/cni", "/var/lib/containers"]) mkdirSync(folder, { recursive: true });
 using shared = mkdtempDisposableSync("/dev/shm/godwit-bench-");
-await using cluster = await TestCluster.start(2, { lxcfs: true, verifyMoves: false });
+await using cluster = await TestCluster.start(2, { ...AS_IN_PRODUCTION, lxcfs: true });
 const { dataDir } = cluster.dev;
 const { underlayAddress } = cluster.dev.node("n1");
 await using host = new BenchHost({ name: "n1", underlayAddress, dataDir, toolsDir: `${PREFIX}/tools/bin` });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-import { PREFIX, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, PREFIX, TestCluster } from "../e2e/cluster.ts";
 import { bootServer, startClients } from "../programs/debian-server.ts";
 import { enterHostArgv } from "./bench-host.ts";
 import { postgres, type Subject, underRedisLoad } from "./database-subjects.ts";
@@ -62,7 +62,7 @@ export async function printCrowds(
   options: Omit<RowOptions, "settleMs">,
   verifyMoves: boolean,
 ): Promise<void> {
-  await using cluster = await TestCluster.start(3, { rehearsals: false, verifyMoves });
+  await using cluster = await TestCluster.start(3, { ...AS_IN_PRODUCTION, rehearsals: false, verifyMoves });
   await importImage(cluster, "python");
   const rows = {
     "100 idle forked Python processes": () => python(cluster, "processes", 100),

@@ -7,7 +7,7 @@
 
 import { parseArgs } from "node:util";
 
-import { REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
 import { measureCommits } from "./commits.ts";
 import { mariadb, postgres, redis } from "./database-subjects.ts";
 import { printRows, type Rows } from "./rows.ts";
@@ -22,7 +22,11 @@ const { values } = parseArgs({
   },
 });
 
-await using cluster = await TestCluster.start(3, { rehearsals: false, verifyMoves: values.verify });
+await using cluster = await TestCluster.start(3, {
+  ...AS_IN_PRODUCTION,
+  rehearsals: false,
+  verifyMoves: values.verify,
+});
 for (const image of ["postgres", "mariadb"])
   await cluster.must("image", "import", image, REDIS_IMAGE.replace("redis.tar", `${image}.tar`));
 await cluster.must(..."run --node n3 --stop-signal KILL client postgres -- sleep 99999".split(" "));

@@ -7,14 +7,14 @@
 
 import { parseArgs } from "node:util";
 
-import { REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 
 import { median } from "./statistics.ts";
 
 const { values } = parseArgs({ options: { containers: { type: "string", default: "30" } } });
 const names = Array.from({ length: Number(values.containers) }, (_, at) => `redis-${at}`);
 
-await using cluster = await TestCluster.start(2, { verifyMoves: false });
+await using cluster = await TestCluster.start(2, AS_IN_PRODUCTION);
 for (const name of names) await cluster.must("run", "--memory", "64m", name, "redis", "--", ...REDIS_COMMAND);
 
 async function drain(node: string, atOnce: number) {

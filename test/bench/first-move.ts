@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 
 import Table from "cli-table3";
 
-import { type MoveRow, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, type MoveRow, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { agentMebibytes } from "./memory-use.ts";
 import { median } from "./statistics.ts";
 
@@ -26,7 +26,7 @@ async function stepsOf(cluster: TestCluster, { blackoutMs, id }: MoveRow): Promi
 }
 
 const { values } = parseArgs({ options: { rounds: { type: "string", default: "5" } } });
-await using cluster = await TestCluster.start(2, { rehearsals: false, verifyMoves: false });
+await using cluster = await TestCluster.start(2, { ...AS_IN_PRODUCTION, rehearsals: false });
 await cluster.must("run", "--node", "n1", "db", "redis", "--", ...REDIS_COMMAND);
 const first: Map<string, number>[] = [];
 const tenth: Map<string, number>[] = [];

@@ -17,7 +17,7 @@ import { credentials } from "@grpc/grpc-js";
 import Table from "cli-table3";
 
 import { GodwitClient } from "../../proto/gen/godwit/v1/api.ts";
-import { TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { quantile } from "./statistics.ts";
 
 const NAME = "writer";
@@ -124,7 +124,7 @@ const { values } = parseArgs({
 
 if (values.api !== undefined) await follow(values.api, Number(values.followers));
 else {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await TestCluster.start(1, AS_IN_PRODUCTION);
   const text = "x".repeat(99);
   const batch = Math.ceil(Number(values.lines) / BATCHES_PER_SECOND);
   const program = `while :; do i=0; while [ $i -lt ${batch} ]; do echo ${text}; i=$((i+1)); done; sleep ${1 / BATCHES_PER_SECOND}; done`;

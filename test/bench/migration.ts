@@ -46,7 +46,7 @@ import { cpus, release, totalmem } from "node:os";
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 
-import { PREFIX, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, PREFIX, TestCluster } from "../e2e/cluster.ts";
 
 import type { Baseline, BaselinePlace } from "./baseline.ts";
 import { measureBaseline, type BaselineHosts } from "./baseline-series.ts";
@@ -252,6 +252,7 @@ async function bench(options: Arguments, add: (series: Series) => void, signal: 
     // report enough memory for it, although they share this machine's.
     const largest = Math.max(...plans(options).map(limitMegabytes)) * 2 ** 20;
     await using cluster = await TestCluster.start(HOSTS, {
+      ...AS_IN_PRODUCTION,
       verifyMoves: options.verify,
       ...(largest > totalmem() / HOSTS && { memoryBytes: largest }),
     });

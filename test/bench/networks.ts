@@ -14,7 +14,7 @@ import Table from "cli-table3";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { RedisClient } from "../demo/client-process.ts";
-import { REDIS_COMMAND, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, REDIS_COMMAND, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
 import { Outside } from "../e2e/peers.ts";
 import { BenchAddress } from "./bench-address.ts";
 import { BenchHost } from "./bench-host.ts";
@@ -32,7 +32,7 @@ for _ in range(10_000):
     began = time.perf_counter(); link.send(b"x"); link.recv(1); times.append(time.perf_counter() - began)
 print(sorted(times)[5_000] * 1e6)`;
 
-await using cluster = await TestCluster.start(4, { rehearsals: false, verifyMoves: false });
+await using cluster = await TestCluster.start(4, { ...AS_IN_PRODUCTION, rehearsals: false });
 const outside = await Outside.start(cluster);
 const prefix = outside.namespace.replace(/out$/, "");
 const ip = (namespace: string, ...lines: string[]) =>

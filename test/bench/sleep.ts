@@ -14,6 +14,7 @@ import { parseArgs } from "node:util";
 import { connect, ContainerSpec } from "../../services/client/mod.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import {
+  AS_IN_PRODUCTION,
   type ContainerRow,
   REDIS_COMMAND,
   REDIS_IMAGE,
@@ -52,7 +53,7 @@ const AT_ONCE = 10;
 /** The host has room for a tenth of the sleepers, and for the largest database. */
 const memoryBytes = Math.max(sleepers / 10, 50) * SLEEPER_MB * 2 ** 20;
 
-await using cluster = await TestCluster.start(3, { verifyMoves: false, rehearsals: false, memoryBytes });
+await using cluster = await TestCluster.start(3, { ...AS_IN_PRODUCTION, rehearsals: false, memoryBytes });
 
 async function measureUnit(): Promise<number> {
   await cluster.must("run", "--node", "n1", "unit", "redis", "--", ...REDIS_COMMAND);

@@ -15,7 +15,7 @@ import { parseArgs } from "node:util";
 import { runCommand } from "../../services/cli/testing/run-command.ts";
 import { connect, type Godwit } from "../../services/client/mod.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
-import { TestCluster, until } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, TestCluster, until } from "../e2e/cluster.ts";
 import { median, quantile } from "./statistics.ts";
 
 const PAUSE_MS = 250;
@@ -34,7 +34,7 @@ const { values } = parseArgs({
 const [seconds, records] = [Number(values.seconds), Number(values.records)];
 if (!(seconds > 0 && records >= 0)) throw new Error("--seconds and --records take numbers");
 
-await using cluster = await TestCluster.start(3, { verifyMoves: false });
+await using cluster = await TestCluster.start(3, AS_IN_PRODUCTION);
 using clients = new DisposableStack();
 const address = cluster.dev.api;
 const root = clients.use(await connect({ address }));

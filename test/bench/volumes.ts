@@ -12,7 +12,7 @@ import { parseArgs } from "node:util";
 
 import Table from "cli-table3";
 
-import { type MoveRow, REDIS_IMAGE, TestCluster, until } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, type MoveRow, REDIS_IMAGE, TestCluster, until } from "../e2e/cluster.ts";
 import { vanish } from "../faults/host-faults.ts";
 
 const { values } = parseArgs({ options: { "data-gb": { type: "string", default: "2" } } });
@@ -26,7 +26,7 @@ const SUMS = [
   "delta) from pgbench_history",
 ];
 
-await using cluster = await TestCluster.start(3, { rehearsals: false, verifyMoves: false });
+await using cluster = await TestCluster.start(3, { ...AS_IN_PRODUCTION, rehearsals: false });
 await cluster.must("image", "import", "postgres", REDIS_IMAGE.replace("redis.tar", "postgres.tar"));
 const godwit = (line: string, ...rest: string[]): Promise<string> =>
   cluster.must(...line.split(" "), ...rest);

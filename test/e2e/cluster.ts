@@ -3,10 +3,13 @@
  */
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import { type DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
 import { ClusterUser, type MoveRow } from "./cluster-user.ts";
+import { keepLogs } from "../faults/kept-logs.ts";
+import { swollenIn } from "./memory-charge.ts";
 import { until as poll } from "../support/until.ts";
 import { messageOf } from "../../shared/error.ts";
 
@@ -17,8 +20,14 @@ export const PREFIX = process.env["GODWIT_PREFIX"] ?? "/opt/godwit";
 export const REDIS_IMAGE = `${PREFIX}/images/redis.tar`;
 export const REDIS_COMMAND = ["redis-server", "--bind", "0.0.0.0", "--protected-mode", "no", "--save", ""];
 
+/** A benchmark's moves are not verified, and its hosts write to this machine's disk without a loop device in between. */
+export const AS_IN_PRODUCTION = { ownFileSystems: false, verifyMoves: false } as const;
+
 export class TestCluster extends ClusterUser implements AsyncDisposable {
   readonly dev: DevCluster;
+  /** A test adds the names of containers here whose processes share memory that CRIU is known not to share again. */
+  readonly mayGrow = new Set<string>();
+  readonly #reported = new Set<string>();
 
   private constructor(dev: DevCluster) {
     super(dev.api);
@@ -27,7 +36,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
 
   /**
    * Starts a cluster and imports its images, by default "redis" (redis and busybox). It verifies every move and
-   * checkpoint. Benchmarks, and tests that measure a time or a budget, pass `verifyMoves: false`.
+   * checkpoint. Tests that measure a time or a budget pass `verifyMoves: false`, and benchmarks `AS_IN_PRODUCTION`.
    */
   static async start(
     nodes = 3,
@@ -38,6 +47,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       DevUpOptions,
       | "leaseMs"
       | "lxcfs"
+      | "ownFileSystems"
       | "agentMain"
       | "apiMain"
       | "apiSettings"
@@ -55,7 +65,14 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       takesAllCrowds: process.env["GODWIT_CROWDS"] === "all",
       ...options.agentSettings,
     };
-    const dev = await devUp({ nodes, dataDir, announce: false, ...options, agentSettings });
+    const dev = await devUp({
+      nodes,
+      dataDir,
+      announce: false,
+      ownFileSystems: true,
+      ...options,
+      agentSettings,
+    });
     const cluster = new TestCluster(dev);
     try {
       for (const [name, path] of Object.entries(options.images ?? { redis: REDIS_IMAGE }))
@@ -139,9 +156,20 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     return readdirSync(`${this.dev.node(node).dataDir}/volumes`);
   }
 
+  /** Throws if a move since the last call has left a container with more memory than it had. */
+  checkMemoryCharges(): void {
+    const swollen = swollenIn(this.dev, this.mayGrow).filter((line) => !this.#reported.has(line));
+    for (const line of swollen) this.#reported.add(line);
+    if (swollen.length > 0)
+      throw new Error(`a restore has added to a container's memory:\n${swollen.join("\n")}`);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
+    await using stack = new AsyncDisposableStack();
+    stack.defer(async () => void (await this.dev.down()));
     this.close();
-    await this.dev.down();
+    if (process.env["GODWIT_KEEP_LOGS"] === "1") keepLogs(this, basename(this.dev.dataDir));
+    this.checkMemoryCharges();
   }
 }
 

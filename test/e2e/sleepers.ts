@@ -50,7 +50,8 @@ export interface Sleeper extends AsyncDisposable {
 
 /** Starts workload/late-segment.py on n1. Each request is a new connection from the last host. */
 export async function runSharer(cluster: TestCluster, name: string, ...flags: string[]): Promise<Sleeper> {
-  await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
+  if (!(await cluster.must("image", "ls")).includes("python"))
+    await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
   await cluster.must("run", "--node", "n1", ...flags, name, "python", "--", "python3", "-c", LATE_SEGMENT);
   const container = await cluster.container(name);
   const ended = new AbortController();

@@ -4,14 +4,14 @@ import { cpSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import type { TestCluster } from "../e2e/cluster.ts";
+import type { DevCluster } from "../../services/dev/mod.ts";
 
 /**
  * Keeps a cluster's logs, which would be removed with it, for whoever looks for the cause of a failure.
  * Returns their folder.
  */
-export function keepLogs(cluster: TestCluster, name: string): string {
+export function keepLogs({ dev }: { readonly dev: DevCluster }, name: string): string {
   const folder = join(tmpdir(), `godwit-${name.replaceAll(/[^\w.-]+/g, "-")}-${process.pid}`);
-  cpSync(join(cluster.dev.dataDir, "logs"), folder, { recursive: true });
+  cpSync(join(dev.dataDir, "logs"), folder, { recursive: true });
   return folder;
 }
