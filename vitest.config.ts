@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 
-import { CODE_CACHE } from "./services/dev/mod.ts";
+import { CODE_CACHE } from "./services/dev/launch.ts";
 
 /** On a busy machine everything takes longer, and a limit that is not reached costs nothing. */
 const SHARED = {
@@ -12,7 +12,7 @@ const SHARED = {
   setupFiles: ["test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],
 };
 /** Settings for tests of whole clusters on the real kernel. */
-const CLUSTER = {
+export const CLUSTER = {
   ...SHARED,
   testTimeout: 600_000,
   hookTimeout: 600_000,

@@ -5,14 +5,14 @@
  * With --vm, the hosts are virtual machines with pure cgroup v2. Asserts nothing.
  */
 
-import { TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { VmCluster } from "../vm/cluster.ts";
 import { limitsTable } from "./limits-table.ts";
 
 await using cluster = process.argv.includes("--vm")
   ? await VmCluster.start([
-      { name: "n1", kernel: "bookworm" },
-      { name: "n2", kernel: "trixie" },
+      { name: "n1", suite: "bookworm" },
+      { name: "n2", suite: "trixie" },
     ])
-  : await TestCluster.start(2, { verifyMoves: false });
+  : await TestCluster.start(2, AS_IN_PRODUCTION);
 process.stdout.write(`${await limitsTable(cluster)}\n`);

@@ -1,6 +1,8 @@
 /**
- * Prints the outcome of a CI run: `outcome.ts RESULTS TESTS CHECK`, with vitest's JSON results and the exit
- * codes of the tests and of the checks. Each failed test file runs once more, alone. If it passes then, it is
+ * Prints the outcome of a CI run: `outcome.ts RESULTS TESTS CHECK HOSTS_RESULTS HOSTS`, with vitest's JSON results
+ * and the exit codes of `npm test`, of the checks and of `test:hosts`.
+ *
+ * Each failed file of `npm test` runs once more, alone. If it passes then, it is
  * printed as FLAKY and does not fail the run, so that a race is noticed without blocking anybody. Skipped
  * tests are printed with their reason (test-if.ts). The last line is "N passed, N failed".
  */
@@ -76,7 +78,7 @@ function repeat(file: TestFile): TestFile | undefined {
   }
 }
 
-const [path = "", tests, check] = process.argv.slice(2);
+const [path = "", tests, check, hostsPath = "", hosts] = process.argv.slice(2);
 const files = readResults(path) ?? [];
 const failedFiles = files.filter(({ status }) => status === "failed");
 let passed = count(files, "passed") + (check === "0" ? 1 : 0);
@@ -108,6 +110,12 @@ for (const file of failedFiles) {
     notes.push(`FAILED ${name}: ${names}`);
   }
   notes.push(firstFailure(again?.status === "failed" ? again : file));
+}
+const hostsFiles = readResults(hostsPath) ?? [];
+passed += count(hostsFiles, "passed");
+if (hosts !== "0") {
+  failed += Math.max(count(hostsFiles, "failed"), 1);
+  notes.push(`FAILED test:hosts, with the exit code ${hosts}`, ...hostsFiles.map(firstFailure));
 }
 for (const note of notes) console.log(note);
 console.log(`${passed} passed, ${failed} failed`);

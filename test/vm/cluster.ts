@@ -16,11 +16,11 @@ import { type MachineOptions, VirtualMachine } from "./machine.ts";
 const here = fileURLToPath(new URL("./", import.meta.url));
 const APP = "/opt/godwit/app";
 /** Folder in which godwit-containers.service keeps the containers' cgroups on a host with cgroup v2. */
-const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit";
+export const CONTAINERS = "/sys/fs/cgroup/system.slice/godwit-containers.service/godwit";
 const COMMAND_TIMEOUT_MS = 900_000;
 const READY_TIMEOUT_MS = 900_000;
 
-type Wanted = Pick<MachineOptions, "name" | "kernel" | "cpu" | "system" | "bootWords" | "countsInstructions">;
+type Wanted = Omit<MachineOptions, "address" | "links" | "runDir">;
 
 export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly machines: readonly VirtualMachine[];
@@ -54,7 +54,7 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
         await cluster.must("rm", "-f", `first-${name}`);
       }
     } catch (error) {
-      const logs = await cluster.journals();
+      const logs = await journalsOf(machines);
       await cluster[Symbol.asyncDispose]();
       throw new Error(`the cluster does not start: ${String(error)}\n${logs}`, { cause: error });
     }
@@ -72,17 +72,6 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
     const found = this.machines.find((machine) => machine.name === name);
     if (found === undefined) throw new Error(`there is no machine ${name}`);
     return found;
-  }
-
-  /** Returns the last log lines of Godwit's units on each machine, for the message of a failure. */
-  async journals(): Promise<string> {
-    const said = await Promise.all(
-      this.machines.map(async (machine) => {
-        const script = "journalctl --no-pager -n 40 -o cat -u nats-server -u 'godwit-*'";
-        return `--- ${machine.name}\n${await machine.sh(script).catch(String)}`;
-      }),
-    );
-    return said.join("\n");
   }
 
   /** Returns the machines on which the container has processes that are not frozen. */
@@ -124,6 +113,15 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
     this.close();
     await this.#stack.disposeAsync();
   }
+}
+
+/** Returns the last log lines of Godwit's units on each machine, for the message of a failure. */
+export async function journalsOf(machines: readonly VirtualMachine[]): Promise<string> {
+  const script = "journalctl --no-pager -n 40 -o cat -u nats-server -u 'godwit-*'";
+  const said = machines.map(
+    async (machine) => `--- ${machine.name}\n${await machine.sh(script).catch(String)}`,
+  );
+  return (await Promise.all(said)).join("\n");
 }
 
 /**

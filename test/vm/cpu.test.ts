@@ -6,8 +6,8 @@ describe("a machine with an older CPU", () => {
   let cluster: VmCluster;
   beforeAll(async () => {
     cluster = await VmCluster.start([
-      { name: "n1", kernel: "trixie" },
-      { name: "n2", kernel: "bookworm", cpu: "Nehalem" },
+      { name: "n1", suite: "trixie" },
+      { name: "n2", suite: "bookworm", cpu: "Nehalem" },
     ]);
   });
   afterAll(async () => {

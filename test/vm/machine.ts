@@ -9,6 +9,16 @@ import { until } from "../e2e/cluster.ts";
 const IMAGES = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/vm`;
 const MEMORY_MEGABYTES = 1536;
 /**
+ * This is all that QEMU can emulate, less what is slow there: five levels of page tables, and the two flags that make
+ * the kernel and libc copy with "rep movsb", which it does byte by byte.
+ */
+const CPU = "max,la57=off,erms=off,fsrm=off";
+/** This library slows QEMU's own clocks down, from which it makes those of the machine. */
+const SLOW_CLOCK = {
+  LD_PRELOAD: "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
+  FAKETIME: "+0 x0.125",
+};
+/**
  * An emulated machine boots in about 25 s when it has a core to itself, and in many minutes on a busy host.
  */
 const BOOT_TIMEOUT_MS = 1_200_000;
@@ -17,22 +27,23 @@ const COMMAND_TIMEOUT_MS = 5_400_000;
 
 export interface MachineOptions {
   readonly name: string;
-  /** The Debian suite whose kernel is booted. */
-  readonly kernel: "bookworm" | "trixie";
-  /** The Debian suite of everything else; bookworm by default. */
-  readonly system?: "bookworm" | "trixie";
+  readonly suite: "bookworm" | "trixie";
+  /** One by default. */
+  readonly cpus?: number;
+  readonly memoryMegabytes?: number;
   /** Further words for the kernel's command line. */
   readonly bootWords?: string;
-  /**
-   * Name of QEMU's CPU model. "max" is everything that it can emulate; five levels of page tables are slower
-   * than four.
-   */
+  /** Name of QEMU's CPU model. */
   readonly cpu?: string;
   /**
-   * Its clock counts a nanosecond for each instruction, and real time only while it idles. It then feels like a
-   * slow real machine, however busy this host is. Otherwise the timers of a few daemons keep it fully occupied.
+   * With the real time, the timers of a few daemons keep an emulated machine fully occupied, and deadlines pass. With
+   * either of these clocks it feels like a slow real machine:
+   *
+   * - "instructions" counts a nanosecond for each, and real time only while the machine idles. So the load of this host does
+   *   not matter and waiting costs little, but all CPUs take turns on one core, and two machines do not agree on the time.
+   * - "slow" runs at a fixed fraction of the real time. Each CPU needs a core of this host to itself.
    */
-  readonly countsInstructions?: boolean;
+  readonly clock?: "instructions" | "slow";
   /** Address on the link between the machines. */
   readonly address: string;
   /** The first machine has a hub with a socket for each other machine, which connects to its own. */
@@ -76,7 +87,7 @@ export class VirtualMachine implements AsyncDisposable {
   /** Boots a machine, and resolves when it accepts commands. */
   static async boot(options: MachineOptions): Promise<VirtualMachine> {
     const port = await freePort();
-    const kernel = `${IMAGES}/${options.kernel}`;
+    const system = `${IMAGES}/${options.suite}`;
     const { paths, serves } = options.links;
     const hub = paths.flatMap((path, at) => [
       ...["-netdev", `stream,id=cable${at},addr.type=unix,addr.path=${path},server=${serves ? "on" : "off"}`],
@@ -88,38 +99,33 @@ export class VirtualMachine implements AsyncDisposable {
         "-machine",
         "q35,accel=tcg",
         "-cpu",
-        options.cpu ?? "max,la57=off",
+        options.cpu ?? CPU,
         "-smp",
-        "1",
+        String(options.cpus ?? 1),
         "-m",
-        String(MEMORY_MEGABYTES),
+        String(options.memoryMegabytes ?? MEMORY_MEGABYTES),
       ],
-      ...(options.countsInstructions === true ? ["-icount", "shift=0,sleep=on"] : []),
+      ...(options.clock === "instructions" ? ["-icount", "shift=0,sleep=on"] : []),
       ...["-nodefaults", "-no-user-config", "-display", "none", "-no-reboot"],
-      ...["-kernel", `${kernel}/vmlinuz`, "-initrd", `${kernel}/initrd`],
+      ...["-kernel", `${system}/vmlinuz`, "-initrd", `${system}/initrd`],
       "-append",
       // On a busy host, emulated clocks fail the kernel's checks. Mitigations for weaknesses of real
-      // processors only cost time here. A kernel panic ends the machine.
-      `console=ttyS0 quiet no_timer_check tsc=reliable mitigations=off panic=-1 net.ifnames=0 systemd.hostname=${options.name} godwit.address=${options.address}/24 ${options.bootWords ?? ""}`,
+      // processors only cost time here. A kernel panic ends the machine. Secure Boot would lock the kernel down like this.
+      `root=/dev/vda rw fsck.mode=skip lockdown=integrity console=ttyS0 quiet no_timer_check tsc=reliable mitigations=off panic=-1 net.ifnames=0 systemd.hostname=${options.name} godwit.address=${options.address}/24 ${options.bootWords ?? ""}`,
       ...["-serial", `file:${consoleOf(options)}`],
-      ...[
-        "-drive",
-        `file=${IMAGES}/${options.system ?? "bookworm"}/root.img,format=raw,if=virtio,snapshot=on`,
-      ],
-      ...["-drive", `file=${options.runDir}/app.img,format=raw,if=virtio,readonly=on`],
+      ...["-drive", `file=${system}/root.img,format=raw,if=virtio,snapshot=on`],
+      ...["-drive", `file=${options.runDir}/app.img,format=raw,if=virtio,snapshot=on`],
       ...["-netdev", `user,id=command,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22`],
       ...["-device", "virtio-net-pci,netdev=command"],
       ...hub,
       ...["-netdev", "hubport,id=link,hubid=0", "-device", `virtio-net-pci,netdev=link,mac=${mac}`],
     ];
-    // The machine ends with this process, however that ends. Its low priority leaves other work on this host
-    // undisturbed.
+    // The machine ends with this process, however that ends.
     const log = openSync(`${options.runDir}/${options.name}.qemu.log`, "w");
-    const qemu = spawn(
-      "setpriv",
-      ["--pdeathsig", "KILL", "nice", "-n", "10", "qemu-system-x86_64", ...args],
-      { stdio: ["ignore", log, log], env: { ...process.env, TMPDIR: options.runDir } },
-    );
+    const qemu = spawn("setpriv", ["--pdeathsig", "KILL", "qemu-system-x86_64", ...args], {
+      stdio: ["ignore", log, log],
+      env: { ...process.env, ...(options.clock === "slow" && SLOW_CLOCK), TMPDIR: options.runDir },
+    });
     closeSync(log);
     const machine = new VirtualMachine(options, qemu, port);
     try {

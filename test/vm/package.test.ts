@@ -58,9 +58,9 @@ test("three machines become a cluster, get three control machines, are upgraded,
   buildDeb(`${path}/first`, VERSION, `${path}/first.deb`);
   buildDeb(`${path}/newer`, NEWER, `${path}/newer.deb`);
   const wanted = [
-    { name: "n1", kernel: "trixie", system: "trixie" },
-    { name: "n2", kernel: "bookworm", bootWords: "ipv6.disable=1" },
-    { name: "n3", kernel: "bookworm" },
+    { name: "n1", suite: "trixie" },
+    { name: "n2", suite: "bookworm", bootWords: "ipv6.disable=1" },
+    { name: "n3", suite: "bookworm" },
   ] as const;
   const { machines } = await bootMachines(wanted, stack, [
     `${path}/first.deb`,

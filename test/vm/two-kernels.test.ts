@@ -4,7 +4,7 @@ import { RedisClient } from "../demo/client-process.ts";
 import { type MoveRow, REDIS_COMMAND, until } from "../e2e/cluster.ts";
 import { expectSandboxMoves, expectSystemContainerMoves } from "../e2e/sandbox-moves.ts";
 import { TREE } from "../e2e/workload/tree.ts";
-import { VmCluster } from "./cluster.ts";
+import { journalsOf, VmCluster } from "./cluster.ts";
 import { expectNetworks } from "./networks.ts";
 
 /** A step that takes a second on real hosts takes half a minute here. */
@@ -17,8 +17,8 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
   let cluster: VmCluster;
   beforeAll(async () => {
     cluster = await VmCluster.start([
-      { name: "n1", kernel: "bookworm" },
-      { name: "n2", kernel: "trixie" },
+      { name: "n1", suite: "bookworm" },
+      { name: "n2", suite: "trixie" },
     ]);
   });
   afterAll(async () => {
@@ -32,7 +32,7 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
   /** Prints the units' last log lines if the test fails. */
   function explain(): void {
     onTestFailed(async () => {
-      process.stdout.write(`${await cluster.journals()}\n`);
+      process.stdout.write(`${await journalsOf(cluster.machines)}\n`);
     });
   }
 

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,7 +28,10 @@ public class Server {
     // Replace live objects all the time: 4 MB are live, and 20 MB a second become garbage.
     timer.scheduleAtFixedRate(() -> held[(int) (System.nanoTime() % 64)] = new byte[200_000], 0, 10, TimeUnit.MILLISECONDS);
     var server = HttpServer.create(new InetSocketAddress(8080), 128);
-    server.setExecutor(Executors.newFixedThreadPool(16));
+    var threads = Integer.parseInt(System.getenv().getOrDefault("THREADS", "16"));
+    var pool = (ThreadPoolExecutor) Executors.newFixedThreadPool(threads);
+    pool.prestartAllCoreThreads();
+    server.setExecutor(pool);
     server.createContext("/", exchange -> {
       var body = exchange.getRequestBody().readAllBytes();
       var serial = served.computeIfAbsent(exchange.getRemoteAddress(), key -> new AtomicLong()).incrementAndGet();

@@ -8,13 +8,13 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 const repo = join(import.meta.dirname, "../..");
-const sources = globSync(
-  ["{agent,deploy,proto,scheduler,services,shared}/**/*.ts", "test/{churn,e2e}/*.ts"],
-  {
+const sources = [
+  ...globSync("{agent,deploy,proto,scheduler,services,shared}/**/*.ts", {
     cwd: repo,
-    exclude: ["**/*.test.ts", "**/{fixture,testing,page}/**"],
-  },
-);
+    exclude: ["**/*.test.ts", "**/ui/**"],
+  }),
+  ...globSync(["vitest.config.ts", "test/{churn,ci,demo,e2e,faults,hosts}/**/*.ts"], { cwd: repo }),
+];
 for (const source of sources) {
   // Node loads and compiles a module before it finds that the name is missing, and runs nothing of it.
   const importer = `import { "no such name" as _ } from "${pathToFileURL(join(repo, source)).href}";`;

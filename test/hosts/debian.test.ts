@@ -1,0 +1,262 @@
+/**
+ * Uses each mechanism that touches the kernel once, on a stock Debian. It changes settings of the whole machine, so it runs
+ * only in the virtual one of main.ts. All tests share a cluster, because starting one takes an emulated processor a minute.
+ */
+
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+
+import { SHARING_STEP } from "../../agent/migration/steps.ts";
+import { isLinuxFrom } from "../../shared/linux/kernel-release.ts";
+import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
+import { loggedOf, runSharer } from "../e2e/sleepers.ts";
+import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "../e2e/workload-program.ts";
+import { heldProcess, orderHold } from "../faults/hold.ts";
+
+const read = (path: string): string => readFileSync(path, "utf8").trim();
+const shell = (script: string): string => execFileSync("sh", ["-ec", script], { encoding: "utf8" });
+
+let cluster: TestCluster;
+beforeAll(async () => {
+  expect(read("/proc/cmdline"), "run this with 'npm run test:hosts'").toContain("godwit.address=");
+  // The hosts' disks are loop devices. Weights need this scheduler on them before the agents start.
+  shell("modprobe -a loop bfq; echo bfq | tee /sys/block/loop[01]/queue/scheduler");
+  cluster = await TestCluster.start(2, {
+    agentMain: `${import.meta.dirname}/../faults/fixture/agent.ts`,
+    images: { python: PYTHON_IMAGE },
+    lxcfs: true,
+    rehearsals: false,
+    verifyMoves: false,
+  });
+});
+afterEach(async () => {
+  for (const { name } of await cluster.json<{ name: string }[]>("ps", "--all")) await godwit(`rm -f ${name}`);
+  cluster.checkMemoryCharges();
+});
+afterAll(async () => {
+  await cluster[Symbol.asyncDispose]();
+});
+
+const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
+const move = (line: string): Promise<MoveRow> => cluster.json<MoveRow>("move", ...line.split(" "));
+const run = (line: string, ...command: string[]): Promise<string> =>
+  cluster.must(...`run --node n1 --restart never --stop-signal KILL ${line} --`.split(" "), ...command);
+
+async function cgroupFile(name: string, file: string): Promise<string> {
+  const { id, node } = await cluster.container(name);
+  return read(`${cluster.dev.node(node).cgroupDirs[0]}/godwit/${id}/${file}`);
+}
+
+/** Runs kinds of work in a container named after their group, and expects them to notice nothing of `disturb`. */
+async function expectUndisturbed(
+  group: string,
+  kinds: string[],
+  disturb: () => Promise<unknown>,
+): Promise<void> {
+  // Random addresses are Debian's default. They slow the emulation down, so only these tests of memory have them.
+  shell("sysctl kernel.randomize_va_space=2");
+  onTestFinished(() => void shell("sysctl kernel.randomize_va_space=0"));
+  await run(`--memory 512m --env PACE=10 ${group} python`, ...workloadCommand(group, kinds));
+  const all = async (folder: "ready" | "result"): Promise<Record<string, string>> => {
+    const where = await cluster.container(group);
+    return await until(`${group} to write its ${folder} files`, () => {
+      const found = writtenBy(cluster, where, folder);
+      return Object.keys(found).length === kinds.length && found;
+    });
+  };
+  await all("ready");
+  await disturb();
+  await cluster.sh(group, "touch /finish");
+  expect(await all("result")).toEqual(Object.fromEntries(kinds.map((kind) => [kind, "ok"])));
+}
+
+/** Each of these shells is the parent of the next, so they are no crowd, and share one core while they are dumped. */
+const CHAIN =
+  "deeper() { if [ $1 = 0 ]; then while sleep 1; do echo tick; done; else (deeper $(($1 - 1))); fi; true; }; deeper 6";
+
+async function expectTicks(name: string): Promise<void> {
+  const before = await godwit(`logs ${name}`);
+  await until(`${name} to go on`, async () => (await godwit(`logs ${name}`)) !== before, 15_000);
+  await expect.poll(() => cluster.container(name)).toMatchObject({ state: "running", restarts: 0 });
+}
+
+/** Moves a container to n2, and acts while an agent stands still before a point of that move. */
+async function moveHeldAt(name: string, node: string, point: string, act: () => unknown) {
+  const { stateDir } = cluster.dev.node(node);
+  orderHold(stateDir, { point, when: "before" });
+  const { id } = await cluster.startMove(name, "n2");
+  const pid = await until(`${node} to come to ${point}`, () => heldProcess(stateDir));
+  await Promise.try(act).finally(() => process.kill(pid, "SIGCONT"));
+  return await cluster.watchMigration(id, () => false);
+}
+
+test("the machine has Debian's defaults", () => {
+  expect(read("/sys/kernel/mm/transparent_hugepage/enabled")).toContain("[always]");
+  expect(read("/proc/sys/fs/inotify/max_user_instances")).toBe("128");
+  expect(read("/sys/kernel/security/apparmor/profiles")).toContain(
+    isLinuxFrom(6, 12) ? "busybox" : "lsb_release",
+  );
+  expect(shell("stat -fc %T /sys/fs/cgroup; systemctl is-active systemd-udevd")).toBe("cgroup2fs\nactive\n");
+  const tracking = isLinuxFrom(6, 7) ? "write-protect" : "soft-dirty";
+  expect(read(cluster.dev.node("n1").logPath)).toContain(`"writeTracking":{"kind":"${tracking}"`);
+});
+
+test("sparse memory gets no huge pages in a move", () =>
+  expectUndisturbed("sparse", kindsOf("sparse"), async () => {
+    const { siblings = 0, threads } = cluster.crowdOf(await move("sparse n2")) ?? {};
+    expect([threads, siblings > 0]).toEqual([100, true]);
+    await move("sparse n1 --mode checkpoint");
+  }));
+
+test("a crowd moves, with every shortcut", () =>
+  expectUndisturbed("crowds", kindsOf("crowds"), async () => {
+    const moved = await move("crowds n2 --verify");
+    for (const [kind, least] of Object.entries({ threads: 120, siblings: 20, connections: 400 }))
+      expect(cluster.crowdOf(moved)?.[kind], kind).toBeGreaterThan(least);
+    const missed = cluster.dev.nodes.flatMap(
+      ({ logPath }) => read(logPath).match(/(?<="shortcut":")[\w-]+/g) ?? [],
+    );
+    // The workload has tasks that a crowd must leave to CRIU, and older kernels cannot search a pagemap.
+    expect(new Set(missed)).toEqual(new Set(isLinuxFrom(6, 7) ? ["crowd"] : ["crowd", "scan"]));
+  }));
+
+test("shared memory moves while it is written", () =>
+  expectUndisturbed("memory", ["shared_and_watched", "system_v_segments", "mapped_file_shared"], () =>
+    move("memory n2 --verify"),
+  ));
+
+test("a container runs on all CPUs again after a checkpoint, a move that is aborted in the freeze, and a pause", async () => {
+  await run("chain python", "sh", "-c", CHAIN);
+  const expectFree = async (): Promise<void> => {
+    await expectTicks("chain");
+    expect(await cgroupFile("chain", "cpuset.cpus.effective")).toBe(read("/sys/devices/system/cpu/online"));
+  };
+  await expectFree();
+  const { id } = await cluster.json<{ id: string }>("checkpoint", "create", "chain");
+  await expectFree();
+  const aborted = await moveHeldAt("chain", "n1", "criu post-dump", async () => {
+    expect(await cgroupFile("chain", "cpuset.cpus.effective")).toMatch(/^\d+$/);
+    shell(`kill -9 $(pgrep -P ${await cluster.dev.node("n1").agentPid()} -x criu)`);
+  });
+  expect(aborted.state).toBe("aborted");
+  await expectFree();
+  await godwit("pause chain");
+  expect(await cgroupFile("chain", "cgroup.events")).toContain("frozen 1");
+  await godwit("unpause chain");
+  await expectFree();
+  await godwit("stop chain");
+  await godwit(`checkpoint restore ${id}`);
+  await expectFree();
+});
+
+test("a connection wakes a sleeper, which runs before it has its shared memory", async () => {
+  await using sharer = await runSharer(cluster, "sharer", "--stop-signal", "KILL");
+  await godwit("sleep sharer");
+  expect(await sharer.say("read")).toBe("ok");
+  expect(JSON.stringify(loggedOf(cluster, sharer.container, "woke"))).toContain(SHARING_STEP);
+});
+
+test("volumes of both file systems and the writable layer move while they are written", async () => {
+  const files = "/btrfs/file /xfs/file /file";
+  const volumes = ["btrfs", "xfs"].map((kind) => `--volume ${kind}:/${kind}:size=400m,fs=${kind}`).join(" ");
+  const write = `yes | head -c 5000000 | tee ${files} >/dev/null; while sleep 0.5; do echo $((n += 1)); done | tee -a ${files}`;
+  await run(`${volumes} writer python`, "sh", "-c", write);
+  await expectTicks("writer");
+  await godwit("volume snapshot create xfs early");
+  await move("writer n2 --verify");
+  await expectTicks("writer");
+  for (const file of files.split(" ")) {
+    const numbers = (await cluster.sh("writer", `tail -c +5000001 ${file}`)).trim().split("\n").map(Number);
+    expect(numbers, file).toEqual(numbers.map((_, at) => at + 1));
+  }
+  expect(await godwit("volume snapshot ls xfs")).toContain("early");
+});
+
+/** Each row has a flag, its value, the value that lifts it, and the file of the cgroup with what it then says. */
+const LIMITS = [
+  ["memory", "64m", "none", "memory.max", "67108864"],
+  ["swap", "0", "unlimited", "memory.swap.max", "0"],
+  ["cpus", "0.5", "0", "cpu.max", "50000 "],
+  ["pids", "77", "none", "pids.max", "77"],
+  ["cpuset", "0", "all", "cpuset.cpus.effective", "0$"],
+  ["cpu-weight", "50", "100", "cpu.weight", "50"],
+  ["io-weight", "70", "100", "io.bfq.weight", "default 70"],
+  ["io-read", "8m", "none", "io.max", "rbps=8388608"],
+  ["io-write", "9m", "none", "io.max", "wbps=9437184"],
+  ["iops-read", "500", "none", "io.max", "riops=500"],
+  ["iops-write", "600", "none", "io.max", "wiops=600"],
+] as const;
+
+test("each limit is set while the container runs, holds after a move, and is lifted", async () => {
+  await run("--memory none --pids none --disk 20m limited python", "sleep", "99999");
+  const settings = (): Promise<string[]> => Promise.all(LIMITS.map((row) => cgroupFile("limited", row[3])));
+  const unlimited = await settings();
+  await godwit(
+    `update limited --net-rate 1m ${LIMITS.map(([flag, value]) => `--${flag} ${value}`).join(" ")}`,
+  );
+  const limited = LIMITS.map((row): unknown => expect.stringMatching(row[4]));
+  expect(await settings()).toEqual(limited);
+  await move("limited n2");
+  expect(await settings()).toEqual(limited);
+  const fill = "fallocate -l 30M /fill 2>&1 && echo fits; rm /fill; ip link show eth0";
+  expect(await cluster.sh("limited", fill)).toMatch(/No space left.*qdisc tbf/s);
+  await godwit(
+    `update limited --disk 300m --net-rate none ${LIMITS.map(([flag, , none]) => `--${flag} ${none}`).join(" ")}`,
+  );
+  expect(await settings()).toEqual(unlimited);
+  expect(await cluster.sh("limited", fill)).toMatch(/^fits.*qdisc noqueue/s);
+});
+
+test("a system container has inotify instances of its own, and keeps them, its users and its cgroups in a post-copy", async () => {
+  const take =
+    "import ctypes, signal; print(sum(ctypes.CDLL(None).inotify_init() >= 0 for _ in range(100)), flush=True)";
+  const unit =
+    "mkdir /sys/fs/cgroup/unit; echo 1 >/sys/fs/cgroup/unit/cgroup.procs; touch /owned; chown 33:70000 /owned";
+  for (const name of ["first", "second"]) {
+    await run(
+      `--system --memory 64m ${name} python`,
+      "sh",
+      "-ec",
+      `${unit}; exec python3 -Sc '${take}; signal.pause()'`,
+    );
+    expect(await until("its count", async () => (await godwit(`logs ${name}`)) || false)).toBe("100\n");
+  }
+  expect(Number(shell(`python3 -Sc '${take}'`))).toBe(100);
+  await move("first n2 --mode postcopy");
+  const look =
+    "cat /proc/1/cgroup; stat -c %u:%g /owned; ls -l /proc/1/fd | grep -c inotify; head -n 1 /proc/meminfo";
+  expect(await cluster.sh("first", look)).toMatch(/^0::\/unit\n33:70000\n100\nMemTotal: +65536 kB/);
+});
+
+test("a process keeps its AppArmor profile where that is loaded, and no restore hangs where it is not", async () => {
+  const FILE = "/run/godwit-test-profile";
+  writeFileSync(
+    FILE,
+    "profile godwit-test /labelled/sh flags=(attach_disconnected) { file, signal, ptrace, unix, network, capability, }",
+  );
+  const [load, unload] = [`apparmor_parser --replace ${FILE}`, `apparmor_parser --remove ${FILE}`];
+  shell(load);
+  onTestFinished(() => void shell(`${load}; ${unload}`));
+  const copy = "import os, shutil; os.mkdir('/labelled'); shutil.copy('/bin/sh', '/labelled')";
+  await run(
+    "labelled python",
+    "python3",
+    "-Sc",
+    `${copy}; os.execv('/labelled/sh', ['sh', '-c', 'while sleep 1; do echo tick; done'])`,
+  );
+  await expectTicks("labelled");
+  const label = (): Promise<string> => cluster.sh("labelled", "cat /proc/1/attr/current");
+  await godwit("sleep labelled");
+  expect(await label()).toContain("godwit-test");
+
+  // The profile goes when the target has checked the dump, so CRIU fails in its last step. The second try does without.
+  const moved = await moveHeldAt("labelled", "n2", "criu pre-restore", () => shell(unload));
+  expect(moved.state).toBe("finished");
+  await expectTicks("labelled");
+  expect(await label()).not.toContain("godwit-test");
+  expect(read(cluster.dev.node("n2").logPath)).toMatch(
+    /refuses a process the label.*"profiles":\["godwit-test"\]/s,
+  );
+});

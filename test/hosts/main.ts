@@ -1,0 +1,88 @@
+/**
+ * npm run test:hosts [-- --debian 12|13 --one-cpu --results FILE --stay -t NAME FILE…]
+ *
+ * Runs tests in a virtual machine with a stock Debian: those of this folder, or any others that are named. With --stay it
+ * runs none, and keeps the machine until Ctrl-C.
+ */
+
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { parseArgs } from "node:util";
+
+import {
+  bootWithCheckout,
+  compileSources,
+  fetchLogs,
+  interruption,
+  REPOSITORY,
+  runNode,
+} from "../vm/checkout.ts";
+
+const SUITES = new Map([
+  ["12", "bookworm"],
+  ["13", "trixie"],
+] as const);
+const RESULTS = "/root/results.json";
+/** Tests have deadlines of their own. This one is for a kernel that hangs, and with it the machine's clock. */
+const SILENCE_MS = 30 * 60_000;
+
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: {
+    debian: { type: "string", default: "13" },
+    "one-cpu": { type: "boolean", default: false },
+    results: { type: "string" },
+    stay: { type: "boolean", default: false },
+    test: { type: "string", short: "t" },
+  },
+});
+const suite = SUITES.get(values.debian as "12");
+if (suite === undefined) throw new Error(`--debian must be ${[...SUITES.keys()].join(" or ")}`);
+
+const say = (text: string): void =>
+  void process.stdout.write(`${String(Math.round(performance.now() / 1000)).padStart(5)} s  ${text}\n`);
+
+execFileSync(`${REPOSITORY}/test/vm/setup.sh`, [suite], { stdio: "inherit" });
+compileSources();
+const interrupted = interruption();
+await using stack = new AsyncDisposableStack();
+const speed = values["one-cpu"]
+  ? ({ clock: "instructions" } as const)
+  : ({ clock: "slow", cpus: 2 } as const);
+const machine = await bootWithCheckout({ suite, ...speed }, stack);
+say(`Debian ${values.debian} runs Linux ${(await machine.sh("uname -r")).trim()}`);
+
+if (values.stay) {
+  say(`to enter it: ${machine.argv("").join(" ")}`);
+  if (!interrupted.aborted) await once(interrupted, "abort");
+} else {
+  const hung = new AbortController();
+  using silence = setTimeout(
+    () => hung.abort(new Error(`the machine hangs:\n${machine.console()}`)),
+    SILENCE_MS,
+  );
+  const words = [
+    ...[
+      "node_modules/vitest/vitest.mjs",
+      "run",
+      "--config=test/hosts/vitest.config.ts",
+      "--configLoader=native",
+    ],
+    ...["--reporter=verbose", "--reporter=json", `--outputFile.json=${RESULTS}`],
+    ...(values.test === undefined ? [] : ["-t", values.test]),
+    ...(positionals.length > 0 ? positionals : ["test/hosts/"]),
+  ];
+  const onLine = (line: string): void => {
+    silence.refresh();
+    say(line);
+  };
+  if (!(await runNode(machine, words, onLine, AbortSignal.any([interrupted, hung.signal])))) {
+    process.exitCode = 1;
+    const logs = `${tmpdir()}/godwit-hosts-${process.pid}`;
+    fetchLogs(machine, logs);
+    say(`the machine's logs are in ${logs}`);
+  }
+  if (values.results !== undefined) writeFileSync(values.results, await machine.sh(`cat ${RESULTS}`));
+}
