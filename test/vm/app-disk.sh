@@ -18,7 +18,7 @@ mkdir "$top"
 mount -o loop,nobarrier "$disk" "$top"
 trap 'umount "$top"' EXIT
 install -m 644 "$public_key" "$top/authorized_keys"
-if [ $# -gt 0 ]; then cp "$@" "$top/"; exit; fi
+if [ $# -gt 0 ]; then cp -r "$@" "$top/"; exit; fi
 
 for tool in criu nats-server; do
   [ -x "$prefix/tools/$tool/$tool" ] || die "$prefix/tools has no $tool of its own for Debian 12: this machine's is good enough for itself"

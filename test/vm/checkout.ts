@@ -22,11 +22,20 @@ export const FASTER = "norandmaps init_on_alloc=0 cryptomgr.notests";
 
 export const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
-/** Completes this machine's compile cache, which the virtual ones get. It has a part for each set of Node's flags. */
-export function compileSources(): void {
+/**
+ * Completes this machine's compile cache, which the virtual ones get. It has a part for each set of Node's flags.
+ * @param packaged If the /opt/godwit of an unpacked package is given, its sources go into a cache in that folder instead.
+ */
+export function compileSources(packaged?: string): void {
   const options = { env: { ...process.env, ...CODE_CACHE }, timeout: PREPARATION_MS };
-  for (const flags of [[], AGENT_FLAGS])
-    execFileSync(process.execPath, [...flags, `${import.meta.dirname}/compile.ts`], options);
+  const [mount, tree] =
+    packaged === undefined
+      ? [":", REPOSITORY]
+      : [`mount --bind ${quoted(packaged)} /opt/godwit`, "/opt/godwit/app"];
+  for (const flags of [[], AGENT_FLAGS]) {
+    const node = [process.execPath, ...flags, `${import.meta.dirname}/compile.ts`, tree];
+    execFileSync("unshare", ["--mount", "sh", "-ec", `${mount}; exec "$@"`, "sh", ...node], options);
+  }
 }
 
 export async function bootWithCheckout(

@@ -1,5 +1,5 @@
 /**
- * Fills Node's compile cache with all sources of a cluster. An emulated processor would need minutes to remove their
+ * Fills Node's compile cache with the sources in the named tree. An emulated processor would need minutes to remove their
  * types and compile them.
  */
 
@@ -7,7 +7,7 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-const repo = join(import.meta.dirname, "../..");
+const [, , repo = ""] = process.argv;
 const sources = [
   ...globSync("{agent,deploy,proto,scheduler,services,shared}/**/*.ts", {
     cwd: repo,

@@ -122,7 +122,7 @@ test("a dump with an unexpected kind of file is refused by the source beforehand
 
 test("a dump with unknown fields is refused, unless CRIU is newer than the versions that Godwit knows", async () => {
   edit("core-1.img", [5, 900], 1);
-  const admit = (criuVersion: string): Promise<void> =>
+  const admit = (criuVersion: string): Promise<unknown> =>
     prepare(criuVersion).admit(description, EXTERNAL_NETNS);
   await expect(admit("4.2.1")).rejects.toThrow(/the field 900, which this version of Godwit does not know/);
   await admit("4.3");
