@@ -20,7 +20,8 @@ const shell = (script: string): string => execFileSync("sh", ["-ec", script], { 
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  expect(read("/proc/cmdline"), "run this with 'npm run test:hosts'").toContain("godwit.address=");
+  if (!read("/proc/cmdline").includes("godwit.address="))
+    throw new Error("run this with 'npm run test:hosts'");
   // The hosts' disks are loop devices. Weights need this scheduler on them before the agents start.
   shell("modprobe -a loop bfq; echo bfq | tee /sys/block/loop[01]/queue/scheduler");
   cluster = await TestCluster.start(2, {

@@ -75,7 +75,7 @@ async function startServers(n1: VirtualMachine): Promise<string> {
   return id;
 }
 
-async function drainAndReturn(n1: VirtualMachine, n2: VirtualMachine): Promise<void> {
+async function expectDrainAndReturn(n1: VirtualMachine, n2: VirtualMachine): Promise<void> {
   await Promise.all([n1, n2].map(installOn));
   say("installed");
   await n2.sh(`godwit join ${tokenIn(await n1.sh(`godwit init --address ${n1.address}`))}`);
@@ -137,7 +137,7 @@ test("PostgreSQL and a Java server near its memory limit are drained and return,
     ],
   );
   try {
-    await drainAndReturn(...(machines as [VirtualMachine, VirtualMachine]));
+    await expectDrainAndReturn(...(machines as [VirtualMachine, VirtualMachine]));
   } catch (error) {
     say(await journalsOf(machines));
     throw error;
