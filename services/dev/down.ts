@@ -11,7 +11,7 @@ import { announced, withdraw } from "./api.ts";
 import { clusterGroup, killGroups, readHierarchies, removeGroups } from "./cgroups.ts";
 import { deleteNetns, listNetns, processesInNetns } from "./ip.ts";
 import { LAUNCHER } from "./launch.ts";
-import { clusterKey, markerPath } from "./plan.ts";
+import { clusterKey, hostsDir, markerPath } from "./plan.ts";
 import {
   canonicalDataDir,
   clusterGroups,
@@ -24,6 +24,8 @@ import { waitFor } from "./wait.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 
 const GONE_TIMEOUT_MS = 10_000;
+/** A file system writes its dirty pages out before it lets its loop device go. */
+const UNMOUNTED_WITHIN_MS = 60_000;
 /** Time for deleting the data folder: containers may have written a great many files. */
 const ERASE_WITHIN_MS = 300_000;
 
@@ -57,6 +59,9 @@ export async function devDown(path: string): Promise<string[]> {
   say(names.length, "network namespace");
   say(await removeGroups(groups), "cgroup");
   say(await unmountBelow(dataDir), "mount");
+  // A mount namespace that was made meanwhile, as by `ip netns exec`, has copies of the hosts' own file systems, which
+  // keep their loop devices busy. The kernel detaches those when their folders go.
+  if (record !== undefined && mountsBelow(dataDir).length === 0) await erase(hostsDir(dataDir));
   say(await detachLoopDevices(dataDir), "loop device");
   const api = announced();
   if (api?.startsWith(`unix:${join(dataDir, "run")}/`) === true && withdraw(api))
@@ -188,11 +193,14 @@ async function detachLoopDevices(dataDir: string): Promise<number> {
       }
       return devices.length === 0 ? true : undefined;
     },
-    GONE_TIMEOUT_MS,
+    UNMOUNTED_WITHIN_MS,
     () => `loop devices on files in ${dataDir} are still in use: ${loopDevicesBelow(dataDir).join(", ")}`,
   );
   return found.size;
 }
+
+const erase = (...paths: string[]): Promise<unknown> =>
+  mustRun("rm", ["-rf", "--one-file-system", "--", ...paths], { timeoutMs: ERASE_WITHIN_MS });
 
 /**
  * Deletes the data folder, if it holds a marker, and never through a mount. The marker is deleted last, so that
@@ -211,8 +219,6 @@ async function removeDataDir(dataDir: string): Promise<void> {
   const rest = readdirSync(dataDir)
     .map((name) => join(dataDir, name))
     .filter((path) => path !== marker);
-  const erase = (...paths: string[]) =>
-    mustRun("rm", ["-rf", "--one-file-system", "--", ...paths], { timeoutMs: ERASE_WITHIN_MS });
   if (rest.length > 0) await erase(...rest);
   if (mountPoints().includes(dataDir)) rmSync(marker);
   else await erase(dataDir);

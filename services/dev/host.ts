@@ -28,7 +28,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { enableControllers, isPureV2, joinGroup } from "./cgroups.ts";
 import type { HostOrder, LaunchOrder } from "./launch.ts";
 import { enterNamespacesOf, OWN_GROUP } from "./namespaces.ts";
-import { hostDir } from "./plan.ts";
+import { hostsDir } from "./plan.ts";
 import { readRecord } from "./record.ts";
 
 function become(order: LaunchOrder): never {
@@ -57,7 +57,7 @@ function becomeHost(order: LaunchOrder, host: HostOrder): void {
   unshare(Namespace.mount | Namespace.uts | Namespace.cgroup);
   setHostName(host.name);
   mount("none", "/", null, MountFlag.recursive | MountFlag.private);
-  forgetForeignMounts(hostDir(order.dataDir, host.name));
+  forgetForeignMounts(join(hostsDir(order.dataDir), host.name));
   // CRIU keeps criu.kdat only on a tmpfs, and each host needs a /run of its own.
   mount("tmpfs", "/run", "tmpfs", MountFlag.noSuid | MountFlag.noDev, "mode=0755");
   renewSys(host);

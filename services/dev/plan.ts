@@ -95,7 +95,7 @@ export function planCluster(dataDir: string, nodeCount: number, schedulerCount =
   const key = clusterKey(dataDir);
   const nodes = Array.from({ length: nodeCount }, (_, i): NodePlan => {
     const name = `n${i + 1}`;
-    const dir = hostDir(dataDir, name);
+    const dir = join(hostsDir(dataDir), name);
     return {
       name,
       netns: netnsPrefix(key) + name,
@@ -147,7 +147,7 @@ const planSchedulers = (dataDir: string, count: number): SchedulerPlan[] =>
     uiSocketPath: join(dataDir, "run", `web${number}.sock`),
   }));
 
-export const hostDir = (dataDir: string, name: string): string => join(dataDir, "hosts", name);
+export const hostsDir = (dataDir: string): string => join(dataDir, "hosts");
 
 export const markerPath = (dataDir: string): string => join(dataDir, "dev.json");
 
