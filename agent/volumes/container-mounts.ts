@@ -78,8 +78,9 @@ async function fillFromImage(
 ): Promise<void> {
   if (statEntry(Buffer.from(paths.rootfs + path))?.isDirectory() === true) {
     const [from, to] = [reachablePath(spec, paths, paths.rootfs) + path, reachablePath(spec, paths, target)];
-    const asRoot = isGuest(spec) ? [`--user=${paths.userNamespace}`] : [];
-    await mustRun("nsenter", [...asRoot, "cp", "-a", `${from}/.`, to], { timeoutMs: COPY_MS });
+    const [words, limit] = [["-a", `${from}/.`, to], { timeoutMs: COPY_MS }];
+    if (isGuest(spec)) await mustRun("nsenter", [`--user=${paths.userNamespace}`, "cp", ...words], limit);
+    else await mustRun("cp", words, limit);
     await volume.files.sync();
   }
   volume.note({ isUnused: false });

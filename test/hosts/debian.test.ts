@@ -160,8 +160,9 @@ test("a connection wakes a sleeper, which runs before it has its shared memory",
 });
 
 test("volumes of both file systems and the writable layer move while they are written", async () => {
-  const files = "/btrfs/file /xfs/file /file";
-  const volumes = ["btrfs", "xfs"].map((kind) => `--volume ${kind}:/${kind}:size=400m,fs=${kind}`).join(" ");
+  const files = "/var/file /xfs/file /file";
+  // The first volume is filled with what the image has there.
+  const volumes = "--volume btrfs:/var:size=400m,fs=btrfs --volume xfs:/xfs:size=400m,fs=xfs";
   const write = `yes | head -c 5000000 | tee ${files} >/dev/null; while sleep 0.5; do echo $((n += 1)); done | tee -a ${files}`;
   await run(`${volumes} writer python`, "sh", "-c", write);
   await expectTicks("writer");
