@@ -25,9 +25,14 @@ test("the outcome of a run names each skipped test with its reason", () => {
   ];
   const testResults = [{ name: join(repo, "agent/some.test.ts"), status: "passed", assertionResults }];
   writeFileSync(results, JSON.stringify({ testResults }));
-  const args = [join(import.meta.dirname, "outcome.ts"), results, "0", "0"];
-  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
+  const args = [join(import.meta.dirname, "outcome.ts"), results, "0", "0", results];
+  expect(spawnSync(process.execPath, [...args, "0"], { encoding: "utf8" })).toMatchObject({
     status: 0,
-    stdout: "SKIPPED agent/some.test.ts: needs more\n  the kernel lacks it\n2 passed, 0 failed\n",
+    stdout: "SKIPPED agent/some.test.ts: needs more\n  the kernel lacks it\n3 passed, 0 failed\n",
   });
+  const timedOut = spawnSync(process.execPath, [...args, "124"], { encoding: "utf8" });
+  expect([timedOut.status, timedOut.stdout]).toEqual([
+    1,
+    expect.stringMatching(/FAILED test:hosts.*1 failed\n$/s),
+  ]);
 });

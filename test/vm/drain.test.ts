@@ -80,7 +80,6 @@ async function expectDrainAndReturn(n1: VirtualMachine, n2: VirtualMachine): Pro
   say("installed");
   await n2.sh(`godwit join ${tokenIn(await n1.sh(`godwit init --address ${n1.address}`))}`);
   say("joined");
-  await Promise.all([n1, n2].map((one) => one.sh("sysctl kernel.randomize_va_space=2")));
   const cgroup = `${CONTAINERS}/${await startServers(n1)}`;
   const usedOn = async (host: VirtualMachine): Promise<number> =>
     Number(
@@ -93,7 +92,7 @@ async function expectDrainAndReturn(n1: VirtualMachine, n2: VirtualMachine): Pro
 
   for (const [words, host] of [
     ["node drain n2", n1],
-    ["node return n2", n2],
+    ["node uncordon n2 && godwit move db n2 && godwit move jvm n2", n2],
   ] as const) {
     say(await n1.sh(`godwit ${words} 2>&1`));
     const answers = Number(await n1.sh("wc -l </answers"));
