@@ -35,6 +35,7 @@ const REPLACED: Readonly<Record<string, string>> = {
 };
 /** These are replaced only for the code of volumes, which is the only one that uses them in a simulation. */
 const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
+  "agent/volumes/hidden-copies.ts": here("hidden-copies"),
   "agent/volumes/volume-files.ts": here("volume-files"),
   "agent/volumes/volume-folders.ts": here("volume-host"),
   "agent/runtime/limits/quota-disk.ts": here("volume-host"),
