@@ -83,6 +83,9 @@ export class CriuSession implements AsyncDisposable {
       const child = spawn(options.criuPath, ["swrk", "3"], {
         stdio: ["ignore", "ignore", "ignore", theirs, ...(options.inherit ?? [])],
         cwd: "/",
+        // With a group given, Node drops the supplementary ones. A restored process that had none would keep CRIU's,
+        // and an agent that was started from a login has root's.
+        gid: process.getgid?.(),
         env: environmentOf(options),
       });
       const spawned = once(child, "spawn");

@@ -215,7 +215,7 @@ test("a system container has inotify instances of its own, and keeps them, its u
   const take =
     "import ctypes, signal; print(sum(ctypes.CDLL(None).inotify_init() >= 0 for _ in range(100)), flush=True)";
   const unit =
-    "mkdir /sys/fs/cgroup/unit; echo 1 >/sys/fs/cgroup/unit/cgroup.procs; touch /owned; chown 33:70000 /owned";
+    "mkdir /sys/fs/cgroup/init.scope; echo 1 >/sys/fs/cgroup/init.scope/cgroup.procs; touch /owned; chown 33:70000 /owned";
   for (const name of ["first", "second"]) {
     await run(
       `--system --memory 64m ${name} python`,
@@ -229,7 +229,7 @@ test("a system container has inotify instances of its own, and keeps them, its u
   await move("first n2 --mode postcopy");
   const look =
     "cat /proc/1/cgroup; stat -c %u:%g /owned; ls -l /proc/1/fd | grep -c inotify; head -n 1 /proc/meminfo";
-  expect(await cluster.sh("first", look)).toMatch(/^0::\/unit\n33:70000\n100\nMemTotal: +65536 kB/);
+  expect(await cluster.sh("first", look)).toMatch(/^0::\/init.scope\n33:70000\n100\nMemTotal: +65536 kB/);
 });
 
 test("a process keeps its AppArmor profile where that is loaded, and no restore hangs where it is not", async () => {

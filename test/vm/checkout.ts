@@ -62,7 +62,9 @@ export async function runNode(
   const variables = Object.entries({ ...process.env, ...CODE_CACHE })
     .filter(([name]) => name.startsWith("GODWIT_") || name in CODE_CACHE)
     .map(([name, value]) => `${name}=${value}`);
-  const command = ["env", ...variables, "node_modules/.bin/node", ...words].map(quoted).join(" ");
+  const command = ["env", "NO_COLOR=1", ...variables, "node_modules/.bin/node", ...words]
+    .map(quoted)
+    .join(" ");
   const [ssh = "", ...args] = machine.argv(`cd ${quoted(REPOSITORY)} && ${command} 2>&1`);
   signal.throwIfAborted();
   const child = spawn(ssh, args, { stdio: ["ignore", "pipe", "inherit"], signal });
