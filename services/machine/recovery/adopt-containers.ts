@@ -68,11 +68,7 @@ function newerSettings(
       ? { ...mount, name: mount.name.slice(record.spec.name.length + 1) }
       : mount,
   );
-  return withoutDefaults(
-    isSameStart ? amended(ordered, held) : { ...record.spec, volumes },
-    state,
-    known,
-  );
+  return withoutDefaults(isSameStart ? amended(ordered, held) : { ...record.spec, volumes }, state, known);
 }
 
 function adopted({ node, record }: Copy, known: Container | undefined, nowMs: number): Container {
