@@ -27,7 +27,7 @@ export function settingsProgress(
   const seen = nodes.get(node);
   if (state.nodes[node]?.state !== NodeState.READY || seen?.report.isMuted === true)
     return { kind: "failed", why: `node ${node} does not answer; it applies the change when it is back` };
-  // What a host has reported before it read its latest orders is about the earlier settings.
+  // A report that a host sent before it read its latest orders is about the earlier settings.
   if (seen?.current !== true || touched.has(node)) return { kind: "pending" };
   const observed = seen.allocations.get(id);
   if (observed?.epoch !== allocation.epoch) return { kind: "done" };

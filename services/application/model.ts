@@ -32,7 +32,7 @@ export interface Application {
   readonly origin?: ComposeOrigin | undefined;
 }
 
-/** What a compose file says and its application no longer shows; see converted/origin.ts. */
+/** This holds what a compose file says and its application no longer shows; see converted/origin.ts. */
 export interface ComposeOrigin {
   /** This is the file's own `name`, or else the default project. */
   readonly project: string;

@@ -74,7 +74,7 @@ export class ContainerRuntime {
   readonly disk: QuotaDisk;
   readonly storage: ContainerStorage;
   readonly sleeper: SleeperLink;
-  /** What a start is doing, for the warning that it takes long. It completes the sentence "its host is …". */
+  /** This says what a start is doing, for the warning that it takes long. It completes the sentence "its host is …". */
   startStage = "";
   readonly #host: RuntimeHost;
   readonly #killers = new Set<() => unknown>();

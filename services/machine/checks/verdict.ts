@@ -1,4 +1,4 @@
-/** What a check of `doctor` is given, what it finds, and how that is printed. Pure. */
+/** Describes what a check of `doctor` is given, what it finds, and how that is printed. Pure. */
 
 export interface Finding {
   readonly check: string;
