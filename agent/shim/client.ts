@@ -32,7 +32,7 @@ interface Waiting {
 
 /**
  * Sends requests to the shim over its socket. Connects again by itself when the shim has gone. Requests under
- * way then fail as "unavailable" and may be repeated, because all of them are idempotent.
+ * way then fail as "unavailable" and may be repeated, because all of them are idempotent. New ones wait for the next shim.
  */
 export class ShimClient implements Disposable {
   /**
@@ -130,9 +130,17 @@ export class ShimClient implements Disposable {
     this.#shims.end();
   }
 
+  async #nextSocket(): Promise<Socket> {
+    const deadlineMs = performance.now() + BACK_WITHIN_MS;
+    while (this.#socket === undefined) {
+      if (this.#closed || performance.now() > deadlineMs) throw gone();
+      await delay(FIRST_RETRY_MS);
+    }
+    return this.#socket;
+  }
+
   async #request(request: ShimRequest): Promise<ShimAnswer & { ok: true }> {
-    const socket = this.#socket;
-    if (socket === undefined) throw gone();
+    const socket = this.#socket ?? (await this.#nextSocket());
     this.#lastId += 1;
     const id = this.#lastId;
     const giveUp = (): void => {

@@ -104,12 +104,9 @@ describe("the shim and its agent", () => {
     first.kill("SIGKILL");
     await once(first, "exit");
     host.startShim();
-    await until("the same client, connected again", () =>
-      shim.status().then(
-        (containers) => containers.length === 0,
-        () => false,
-      ),
-    );
+    // The client may not have noticed the end yet. After that, its requests wait for the new shim.
+    await shim.status().catch(() => undefined);
+    expect(await shim.status()).toEqual([]);
     let isRead = false;
     const read = shim.reads("c1", AbortSignal.timeout(30_000)).then(() => (isRead = true));
     await shim.status();
