@@ -17,6 +17,9 @@ import { imageOf, isDown, type Scheduler } from "../../../scheduler/mod.ts";
 /** Images without a name are looked at this often. Hosts are asked again only after a change, or a longer time. */
 const LOOK_MS = 2_000;
 const ASK_AGAIN_MS = 60_000;
+/** Longest wait for hosts that are still removing a container, and the time between two looks at them. */
+const TIDY_WITHIN_MS = 10_000;
+const TIDY_LOOK_MS = 100;
 
 type Named = Pick<ContainerSpec, "image" | "imageDigest"> | undefined;
 type ListKept = () => Promise<Pick<ListKeptResponse, "copies" | "silent">>;
@@ -77,8 +80,20 @@ export class ImageRemoval {
       throw new GodwitError("refused", `image ${name} is used by ${user.spec?.name}: remove that first`);
   }
 
+  /** The target of a move drops its half of a removed container a moment after the log has forgotten that. */
+  async #untilHostsAreTidy(): Promise<void> {
+    const isTidying = (): boolean =>
+      Object.entries(this.#scheduler.state().nodes).some(
+        ([name, { state }]) =>
+          state === NodeState.READY && this.#scheduler.runtime().node(name)?.hasCountedKept?.() === false,
+      );
+    const deadlineMs = performance.now() + TIDY_WITHIN_MS;
+    while (isTidying() && performance.now() < deadlineMs) await delay(TIDY_LOOK_MS);
+  }
+
   /** Returns a notice if the image stays under its digest. */
   async remove(name: string): Promise<string | undefined> {
+    await this.#untilHostsAreTidy();
     const why = (await this.#needs())(name);
     const digest = this.#scheduler.state().images[name]?.digest;
     if (why !== undefined && name === digest) throw new GodwitError("refused", `image ${name} stays: ${why}`);

@@ -40,7 +40,9 @@ export class Belongings implements AsyncDisposable {
     tar.finalize();
     this.#note(`image rm ${name}`, async () => {
       const { images } = await api.call("listImages", {});
-      if (images.some((image) => image.name === name)) await api.call("removeImage", { name });
+      if (!images.some((image) => image.name === name)) return;
+      const { notice } = await api.call("removeImage", { name });
+      if (notice) this.#report({ check: "clean-up", ...warning(notice, "") });
     });
     await upload<ImportImageHeader, ImageInfo>(
       (done) => api.stub.importImage(done),
