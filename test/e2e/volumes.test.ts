@@ -392,7 +392,7 @@ test("file systems below a storage's root are mounted, and one that hangs holds 
   try {
     await run("stuck", "--detach --node n1 --volume shared:/dead/db:/data");
     await until("the warning", async () => (await godwit("status")).includes("shared does not answer on n1"));
-    expect(await godwit("why stuck")).toContain("it waits for the storage shared");
+    await expect.poll(() => godwit("why stuck")).toContain("it waits for the storage shared");
     expect(await cluster.sh("guest", "cat /data/set/file")).toBe("inner\n");
     await godwit("rm -f stuck guest");
     expect(await onHost(`cat ${scratch}/pool/set/file`)).toBe("inner\n");
