@@ -17,6 +17,7 @@
  */
 
 import { readFileSync, readSync, rmSync, statSync, writeSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import { setFlagsFromString } from "node:v8";
 
 import { inRanges, type Pages } from "../memory/page-runs.ts";
@@ -385,6 +386,8 @@ function awaitFolder(): string {
   return bytes === 0 ? process.exit(0) : packet.toString("utf8", 0, bytes);
 }
 
+// Write the compile cache now: a spare pager may be killed, and one that works changes the flags of V8.
+flushCompileCache();
 warmUp();
 const folder = process.argv[2] ?? awaitFolder();
 // Another process holds copies of the descriptors. If only the pager had them, they would close when it dies,

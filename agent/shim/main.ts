@@ -14,6 +14,7 @@
  */
 
 import { mkdirSync, readFileSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 
@@ -92,6 +93,8 @@ async function main(): Promise<void> {
   table.reap();
   const sweep = setInterval(() => table.sweep(), SWEEP_MS);
   agent.start();
+  // Node would write its compile cache only at the exit, and a shim seldom has one.
+  flushCompileCache();
   log(`running as ${process.pid}`);
 
   const signal = await stopped.promise;

@@ -4,6 +4,8 @@
  * namespaces belong to a thread.
  */
 
+import { flushCompileCache } from "node:module";
+
 import { replaceProcess } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { joinGroup } from "./cgroups.ts";
@@ -28,6 +30,8 @@ function enterHost(path: string, node: string, argv: readonly string[]): never {
   const [program, ...args] = argv;
   if (program === undefined) throw new GodwitError("invalid", "no command given");
 
+  // Node would write its compile cache at the exit, which a replaced process never reaches.
+  flushCompileCache();
   const workingDir = process.cwd();
   for (const group of ownGroups(record, node)) joinGroup(group);
   enterNamespacesOf(holder);

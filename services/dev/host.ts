@@ -10,6 +10,7 @@
 
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmdirSync, symlinkSync } from "node:fs";
+import { flushCompileCache } from "node:module";
 import { join } from "node:path";
 
 import { type Mount, parseMountinfo } from "../../shared/linux/mountinfo.ts";
@@ -32,6 +33,8 @@ import { hostsDir } from "./plan.ts";
 import { readRecord } from "./record.ts";
 
 function become(order: LaunchOrder): never {
+  // Node would write its compile cache at the exit, which a replaced process never reaches.
+  flushCompileCache();
   for (const group of order.groups) joinGroup(group);
   // From here on, `dev down` finds this process in its groups. The record shows whether `dev
   // down` was here before.
