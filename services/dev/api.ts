@@ -18,8 +18,10 @@ import { EVERYTHING } from "../../proto/contract/rights.ts";
 import type { CreatedToken } from "../../proto/gen/godwit/v1/access.ts";
 import { Network } from "../../proto/gen/godwit/v1/network.ts";
 import { ENTRY_ADDRESS, LAN_RANGE } from "./plan.ts";
+import { START_TIMEOUT_MS } from "./wait.ts";
 
-const CALL_TIMEOUT_MS = 5_000;
+/** Limit for questions that the caller repeats. A change is asked for once, and waits as long as a busy machine needs. */
+const QUESTION_TIMEOUT_MS = 5_000;
 
 /** File with the address of the API that the CLI uses when it is told none. */
 export const ADDRESS_FILE = "/run/godwit/api";
@@ -53,13 +55,14 @@ type Done<T> = (error: Error | null, answer: T) => void;
 async function askInTurn<T>(
   addresses: string,
   call: (client: GodwitClient, options: CallOptions, done: Done<T>) => unknown,
+  timeoutMs = QUESTION_TIMEOUT_MS,
 ): Promise<T> {
   let failure: unknown;
   for (const address of addresses.split(",")) {
     const client = new GodwitClient(address, credentials.createInsecure());
     try {
       return await new Promise<T>((resolve, reject) => {
-        call(client, { deadline: Date.now() + CALL_TIMEOUT_MS }, (error, answer) =>
+        call(client, { deadline: Date.now() + timeoutMs }, (error, answer) =>
           error === null ? resolve(answer) : reject(error),
         );
       });
@@ -82,8 +85,10 @@ export async function listContainers(addresses: string): Promise<ContainerInfo[]
 /** Returns an admin's token, with which the owner of this machine opens the web UI. */
 export async function createUiToken(addresses: string): Promise<string> {
   const request = { name: "dev", grants: [...EVERYTHING], validSeconds: 0 };
-  const { token } = await askInTurn<CreatedToken>(addresses, (client, options, done) =>
-    client.createToken(request, new Metadata(), options, done),
+  const { token } = await askInTurn<CreatedToken>(
+    addresses,
+    (client, options, done) => client.createToken(request, new Metadata(), options, done),
+    START_TIMEOUT_MS,
   );
   return token;
 }
@@ -91,12 +96,16 @@ export async function createUiToken(addresses: string): Promise<string> {
 /** Makes the LAN "lan" of the hosts' own network, and gives the cluster an entry address in it. */
 export async function createEntry(addresses: string): Promise<void> {
   const lan = Network.create({ name: "lan", external: "eth0", range: LAN_RANGE });
-  await askInTurn(addresses, (client, options, done) =>
-    client.createNetwork(lan, new Metadata(), options, done),
+  await askInTurn(
+    addresses,
+    (client, options, done) => client.createNetwork(lan, new Metadata(), options, done),
+    START_TIMEOUT_MS,
   );
   const entry = { network: lan.name, address: ENTRY_ADDRESS };
-  await askInTurn(addresses, (client, options, done) =>
-    client.setConnectivity({ entry }, new Metadata(), options, done),
+  await askInTurn(
+    addresses,
+    (client, options, done) => client.setConnectivity({ entry }, new Metadata(), options, done),
+    START_TIMEOUT_MS,
   );
 }
 
