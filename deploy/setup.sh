@@ -1,6 +1,10 @@
 #!/usr/bin/env bash
 # Makes this machine ready for Godwit. It can be repeated, and leaves alone what is already good.
 #
+#   setup.sh [IMAGE...]   builds only these of deploy/images, instead of the usual ones
+#   setup.sh --dry-run    says what it would install and build; needs no root
+#   setup.sh --remove     takes back what it has put on this machine; also with --dry-run
+#
 # It uses only npm and the machine's own apt sources. Tools that are too old in the distribution (CRIU, nats-server,
 # runc) are taken from a later suite of those same sources, and updated from there: see private-tools.sh. On Ubuntu,
 # they come from Debian's archive.
@@ -30,44 +34,48 @@ at_least() { [ "$(printf '%s\n%s\n' "$2" "$1" | sort -V | head -n 1)" = "$2" ]; 
 # from 6.16 on it cannot dump an internet socket.
 if at_least "$(uname -r)" 6.15; then min_criu=4.2; fi
 
+is_dry=false removes=false images=() scratch=
+for word; do
+  case $word in
+  --dry-run) is_dry=true ;;
+  --remove) removes=true ;;
+  -*) die "unknown flag $word; use --dry-run or --remove" ;;
+  *) [ -e "$repo/deploy/images/$word.sh" ] || die "deploy/images has no recipe for $word"; images+=("$word") ;;
+  esac
+done
+# Says what a step would do, and succeeds, if this is a dry run.
+would() { $is_dry && say "would $*"; }
+
 [ "$(uname -s)" = Linux ] || die "Godwit runs on Linux only; this is $(uname -s)"
-[ "$(id -u)" = 0 ] || die "root is needed to run containers; run this again as root (sudo npm test)"
+$is_dry || [ "$(id -u)" = 0 ] || die "root is needed to run containers; run this again as root (sudo npm test)"
 [ "$(uname -m)" = x86_64 ] || die "only x86_64 is supported so far; this is $(uname -m)"
+# shellcheck source=deploy/apt-packages.sh
+. "$repo/deploy/apt-packages.sh"
+if $removes; then
+  # shellcheck source=deploy/remove.sh
+  . "$repo/deploy/remove.sh"
+  exit
+fi
 command -v npm >/dev/null || die "npm is missing; install Node.js with npm first"
-mkdir -p "$prefix" "$tools/bin"
-# Code is run from this folder, so no other user may write to it.
-install -d -m 0700 "$prefix/cache/node"
-# Two setups at once (of a demo and a test run) would use each other's incomplete files.
-exec 9>"$prefix/.lock"
-flock 9
-
-scratch=$(mktemp -d "$prefix/.setup.XXXXXX")
-trap 'rm -rf --one-file-system "$scratch"' EXIT
-
-updated=
-apt_update() {
-  [ -z "$updated" ] || return 0
-  command -v apt-get >/dev/null || die "apt-get is missing: install '$1' by hand, then run this again"
-  apt-get update >"$scratch/apt.log" 2>&1 || true # one dead source must not stop the others
-  updated=1
-}
-# need COMMAND PACKAGE WHY
-need() {
-  command -v "$1" >/dev/null && return 0
-  apt_update "$2"
-  say "installing $2: $3"
-  apt-get install -y --no-install-recommends "$2" >"$scratch/apt.log" 2>&1 ||
-    die "apt-get could not install $2 ($(tail -n 1 "$scratch/apt.log"))"
-}
+if ! $is_dry; then
+  mkdir -p "$prefix" "$tools/bin"
+  # Code is run from this folder, so no other user may write to it.
+  install -d -m 0700 "$prefix/cache/node"
+  # Two setups at once (of a demo and a test run) would use each other's incomplete files.
+  exec 9>"$prefix/.lock"
+  flock 9
+  scratch=$(mktemp -d "$prefix/.setup.XXXXXX")
+  trap 'rm -rf --one-file-system "$scratch"' EXIT
+fi
 
 node=${GODWIT_NODE:-$repo/node_modules/.bin/node}
 if [ -n "${GODWIT_NODE:-}" ]; then is_checkout=false ending=js; else is_checkout=true ending=ts; fi
-if $is_checkout; then "$repo/deploy/version.sh" >"$scratch/VERSION" && mv "$scratch/VERSION" "$repo/VERSION"; fi
+if $is_checkout && ! $is_dry; then "$repo/deploy/version.sh" >"$scratch/VERSION" && mv "$scratch/VERSION" "$repo/VERSION"; fi
 
 # --- Node packages -------------------------------------------------------------------------------
 if $is_checkout; then lock=$(cd "$repo" && sha256sum package.json package-lock.json | sha256sum | cut -d' ' -f1); fi
 stamp=$repo/node_modules/.godwit-setup
-if $is_checkout && [ "$(cat "$stamp" 2>/dev/null)" != "$lock" ]; then
+if $is_checkout && [ "$(cat "$stamp" 2>/dev/null)" != "$lock" ] && ! would "install the npm packages in $repo/node_modules"; then
   say "installing the npm packages of package-lock.json (including a private copy of Node)"
   had_node=$([ ! -e "$repo/node_modules/node/bin/node" ] || echo yes)
   # Run no install scripts of packages, so that nothing is fetched that the lock file does not cover.
@@ -84,18 +92,29 @@ fi
 if ! "$node" --version >/dev/null 2>&1; then
   [ -e /usr/lib/x86_64-linux-gnu/libatomic.so.1 ] || need libatomic.so.1 libatomic1 "Node is linked with it"
 fi
-at_least "$("$node" -p process.versions.node)" 24 || die "Node 24 or later is needed, but npm installed $("$node" --version)"
-if ! (cd "$repo" && "$node" -e 'require("zstd-napi")' 2>/dev/null); then
+$is_dry || at_least "$("$node" -p process.versions.node)" 24 || die "Node 24 or later is needed, but npm installed $("$node" --version)"
+has_zstd() { (cd "$repo" && "$node" -e 'require("zstd-napi")' 2>/dev/null); }
+compile_zstd() {
+  local zstd headers built kept
+  zstd=$(cd "$repo" && "$node" -p 'require.resolve("zstd-napi")') headers=$(dirname "$(dirname "$(readlink -f "$node")")")
+  zstd=${zstd%/node_modules/zstd-napi/*}
+  # The next checkout with this version of it, as in an upgrade, takes the same file.
+  built=$zstd/node_modules/zstd-napi/build/Release/binding.node
+  kept=$prefix/cache/zstd-napi-$(sha256sum <"$zstd/node_modules/zstd-napi/package.json" | cut -c-16).node
+  if [ -e "$kept" ] && install -D "$kept" "$built" && has_zstd; then return; fi
+  say "compiling zstd-napi, which takes a minute or two"
+  # node-gyp comes with npm, and Node's headers come with the Node installed above.
+  npm explore --prefix "$zstd" zstd-napi -- node-gyp rebuild --jobs max "--nodedir=$headers" </dev/null >"$scratch/npm.log" 2>&1 ||
+    die "zstd-napi does not compile: $(grep -m1 -i 'error' "$scratch/npm.log" || tail -n 1 "$scratch/npm.log")"
+  cp "$built" "$scratch/zstd.node" && mv "$scratch/zstd.node" "$kept"
+}
+if ! has_zstd; then
   need g++ g++ "zstd-napi is compiled from the source in its package"
   need make make "the same"
   need python3 python3 "node-gyp is written in it"
-  say "compiling zstd-napi, which takes a minute or two"
-  # node-gyp comes with npm, and Node's headers come with the Node installed above.
-  zstd=$(cd "$repo" && "$node" -p 'require.resolve("zstd-napi")') headers=$(dirname "$(dirname "$(readlink -f "$node")")")
-  npm explore --prefix "${zstd%/node_modules/zstd-napi/*}" zstd-napi -- node-gyp rebuild --jobs max "--nodedir=$headers" </dev/null >"$scratch/npm.log" 2>&1 ||
-    die "zstd-napi does not compile: $(grep -m1 -i 'error' "$scratch/npm.log" || tail -n 1 "$scratch/npm.log")"
+  would "compile zstd-napi" || compile_zstd
 fi
-if $is_checkout; then printf '%s' "$lock" >"$stamp"; fi
+if $is_checkout && ! $is_dry; then printf '%s' "$lock" >"$stamp"; fi
 
 # --- what the distribution ships ------------------------------------------------------------------
 need ip iproute2 "network namespaces, veth, bridges and VXLAN"
@@ -207,36 +226,47 @@ complete() {
   printf '%s' "$recipe" >"$folder/limits.recipe"
 }
 
-remove_replaced
-# Use and update an existing private copy even if the host's own version has become good enough.
-if [ -e "$tools/bin/criu" ] || ! { sees_limits && works criu criu; }; then
-  keep_private criu "the host's is missing, too old, or not good enough for this kernel" ||
-    die "no CRIU passes 'criu check' on this kernel: $("$tools/bin/criu" check 2>&1 | grep -m1 -i error || echo 'see criu check')"
-  complete criu "$(readlink -f "$tools/criu")"
-fi
-if [ -e "$tools/bin/nats-server" ] || ! works nats-server nats-server; then
-  # A server that is too old cannot be kept, but its data must not skip a release either.
-  if has_nats_data && ! works nats-server "$tools/bin/nats-server" && find_later nats-server; then
-    fault=$(nats_fault "$later_version")
-    [ -z "$fault" ] || die "$fault. $nats_anyway"
+keep_tools() {
+  remove_replaced
+  # Use and update an existing private copy even if the host's own version has become good enough.
+  if [ -e "$tools/bin/criu" ] || ! { sees_limits && works criu criu; }; then
+    keep_private criu "the host's is missing, too old, or not good enough for this kernel" ||
+      die "no CRIU passes 'criu check' on this kernel: $("$tools/bin/criu" check 2>&1 | grep -m1 -i error || echo 'see criu check')"
+    complete criu "$(readlink -f "$tools/criu")"
   fi
-  keep_private nats-server "earlier ones can lose acknowledged writes" || die "nats-server $min_nats or later is needed"
-fi
-if [ -e "$tools/bin/runc" ] || ! works runc runc; then
-  v=$(runc_version runc)
-  if ! keep_private runc "the host's runc $v has known vulnerabilities"; then
-    at_least "${v%%[+~-]*}" "$min_runc" || die "runc $min_runc or later is needed; this is $v"
-    say "warning: containers run with the host's runc $v, which is vulnerable to $(runc_holes "$v")"
+  if [ -e "$tools/bin/nats-server" ] || ! works nats-server nats-server; then
+    # A server that is too old cannot be kept, but its data must not skip a release either.
+    if has_nats_data && ! works nats-server "$tools/bin/nats-server" && find_later nats-server; then
+      fault=$(nats_fault "$later_version")
+      [ -z "$fault" ] || die "$fault. $nats_anyway"
+    fi
+    keep_private nats-server "earlier ones can lose acknowledged writes" || die "nats-server $min_nats or later is needed"
   fi
-fi
-say_unreachable
+  if [ -e "$tools/bin/runc" ] || ! works runc runc; then
+    v=$(runc_version runc)
+    if ! keep_private runc "the host's runc $v has known vulnerabilities"; then
+      at_least "${v%%[+~-]*}" "$min_runc" || die "runc $min_runc or later is needed; this is $v"
+      say "warning: containers run with the host's runc $v, which is vulnerable to $(runc_holes "$v")"
+    fi
+  fi
+  say_unreachable
+}
+if $is_dry; then
+  for tool in criu nats-server runc; do
+    if [ -e "$tools/bin/$tool" ]; then would "look for an update of $tools/bin/$tool"; continue; fi
+    need patchelf patchelf "binds programs to their own libraries"
+    would "put $tool of a later Debian suite into $tools, unless this machine's own is good enough"
+  done
+else keep_tools; fi
 
 # --- Godwit's own C code -----------------------------------------------------------------------------
 # shellcheck source=agent/c/build.sh
 . "$repo/agent/c/build.sh"
 
 # --- the images of the demo and the tests ----------------------------------------------------------
-GODWIT_PREFIX=$prefix "$repo/deploy/images/build.sh" || die "could not build an image for the demo and the tests"
+if $is_dry; then images=(--dry-run "${images[@]}"); fi
+GODWIT_PREFIX=$prefix "$repo/deploy/images/build.sh" "${images[@]}" || die "could not build an image for the demo and the tests"
+if would "keep compiled code in $prefix/cache, and the godwit command in $bindir"; then exit; fi
 
 # --- compiled code --------------------------------------------------------------------------------
 # A daemon that compiles itself at its first start needs some 20 MB more for as long as it runs. So each
@@ -250,7 +280,7 @@ agent_flags=$("$node" --input-type=module -e \
   die "cannot read agent/shim/agent-flags.ts"
 # shellcheck disable=SC2086 # they are several words
 for program in agent/main agent/agent agent/fence/thread; do precompile "$program" $agent_flags; done
-precompile agent/shim/main
+precompile agent/shim/main --max-old-space-size=32 --max-semi-space-size=1
 precompile services/api/main --external-memory-accounted-in-global-limit
 
 # --- the command -----------------------------------------------------------------------------------

@@ -1,11 +1,20 @@
 # shellcheck shell=bash
 # Builds Godwit's C code into $tools. deploy/setup.sh includes this file.
 #
-# With GODWIT_SANITIZE=1, all of it ends at undefined behaviour, and programs also at a wrong access to memory. The
+# With GODWIT_SANITIZE=1, it builds a second copy instead, which tests use with GODWIT_PREFIX=$prefix/sanitized. All of that
+# ends at undefined behaviour, and programs also at a wrong access to memory. The
 # address sanitizer cannot be loaded into CRIU, Node or a static program, and the fence could not lock its memory with it.
 
 c=$repo/agent/c
 warnings=(-Wall -Wextra -Werror)
+
+if [ "${GODWIT_SANITIZE:-}" = 1 ] && ! $is_dry; then
+  mkdir -p "$prefix/sanitized/tools/bin"
+  for shared in cache images tools/bin/{criu,nats-server,runc}; do
+    [[ $shared = tools/* && ! -e $prefix/$shared ]] || ln -sfn "$prefix/$shared" "$prefix/sanitized/$shared"
+  done
+  tools=$prefix/sanitized/tools
+fi
 
 # Compiles the code that runs inside containers' tasks into plain bytes, which crowd/tracee.c includes.
 build_inside() { # SOURCE
@@ -26,6 +35,7 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
   [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
   need gcc g++ "compiles Godwit's C code"
+  if would "build $tools/$output: $why"; then return; fi
   say "building ${output##*/}: $why"
   [[ $output != *.so ]] || flags=(-shared -fPIC)
   for source; do
@@ -69,4 +79,4 @@ build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/b
 build relay bin/godwit-relay "connects a container's command with 'godwit run'" "$c/relay/relay.c" -static -s
 build trial bin/godwit-trial "the program that 'godwit doctor --try' moves" "$c/trial/trial.c" -pthread -static -s
 # Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
-rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}
+$is_dry || rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}

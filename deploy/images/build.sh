@@ -1,8 +1,15 @@
 #!/usr/bin/env bash
-# Builds the named images if they are missing or were made by an older recipe. Without a name, builds those of
-# the demo and of `npm test`. The others are for `npm run test:programs`.
-# A recipe is a script of this folder. Images are rebuilt when its text changes, even a comment.
+# build.sh [--dry-run] [NAME...]
+#
+# Builds the named images if they are missing or were made by an older recipe. Without a name, builds the small ones that
+# most tests use. A recipe is a script of this folder. Images are rebuilt when its text changes, even a comment.
 set -euo pipefail
 here=$(dirname "${BASH_SOURCE[0]}")
+is_dry=false
+if [ "${1:-}" = --dry-run ]; then is_dry=true; shift; fi
 [ $# -gt 0 ] || set -- redis python memcached nginx inodes
-for image in "$@"; do bash "$here/$image.sh"; done
+. "$here/rootfs.sh"
+for image in "$@"; do
+  if $is_dry; then current "$image" || echo "godwit setup: would build the $image image in $images"
+  else bash "$here/$image.sh"; fi
+done

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# guest.tar: a whole Debian 13 server with systemd, exactly as mmdebstrap writes it, for `npm run test:guests`.
+# guest.tar: a whole Debian 13 server with systemd, exactly as mmdebstrap writes it, for `npm run test:long -- programs guest`.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/rootfs.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../private-tools.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# init-NAME.tar: small Debian 12 servers with each of Debian's inits, for `npm run test:guests`.
+# init-NAME.tar: small Debian 12 servers with each of Debian's inits, for `npm run test:long -- programs guest`.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/rootfs.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../private-tools.sh"

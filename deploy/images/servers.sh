@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# servers.tar: Debian as its packages install it, with the programs of `npm run test:programs`, which see there how a
+# servers.tar: Debian as its packages install it, with the programs of `npm run test:long -- programs`, which see there how a
 # program behaves in a move when nobody has changed its settings. About 1.5 GB.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/rootfs.sh"
