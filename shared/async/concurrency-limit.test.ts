@@ -67,7 +67,7 @@ test("callers that give up or time out neither lose a place nor let two callers 
     );
     await Promise.allSettled(signals.map(work));
     // Both places are free again.
-    expect((await turns.take(never)).waitedMs).toBeLessThan(5);
-    expect((await turns.take(AbortSignal.timeout(1_000))).waitedMs).toBeLessThan(5);
+    const both = Promise.all([turns.take(never), turns.take(never)]);
+    expect(await Promise.race([both, delay(0, [])])).toHaveLength(2);
   }
 });

@@ -1,4 +1,4 @@
-/** The scenarios of `npm run bench:balance` and their variants, in a model, with no setting but the policy. */
+/** The scenarios of `npm run bench -- balance` and their variants, in a model, with no setting but the policy. */
 
 import { describe, expect, test } from "vitest";
 import { Feature } from "../../../proto/contract/sandbox.ts";
