@@ -2,7 +2,6 @@
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
-import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
 import { signal, whole } from "./faults.ts";
 import { heldAt, type Outcome } from "./held-at.ts";
 import type { Laboratory } from "./laboratory.ts";
@@ -62,8 +61,7 @@ export async function directMoveUnder(laboratory: Laboratory, fault: DirectFault
   await whole(laboratory);
   await laboratory.checkUnharmed(state === "finished" ? target : source);
   if (killed !== undefined) return { outcome: state === "finished" ? "moved" : "stayed", words: error };
-  if (state !== "finished")
-    throw isEarlyEnd(error) ? new EarlyEnd(error) : new Error(`the move was called off: ${error}`);
+  if (state !== "finished") throw new Error(`the move was called off: ${error}`);
   const words = figures?.direct === true ? "it went directly" : "NATS took over";
   if (figures?.direct !== (fault === "direct link: no fault")) throw new Error(words);
   return { outcome: "moved", words };

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { until } from "../e2e/cluster.ts";
+import { hasReported } from "./agent-lives.ts";
 import { PAGER_PROGRAM, movers } from "./host-view.ts";
 import { type Laboratory, LEASE_MS } from "./laboratory.ts";
 import { cutOffPeer, cutOffScheduler } from "./partition.ts";
@@ -152,7 +153,10 @@ export async function whole(laboratory: Laboratory): Promise<void> {
     "all nodes to be ready",
     async () => {
       const nodes = await laboratory.cluster.nodes();
-      return nodes.length === 3 && nodes.every(({ state }) => state === "ready");
+      return (
+        nodes.length === 3 &&
+        nodes.every(({ name, state }) => state === "ready" && hasReported(laboratory.cluster.dev, name))
+      );
     },
     60_000,
   );

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
-import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
+import { agentCrashes } from "./agent-lives.ts";
 import { inflict, PAUSE_MS, processId, signal, whole } from "./faults.ts";
 import type { Outcome } from "./held-at.ts";
 import { heldProcess, orderHold, withdrawHold } from "./hold.ts";
@@ -30,20 +30,22 @@ export interface RowResult {
 /** Runs one row with a healthy container, and checks everything afterwards. Does not throw. */
 export async function runRow(laboratory: Laboratory, row: Row): Promise<RowResult> {
   const startedAt = performance.now();
-  let result: Pick<RowResult, "outcome" | "words"> | undefined;
-  for (let attempt = 1; result === undefined; attempt += 1) {
-    try {
-      if (row.kind === "sleep") result = await sleepUnder(laboratory, row);
-      else if (row.kind === "power") result = await powerUnder(row);
-      else
-        result =
-          row.kind === "move" ? await moveUnder(laboratory, row.fault) : await faultAt(laboratory, row);
-    } catch (error) {
-      if (error instanceof EarlyEnd && attempt < ATTEMPTS) continue;
-      result = { outcome: "wrong", words: wordsOf(error) };
-    }
-  }
-  return { row: rowName(row), ...result, tookMs: Math.round(performance.now() - startedAt) };
+  const earlier = new Set(agentCrashes(laboratory.cluster.dev));
+  const result = await outcomeOf(laboratory, row).catch((error: unknown) => wrong(wordsOf(error)));
+  const crash = agentCrashes(laboratory.cluster.dev).find((line) => !earlier.has(line));
+  return {
+    row: rowName(row),
+    ...(crash === undefined ? result : wrong(`an agent has crashed: ${crash}`)),
+    tookMs: Math.round(performance.now() - startedAt),
+  };
+}
+
+const wrong = (words: string) => ({ outcome: "wrong", words }) as const;
+
+function outcomeOf(laboratory: Laboratory, row: Row): Promise<Outcome> {
+  if (row.kind === "sleep") return sleepUnder(laboratory, row);
+  if (row.kind === "power") return powerUnder(row);
+  return row.kind === "move" ? moveUnder(laboratory, row.fault) : faultAt(laboratory, row);
 }
 
 /** Includes errors of the cleanup after a failure. */
@@ -54,7 +56,6 @@ function wordsOf(error: unknown): string {
 
 /** Rate in bytes a second, so low that the remaining memory of a post-copy takes some seconds. */
 const SLOW = 6e6;
-const ATTEMPTS = 3;
 
 const MAY_BE_ELSEWHERE: ReadonlySet<string | undefined> = new Set([
   FROZEN.maybe,
@@ -88,13 +89,7 @@ async function faultAt(
         ? laboratory.startMove(target, MigrationMode.POSTCOPY, SLOW)
         : laboratory.startMove(target, point.cold === true ? MigrationMode.COLD : MigrationMode.AUTO);
     asked.catch(() => undefined);
-    try {
-      held = await come(laboratory, { point, when, here, source, target, folder, order, asked });
-    } catch (error) {
-      // No fault has been caused yet.
-      if (isEarlyEnd(await endedBecause(laboratory, asked))) throw new EarlyEnd(String(error));
-      throw error;
-    }
+    held = await come(laboratory, { point, when, here, source, target, folder, order, asked });
     const migration = point.name === "entry migrationStarted" ? "" : await asked;
     if (point.side === "scheduler") {
       await inflictOnScheduler(laboratory, fault, held);
@@ -160,7 +155,10 @@ async function come(
       (isOnTheWay && (await endedBecause(laboratory, asked)) !== "" ? "no" : undefined),
     60_000,
   );
-  if (came === "no") throw new Error(`the move ended before ${here} came to ${when} ${point.name}`);
+  if (came === "no")
+    throw new Error(
+      `the move ended before ${here} came to ${when} ${point.name}: ${await endedBecause(laboratory, asked)}`,
+    );
   return came;
 }
 

@@ -10,7 +10,6 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
 import { UNVERIFIED } from "../e2e/cluster-user.ts";
 import { directMoveUnder, isDirectFault } from "./direct-link.ts";
-import { EarlyEnd, isEarlyEnd } from "./early-end.ts";
 import { criuOf, PAUSE_MS, signal, whole } from "./faults.ts";
 import { guestUnder } from "./guests.ts";
 import { fillDisk, loseHost, squeezeMemory } from "./host-faults.ts";
@@ -108,8 +107,7 @@ async function mustMove(laboratory: Laboratory, source: string, target: string):
   const result = await moveAndCheck(laboratory, source, target);
   if ((await agents()) !== before) throw new Error("an agent died during the move");
   if (result.outcome === "moved") return result;
-  const words = `the move was called off: ${result.words}`;
-  throw isEarlyEnd(result.words) ? new EarlyEnd(words) : new Error(words);
+  throw new Error(`the move was called off: ${result.words}`);
 }
 
 async function moveAndCheck(

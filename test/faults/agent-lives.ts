@@ -1,0 +1,21 @@
+/** Reads from the hosts' logs when their agents began and how they ended. */
+
+import { readFileSync } from "node:fs";
+
+import type { DevCluster } from "../../services/dev/mod.ts";
+
+/** A node stays ready while its agent restarts, but the new agent's first report calls off a move that began before it. */
+export function hasReported(dev: DevCluster, node: string): boolean {
+  const log = readFileSync(dev.node(node).logPath, "utf8");
+  const changedAt = Math.max(log.lastIndexOf("; starting it again"), log.lastIndexOf('"the agent is up"'));
+  return log.includes('"the scheduler accepts reports"', changedAt);
+}
+
+/** Returns the shims' lines about agents that no test has ended. Tests use SIGKILL. */
+export const agentCrashes = (dev: DevCluster): string[] =>
+  dev.nodes.flatMap(
+    ({ logPath }) =>
+      readFileSync(logPath, "utf8").match(
+        /^\S+ shim: agent \d+ (?!was killed by SIGKILL).*; starting it again/gm,
+      ) ?? [],
+  );
