@@ -1,6 +1,7 @@
 import { defineConfig } from "vitest/config";
 
 import { CODE_CACHE } from "./services/dev/launch.ts";
+import { BorrowersLast } from "./test/ci/sequencer.ts";
 
 /** On a busy machine everything takes longer, and a limit that is not reached costs nothing. */
 const SHARED = {
@@ -9,31 +10,37 @@ const SHARED = {
   env: { ...CODE_CACHE, GODWIT_PULL: "never" },
   // Node runs the TypeScript itself, as in production. That is faster than what Vite makes of it.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  setupFiles: ["test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],
+  tags: [{ name: "main", description: "the main path of a page of the manual; see test/ci/main-path.ts" }],
+  setupFiles: ["test/ci/compile-cache.ts", "test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],
 };
 /** Settings for tests of whole clusters on the real kernel. */
 export const CLUSTER = {
   ...SHARED,
+  expect: { poll: { ...SHARED.expect.poll, interval: 400 } },
   testTimeout: 600_000,
   hookTimeout: 600_000,
   globalSetup: ["test/e2e/leftovers.ts"],
 };
 /** They are about how busy hosts are, or how long something takes. */
 const MEASURING = ["test/e2e/balance.test.ts", "test/e2e/budget.test.ts"];
+const SIMULATION = "test/sim/sim.test.ts";
+/** While some files wait for a lease or a timer, the others keep two cores busy. */
+const AT_ONCE = 3;
 
 export default defineConfig({
   test: {
     reporters: ["default"],
+    sequence: { sequencer: BorrowersLast },
     projects: [
       {
-        // Tests without a server finish within a minute. The files share their modules, which halves the time.
+        // These need no root and no set-up. The files share their modules, which halves the time.
         test: {
           name: "unit",
           include: [
             "{agent,scheduler,services,shared,proto,deploy}/**/*.test.ts",
-            "test/{ci,faults}/{docs,skips,states}.test.ts",
+            "test/{ci/*,faults/states,sim/*}.test.ts",
           ],
-          exclude: ["**/*.integration.test.ts"],
+          exclude: ["**/*.integration.test.ts", SIMULATION],
           ...SHARED,
           testTimeout: 240_000,
           hookTimeout: 240_000,
@@ -48,25 +55,24 @@ export default defineConfig({
           name: "integration",
           include: [
             "{agent,scheduler,services,shared,deploy}/**/*.integration.test.ts",
-            "test/{sim,compat,fuzz}/*.test.ts",
+            "test/{compat,fuzz}/*.test.ts",
           ],
           ...SHARED,
           testTimeout: 240_000,
           hookTimeout: 240_000,
           isolate: false,
           sequence: { groupOrder: 1 },
-          maxWorkers: 4,
+          maxWorkers: AT_ONCE,
         },
       },
       {
-        // Three at a time keep two cores busy; more only make each of them slower.
         test: {
           name: "cluster",
-          include: ["test/{e2e,faults,churn}/**/*.test.ts"],
+          include: ["test/{e2e,faults,churn}/**/*.test.ts", "test/web/page.test.ts"],
           exclude: ["test/faults/states.test.ts", ...MEASURING],
           ...CLUSTER,
-          sequence: { groupOrder: 2 },
-          maxWorkers: 3,
+          sequence: { groupOrder: 1 },
+          maxWorkers: AT_ONCE,
         },
       },
       {
@@ -75,8 +81,19 @@ export default defineConfig({
           include: MEASURING,
           ...CLUSTER,
           fileParallelism: false,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 2 },
           maxWorkers: 1,
+        },
+      },
+      {
+        // CI gives it only the CPU time that others leave. Each seed has a limit of CPU time instead.
+        test: {
+          name: "simulation",
+          include: [SIMULATION],
+          ...SHARED,
+          testTimeout: 0,
+          hookTimeout: 0,
+          sequence: { groupOrder: 3 },
         },
       },
     ],

@@ -10,7 +10,6 @@ import { type ContainerSpec, ImageConfig } from "../../proto/gen/godwit/v1/spec.
 import { VolumeAnswer, VolumeQuestion } from "../../proto/gen/godwit/v1/volume.ts";
 import { digestOf, sampleImage } from "../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
-import { longTest } from "../../test/ci/test-if.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { definitionsOf } from "../api/definitions/content.ts";
 import type { Restoring } from "../api/definitions/restore-service.ts";
@@ -356,7 +355,7 @@ jobs:
   expect(Object.keys(cluster.scheduler.state().applications)).not.toContain("chain.chain");
 });
 
-longTest("an application has failed after a rollback, until files that match it are applied", async () => {
+test("an application has failed after a rollback, until files that match it are applied", async () => {
   const withImage = (image: string) => {
     const web = service("web", { image }, 1);
     return app("undone", {

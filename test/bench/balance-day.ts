@@ -2,7 +2,7 @@
  * Simulates a large cluster through a day and a night, with the real balancer, its defaults and the real state machine.
  * Prints how long tasks wait for a CPU: without balancing, with it, and at least. The figures do not depend on the machine.
  *
- *   npm run bench:balance:day -- [--hosts 1000] [--hours 6] [--seed 1]
+ *   npm run bench -- balance-day [--hosts 1000] [--hours 6] [--seed 1]
  *
  * `--hours` is the length of the day. A short one saves time, and asks more of the balancer: bursts, moves and rounds take
  * as long as ever, but the loads of day and night change faster.

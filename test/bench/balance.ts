@@ -2,7 +2,7 @@
  * Puts redis servers under clients through five kinds of trouble: with `balance set --policy auto` and no other setting,
  * with evicting and restarting, and without balancing. Prints a trace of each run, and a table. Asserts nothing about time.
  *
- *   npm run bench:balance -- [--scenarios cpu,memory,disk,join,swing] [--methods auto,evict,none] [--json FILE]
+ *   npm run bench -- balance [--scenarios cpu,memory,disk,join,swing] [--methods auto,evict,none] [--json FILE]
  */
 
 import { writeFileSync } from "node:fs";

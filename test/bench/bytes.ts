@@ -1,5 +1,5 @@
 /**
- * npm run bench:bytes [-- --megabytes 96] [--moves 3]
+ * npm run bench -- bytes [--megabytes 96] [--moves 3]
  *
  * Compares what a first move sends with the content that there is to send: the pages of the container's memory that
  * are not zero, as one zstd stream of level 3. A redis is filled with what the row says, and each move goes to a

@@ -1,5 +1,5 @@
 /**
- * npm run bench:containers [-- --idle 300] [--rounds 9] [--json FILE]
+ * npm run bench -- containers [--idle 300] [--rounds 9] [--json FILE]
  *
  * Measures what containers cost on one host, beside podman with its default network. Both are driven by their command
  * lines. Asserts nothing.

@@ -1,4 +1,4 @@
-/** The rows of `npm run bench:migration -- --crowds`: containers with many processes, threads or connections. */
+/** The rows of `npm run bench -- migration --crowds`: containers with many processes, threads or connections. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,5 +1,5 @@
 /**
- * npm run bench:databases [-- --only REGEXP] [--moves N] [--trace] [--verify]
+ * npm run bench -- databases [--only REGEXP] [--moves N] [--trace] [--verify]
  *
  * Moves warm databases under load, and prints the medians of what their clients feel, beside an empty redis. Asserts
  * nothing about time, but fails if a request does. `--only` chooses the rows by their names.

@@ -2,7 +2,7 @@
  * Empties a host of small redis containers, one move at a time and several at once, and prints the total time and the
  * sum of the blackouts.
  *
- *   npm run bench:drain -- [--containers 30]
+ *   npm run bench -- drain [--containers 30]
  */
 
 import { parseArgs } from "node:util";

@@ -1,5 +1,5 @@
 /**
- * npm run bench:first-move [-- --rounds N]
+ * npm run bench -- first-move [--rounds N]
  *
  * Compares the steps of a blackout between two agents that have just started with those of their tenth move. Each
  * round (5) starts both agents again, and moves an empty redis there and back five times. It also says how much

@@ -9,7 +9,7 @@ import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { freePort } from "../support/free-port.ts";
 import { NatsServer } from "../support/nats-server.ts";
 import { tarOf } from "../../services/api/image/testing/archives.ts";
-import { runCommand } from "../../services/cli/testing/run-command.ts";
+import { runInNewProcess } from "../../services/cli/testing/run-command.ts";
 import { connect, type Godwit } from "../../services/client/mod.ts";
 import { until } from "../e2e/cluster.ts";
 
@@ -62,7 +62,7 @@ export class LargeCluster implements AsyncDisposable {
     if (hosts.pid !== undefined) setPriority(hosts.pid, 19);
     await until("the nodes", async () => (await root.overview()).hostsReady === nodes, 300_000);
     const stdin = await tarOf([{ name: "app", content: "app" }]);
-    await runCommand(["image", "import", "base", "-"], { api: socket, stdin, timeoutMs: 60_000 });
+    await runInNewProcess(["image", "import", "base", "-"], { api: socket, stdin, timeoutMs: 60_000 });
     for (let number = 0; number < containers / REPLICAS; number += 1) {
       const template = { image: "base", project: `team-${number % PROJECTS}` };
       const update = { batch: REPLICAS };

@@ -1,5 +1,5 @@
 /**
- * npm run bench:limits, npm run bench:limits:vm
+ * npm run bench -- limits, npm run bench -- limits-vm
  *
  * Measures each limit before and after a move, beside a container without limits, and what a disk quota costs.
  * With --vm, the hosts are virtual machines with pure cgroup v2. Asserts nothing.

@@ -1,5 +1,5 @@
 /**
- * npm run bench:logs [-- --followers 1,50,200] [--lines 1000] [--seconds 20]
+ * npm run bench -- logs [--followers 1,50,200] [--lines 1000] [--seconds 20]
  *
  * Measures how far the followers of one container's log (`godwit logs -f`) are behind, and what they cost the agent,
  * nats-server and the API. The cluster has one host, with a container that writes this many lines of 100 characters a

@@ -1,5 +1,5 @@
 /**
- * Part of npm run bench:networks, in a network namespace of its own.
+ * Part of npm run bench -- networks, in a network namespace of its own.
  *
  * Grows a cluster to 5,000 containers in 50 networks, with the real state and directory but without agents. 200 of
  * them have real links and rules on one host. Times one more container there, and the resolver. Asserts nothing.

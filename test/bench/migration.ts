@@ -1,9 +1,9 @@
 /**
- * npm run bench:migration [-- --quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N] [--baseline-rounds N]
+ * npm run bench -- migration [--quick] [--sizes 4,128,566] [--rates 0,10] [--rounds N] [--baseline-rounds N]
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
  *                               [--pairs 2500] [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *                               [--verify]
- * npm run bench:migration -- --crowds [--rows REGEXP] [--rounds N] [--trace] [--verify]
+ * npm run bench -- migration --crowds [--rows REGEXP] [--rounds N] [--trace] [--verify]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
  * tools that one would use without it, in one run on one machine. The stall is the longest time that one request

@@ -1,5 +1,5 @@
 /**
- * npm run bench:neighbours
+ * npm run bench -- neighbours
  *
  * Times the answers of a redis while another container on its host is out of one thing. Asserts nothing about time,
  * but fails if an answer is missing or a host is lost.

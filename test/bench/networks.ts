@@ -1,5 +1,5 @@
 /**
- * npm run bench:networks
+ * npm run bench -- networks
  *
  * Measures TCP throughput and round trips of containers, beside plain links without any rules and beside podman. The
  * same programs run in each pair of network namespaces, and the pairs take turns. Then it measures the blackout of a

@@ -2,7 +2,7 @@
  * Measures the API and its page under many clients: the time of their reads, the API's memory, and how much longer it
  * takes to place a container. Periods with and without the clients alternate, so that the machine's own drift cancels.
  *
- *   npm run bench:page -- [--clients 100] [--minutes 10] [--nodes 1000] [--containers 50000]
+ *   npm run bench -- page [--clients 100] [--minutes 10] [--nodes 1000] [--containers 50000]
  */
 
 import { once } from "node:events";

@@ -1,5 +1,5 @@
 /**
- * npm run bench:sleep -- [--short] [--sizes 0,1024] [--postgres 128,1024] [--rounds 9] [--sleepers 500] [--json FILE]
+ * npm run bench -- sleep [--short] [--sizes 0,1024] [--postgres 128,1024] [--rounds 9] [--sleepers 500] [--json FILE]
  *
  * Measures how long the first request to a sleeping redis or PostgreSQL waits, on a connection that was open all the time.
  * The unit U is the pause of an empty redis's move in the same run. With --sleepers, it also puts that many empty redis

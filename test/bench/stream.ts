@@ -1,5 +1,5 @@
 /**
- * npm run bench:stream [-- --megabytes 512] [--rounds 5] [--threads 0,1,3]
+ * npm run bench -- stream [--megabytes 512] [--rounds 5] [--threads 0,1,3]
  *
  * Measures how fast a migration stream is when nothing else is running. One thread sends pages in 4 MiB buffers
  * through a real nats-server on the loopback to another thread, which receives and drops them. The given numbers of

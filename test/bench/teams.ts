@@ -1,5 +1,5 @@
 /**
- * npm run bench:teams [-- --seconds 300] [--records 100000] [--call-rate N]
+ * npm run bench -- teams [--seconds 300] [--records 100000] [--call-rate N]
  *
  * Measures what one project notices of another that makes calls as fast as it can (teams-flood.ts): how soon its event is
  * listed, how long its `godwit run` takes, and whether its records stay in the audit trail. The same is measured before, while
@@ -12,7 +12,7 @@ import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
-import { runCommand } from "../../services/cli/testing/run-command.ts";
+import { runInNewProcess } from "../../services/cli/testing/run-command.ts";
 import { connect, type Godwit } from "../../services/client/mod.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
 import { AS_IN_PRODUCTION, TestCluster, until } from "../e2e/cluster.ts";
@@ -49,7 +49,7 @@ if (values["call-rate"] !== undefined)
 async function timed(words: readonly string[], token?: string): Promise<{ ms: number; stdout: string }> {
   const env = { ...CODE_CACHE, ...(token === undefined ? {} : { GODWIT_TOKEN: token }) };
   const beganMs = performance.now();
-  const { code, stderr, stdout } = await runCommand(words, { api: address, env, timeoutMs: 120_000 });
+  const { code, stderr, stdout } = await runInNewProcess(words, { api: address, env, timeoutMs: 120_000 });
   if (code !== 0) throw new Error(`godwit ${words.join(" ")}: exit ${code}: ${stderr}`);
   return { ms: performance.now() - beganMs, stdout };
 }

@@ -1,5 +1,5 @@
 /**
- * npm run bench:volumes [-- --data-gb N]
+ * npm run bench -- volumes [--data-gb N]
  *
  * Moves PostgreSQL under pgbench without a volume and with one of 20 GB, of which N (2) are real data and the rest a
  * sparse file. Then cuts the power of its host while the volume has a replica. Asserts nothing about time, but fails

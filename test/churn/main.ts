@@ -1,5 +1,5 @@
 /**
- * npm run test:churn [-- --moves N --seed N --tracking KIND,… --mode MODE --at-once N --without KIND,… --swap …]
+ * npm run test:long -- churn [--moves N --seed N --tracking KIND,… --mode MODE --at-once N --without KIND,… --swap …]
  *
  * Moves the random program with each kind of tracking; README.md explains the flags. Exits with 1 if a move fails or
  * changes anything, and prints how to repeat that.
@@ -44,7 +44,7 @@ function oneOf<T extends string>(flag: string, known: readonly T[], text: string
 
 const repetitionOf = ({ seed, tracking }: SeedResult): string =>
   [
-    `npm run test:churn -- --seed ${seed} --moves ${MOVES_PER_SEED} --at-once 1 --tracking ${tracking}`,
+    `npm run test:long -- churn --seed ${seed} --moves ${MOVES_PER_SEED} --at-once 1 --tracking ${tracking}`,
     ...(values.mode === undefined ? [] : [`--mode ${values.mode}`]),
     ...(values.without === "" ? [] : [`--without ${values.without}`]),
     ...(values.verify ? [] : ["--no-verify"]),

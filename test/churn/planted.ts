@@ -1,5 +1,5 @@
 /**
- * npm run test:churn:planted [-- --only NAME,… --without KIND,… --oracle model|verification]
+ * npm run test:long -- churn-planted [--only NAME,… --without KIND,… --oracle model|verification]
  *
  * Moves the random program with each planted bug, once with verification and once with only the program's own model.
  * Both must find a difference, and the same seeds must be right without a bug. Exits with 1 otherwise.

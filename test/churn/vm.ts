@@ -1,5 +1,5 @@
 /**
- * npm run test:churn:vm [-- --kernel 6.1|6.12 FLAGS…]
+ * npm run test:long -- churn-vm [--kernel 6.1|6.12 FLAGS…]
  *
  * Runs main.ts in one emulated machine for each of Debian's kernels, side by side, with huge pages always on, cgroup v2
  * and swap. Other flags are passed on to main.ts.
@@ -32,7 +32,12 @@ async function runOn(kernel: (typeof KERNELS)[number], flags: readonly string[])
   await machine.sh("systemctl set-property --runtime system.slice CPUWeight=10");
   const words = ["test/churn/main.ts", ...DEFAULT_FLAGS, "--tracking", kernel.tracking, ...flags];
   const onLine = (line: string): void =>
-    tell(line.replace("npm run test:churn --", `npm run test:churn:vm -- --kernel ${kernel.version}`));
+    tell(
+      line.replace(
+        "npm run test:long -- churn --",
+        `npm run test:long -- churn-vm --kernel ${kernel.version}`,
+      ),
+    );
   if (await runNode(machine, words, onLine, stop)) return true;
   const logs = `${tmpdir()}/godwit-churn-vm-${kernel.version}-${process.pid}`;
   fetchLogs(machine, logs);

@@ -1,14 +1,15 @@
 /**
  * Checks that every command line in the manual can be parsed, that every link in it leads somewhere, and that its
- * generated pages are current.
+ * generated pages are current and its main paths tested.
  */
 
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { type Command, CommanderError } from "commander";
 import { describe, expect, test } from "vitest";
 import { makeProgram } from "../../services/cli/program.ts";
 import { REFERENCE } from "../reference/pages.ts";
+import { mainPaths } from "./main-path.ts";
 
 const repo = join(import.meta.dirname, "../..");
 const pages = [
@@ -101,4 +102,32 @@ describe.each([...pages, ...REFERENCE.map(({ path }) => path)])("%s", (page) => 
 
 test.for(REFERENCE)("$path is current", async ({ generate, path }) => {
   expect(textOf(path), `${path} is stale; run 'npm run docs'`).toBe(await generate());
+});
+
+/** Pages whose main path is not in `npm test`. */
+const TESTED_ELSEWHERE = [
+  // They describe no feature.
+  ...["contributing", "internals", "performance", "testing"],
+  // They need whole machines with systemd: see test/rack and test/vm.
+  ...["disasters", "install", "install-by-hand", "upgrades"],
+  // It needs a provider and no container: see services/api/access/logins.integration.test.ts.
+  "logins",
+];
+
+test("each page of the manual has a test of its main path", () => {
+  const all = globSync("docs/*.md", { cwd: repo }).map((page) => basename(page, ".md"));
+  expect(new Set([...mainPaths().values(), TESTED_ELSEWHERE].flat())).toEqual(new Set(all));
+});
+
+test("each script of npm, benchmark and long run that the manual names exists", () => {
+  const { scripts } = JSON.parse(textOf("package.json")) as { scripts: Record<string, string> };
+  const known = Object.entries(scripts).flatMap(([script, command]) => {
+    const list = /by-name.sh (\S+)/.exec(command)?.[1];
+    const names = list === undefined ? [] : ["all", ...(textOf(list).match(/^[a-z]\S*/gm) ?? [])];
+    return [script, ...names.map((name) => `${script} -- ${name}`)];
+  });
+  const NAMED = /(?<=npm run )((bench|test:long) -- [a-z][\w-]*|\w+(:[\w-]+)*)/g;
+  expect(
+    pages.flatMap((page) => textOf(page).match(NAMED) ?? []).filter((one) => !known.includes(one)),
+  ).toEqual([]);
 });

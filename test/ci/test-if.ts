@@ -20,8 +20,8 @@ export const testIf =
       body,
     );
 
-/** Whether this is `npm run test:all`, in which tests may also try more cases of one kind. */
+/** Whether this is `npm run test:long -- cases`, in which tests try more cases of a kind. */
 export const IS_LONG_RUN = process.env["GODWIT_LONG"] === "1";
 
-/** Declares a test that takes half a minute or more, and whose feature has a shorter test as well. */
-export const longTest = testIf(IS_LONG_RUN, "it is long: npm run test:all runs it");
+/** Declares a costly test whose feature has another test in CI. */
+export const longTest = testIf(IS_LONG_RUN, "it is a further case: npm run test:long -- cases");

@@ -15,6 +15,7 @@ import { tmpdir } from "node:os";
 
 import { expect, onTestFinished, test } from "vitest";
 
+import { mainPathOf } from "../ci/main-path.ts";
 import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { FS } from "./volume-kind.ts";
@@ -41,55 +42,59 @@ function commandsOf(cluster: TestCluster) {
   };
 }
 
-test("a snapshot has the files and volumes of one moment, for a clone and for going back", async () => {
-  await using cluster = await TestCluster.start(2, { rehearsals: false });
-  const { godwit, names, refusal } = commandsOf(cluster);
-  await godwit(RUN);
-  await cluster.sh("db", FILL);
-  const sums = await cluster.sh("db", SUMS);
-  await godwit("snapshot create db good");
-  expect(await refusal("volume snapshot create data backup-in-progress")).toContain("invalid name");
-  expect(await refusal("snapshot create db good")).toContain("has a snapshot good already");
+test(
+  "a snapshot has the files and volumes of one moment, for a clone and for going back",
+  mainPathOf("data"),
+  async () => {
+    await using cluster = await TestCluster.borrow();
+    const { godwit, names, refusal } = commandsOf(cluster);
+    await godwit(RUN);
+    await cluster.sh("db", FILL);
+    const sums = await cluster.sh("db", SUMS);
+    await godwit("snapshot create db good");
+    expect(await refusal("volume snapshot create data backup-in-progress")).toContain("invalid name");
+    expect(await refusal("snapshot create db good")).toContain("has a snapshot good already");
 
-  await cluster.sh("db", "rm /data/big /own; touch /etc/later");
-  await godwit("move db n2");
-  await godwit("clone db old --from good");
-  expect(await cluster.sh("old", SUMS)).toBe(sums);
+    await cluster.sh("db", "rm /data/big /own; touch /etc/later");
+    await godwit("move db n2");
+    await godwit("clone db old --from good");
+    expect(await cluster.sh("old", SUMS)).toBe(sums);
 
-  // The volume's number is written first, so it is never behind and at most one ahead.
-  const count = "i=0; while :; do i=$((i+1)); echo $i >> /data/count; echo $i >> /count; done";
-  await cluster.sh("db", `timeout 60 sh -c '${count}' > /dev/null 2>&1 &`);
-  await godwit("clone db now");
-  expect(await cluster.sh("now", "echo $(($(tail -n 1 /data/count) - $(tail -n 1 /count)))")).toMatch(
-    /^[01]\n/,
-  );
+    // The volume's number is written first, so it is never behind and at most one ahead.
+    const count = "i=0; while :; do i=$((i+1)); echo $i >> /data/count; echo $i >> /count; done";
+    await cluster.sh("db", `timeout 60 sh -c '${count}' > /dev/null 2>&1 &`);
+    await godwit("clone db now");
+    expect(await cluster.sh("now", "echo $(($(tail -n 1 /data/count) - $(tail -n 1 /count)))")).toMatch(
+      /^[01]\n/,
+    );
 
-  const { address } = await cluster.container("db");
-  expect(await refusal("snapshot restore db good")).toContain("is not stopped");
-  await godwit("stop db");
-  await godwit("image prune --yes");
-  await godwit("snapshot restore db good");
-  expect(await cluster.sh("db", SUMS)).toBe(sums);
-  expect(await cluster.container("db")).toMatchObject({ address });
-  await godwit("snapshot rm db good");
-  expect(await names("snapshot ls")).toEqual([]);
-  expect(await names("volume snapshot ls data")).toEqual(["before-restore"]);
-  await godwit("move db n1");
-  expect(await cluster.sh("db", SUMS)).toBe(sums);
+    const { address } = await cluster.container("db");
+    expect(await refusal("snapshot restore db good")).toContain("is not stopped");
+    await godwit("stop db");
+    await godwit("image prune --yes");
+    await godwit("snapshot restore db good");
+    expect(await cluster.sh("db", SUMS)).toBe(sums);
+    expect(await cluster.container("db")).toMatchObject({ address });
+    await godwit("snapshot rm db good");
+    expect(await names("snapshot ls")).toEqual([]);
+    expect(await names("volume snapshot ls data")).toEqual(["before-restore"]);
+    await godwit("move db n1");
+    expect(await cluster.sh("db", SUMS)).toBe(sums);
 
-  const copies = (): Promise<{ id: string; container: string; volume: string | null }[]> =>
-    cluster.json("kept", "ls");
-  const kept = await until("the replaced files to be kept", async () =>
-    (await copies()).find(({ container }) => container === "db"),
-  );
-  expect((await copies()).flatMap(({ volume }) => volume ?? [])).toEqual(["data"]);
-  await godwit("move db n2");
-  await godwit("stop db");
-  await godwit("snapshot create db stopped");
-  await godwit("volume snapshot restore data before-restore");
-  await godwit(`kept restore ${kept.id}`);
-  expect(await until("it to run", () => cluster.sh("db", "ls /etc/later /data/count"))).toContain("later");
-});
+    const copies = (): Promise<{ id: string; container: string; volume: string | null }[]> =>
+      cluster.json("kept", "ls");
+    const kept = await until("the replaced files to be kept", async () =>
+      (await copies()).find(({ container }) => container === "db"),
+    );
+    expect((await copies()).flatMap(({ volume }) => volume ?? [])).toEqual(["data"]);
+    await godwit("move db n2");
+    await godwit("stop db");
+    await godwit("snapshot create db stopped");
+    await godwit("volume snapshot restore data before-restore");
+    await godwit(`kept restore ${kept.id}`);
+    expect(await until("it to run", () => cluster.sh("db", "ls /etc/later /data/count"))).toContain("later");
+  },
+);
 
 longTest("a backup outlives its cluster, and one that fails says so and leaves nothing", async () => {
   const safe = mkdtempSync(`${tmpdir()}/godwit-backups-`);

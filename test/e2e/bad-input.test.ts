@@ -5,6 +5,7 @@ import { join } from "node:path";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { mainPathOf } from "../ci/main-path.ts";
 import { type MoveRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 
 describe("bad input is answered by one line that says what to do", () => {
@@ -12,7 +13,7 @@ describe("bad input is answered by one line that says what to do", () => {
   let folder: string;
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "godwit-input-"));
-    cluster = await TestCluster.start(3);
+    cluster = await TestCluster.borrow();
     await cluster.must("run", "--node", "n1", "--memory", "64m", "a", "redis", "--", ...REDIS_COMMAND);
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "64m", "--stop-signal", "KILL"],
@@ -62,9 +63,9 @@ describe("bad input is answered by one line that says what to do", () => {
     const result = await cluster.cli(["image", "import", "bad", join(folder, file)]);
     expect(result.code).toBe(1);
     expect(result.stderr.trim().split("\n")).toHaveLength(1);
-    expect((await cluster.json<{ name: string }[]>("image", "ls")).map((image) => image.name)).toEqual([
-      "redis",
-    ]);
+    expect((await cluster.json<{ name: string }[]>("image", "ls")).map((image) => image.name)).not.toContain(
+      "bad",
+    );
   });
 
   test("a move to a node without enough memory is refused", async () => {
@@ -79,7 +80,7 @@ describe("bad input is answered by one line that says what to do", () => {
     await cluster.must("rm", "-f", "big");
   });
 
-  test("a program that does not exist in the image is reported", async () => {
+  test("a program that does not exist in the image is reported", mainPathOf("cli"), async () => {
     const result = await cluster.cli([
       "run",
       "--restart",

@@ -8,11 +8,9 @@ import { readFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import type { MigrationInfo } from "../../proto/gen/godwit/v1/api.ts";
-import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { slowLinkTo } from "./slow-link.ts";
 
-const PYTHON_IMAGE = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/images/python.tar`;
 /**
  * Writes one page of random data after the other, as fast as its CPU limit allows. The number of pages is in
  * /tmp/pages.
@@ -57,7 +55,7 @@ let id: string;
 
 beforeAll(async () => {
   cluster = await TestCluster.start(2, { verifyMoves: false });
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -148,7 +146,7 @@ test("a move records its forecast beside the actual figures", async () => {
   expect(cpuMillis("n2")).toBe(800);
 });
 
-longTest("a container that writes faster than the link sends is slowed down until it has moved", async () => {
+test("a container that writes faster than the link sends is slowed down until it has moved", async () => {
   await slowDownLink();
   const moving = cluster.cli(["move", "writer", "n2", "--blackout-budget", "1800ms", "-o", "json"]);
   const { id: migration } = await running();

@@ -17,13 +17,8 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { containerRow } from "../../services/cli/shape/container.ts";
 import { type CommandResult, runCommand } from "../../services/cli/testing/run-command.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
-import { CommandProcess } from "./command-process.ts";
 
 export const CLI = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
-
-const TREE = fileURLToPath(new URL("../..", import.meta.url));
-/** These verbs pass their output on to other programs, so they need a process of their own. */
-const STARTS_PROGRAMS: ReadonlySet<string> = new Set(["dev", "maintenance"]);
 
 export interface ContainerRow {
   readonly name: string;
@@ -61,8 +56,6 @@ export class ClusterUser {
   /** Address in the form of $GODWIT_API. */
   readonly target: string;
   readonly #patienceMs: number;
-  readonly #owned = new DisposableStack();
-  readonly #idle: CommandProcess[] = [];
 
   readonly api: GodwitClient;
 
@@ -77,19 +70,15 @@ export class ClusterUser {
   async cli(args: readonly string[], input?: string): Promise<CommandResult> {
     const timeoutMs = this.#patienceMs;
     const env = { ...CODE_CACHE, GODWIT_API: this.target };
-    if (input !== undefined || STARTS_PROGRAMS.has(args[0] ?? ""))
-      return await runCommand(args, { env, stdin: Buffer.from(input ?? ""), timeoutMs });
-    const command =
-      this.#idle.pop() ?? this.#owned.use(new CommandProcess(TREE, { env: { ...process.env, ...env } }));
-    const result = await command.run(args, timeoutMs);
-    this.#idle.push(command);
-    return result;
+    return await runCommand(args, {
+      env,
+      stdin: input === undefined ? undefined : Buffer.from(input),
+      timeoutMs,
+    });
   }
 
-  /** Closes the connection to the API and ends the processes that run commands. */
   protected close(): void {
     this.api.close();
-    this.#owned.dispose();
   }
 
   async must(...args: string[]): Promise<string> {

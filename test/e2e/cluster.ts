@@ -6,18 +6,21 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
-import { type DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
+import { DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
 import { ClusterUser, type MoveRow } from "./cluster-user.ts";
 import { keepLogs } from "../faults/kept-logs.ts";
+import { imagePath } from "./image-path.ts";
+import { newDataDir } from "./leftovers.ts";
 import { swollenIn } from "./memory-charge.ts";
+import { poolHasRoom, portraitOf, putIntoPool, takeFromPool, tidy } from "./pool.ts";
 import { until as poll } from "../support/until.ts";
 import { messageOf } from "../../shared/error.ts";
 
 export type { ContainerRow, MoveRow } from "./cluster-user.ts";
+export { PREFIX } from "./image-path.ts";
 
 const repo = fileURLToPath(new URL("../..", import.meta.url));
-export const PREFIX = process.env["GODWIT_PREFIX"] ?? "/opt/godwit";
-export const REDIS_IMAGE = `${PREFIX}/images/redis.tar`;
+export const REDIS_IMAGE = imagePath("redis");
 export const REDIS_COMMAND = ["redis-server", "--bind", "0.0.0.0", "--protected-mode", "no", "--save", ""];
 
 /** A benchmark's moves are not verified, and its hosts write to this machine's disk without a loop device in between. */
@@ -28,6 +31,8 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
   /** A test adds the names of containers here whose processes share memory that CRIU is known not to share again. */
   readonly mayGrow = new Set<string>();
   readonly #reported = new Set<string>();
+  /** How a borrowed cluster looked when this file got it. */
+  #asBorrowed: Record<string, string> | undefined;
 
   private constructor(dev: DevCluster) {
     super(dev.api);
@@ -60,14 +65,13 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       | "uplink"
     > & { readonly images?: Readonly<Record<string, string>> } = {},
   ): Promise<TestCluster> {
-    const dataDir = `/var/lib/godwit-test-${process.pid}-${Math.random().toString(36).slice(2, 8)}`;
     const agentSettings = {
       takesAllCrowds: process.env["GODWIT_CROWDS"] === "all",
       ...options.agentSettings,
     };
     const dev = await devUp({
       nodes,
-      dataDir,
+      dataDir: newDataDir(),
       announce: false,
       ownFileSystems: true,
       ...options,
@@ -83,6 +87,30 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       throw error;
     }
     return cluster;
+  }
+
+  /**
+   * Returns an empty cluster of three hosts with redis and these images, which an earlier file may have used (pool.ts).
+   * Tests that kill its processes or change its hosts start their own.
+   */
+  static async borrow(...images: string[]): Promise<TestCluster> {
+    const waiting = takeFromPool();
+    await using stack = new AsyncDisposableStack();
+    const cluster = stack.use(
+      waiting === undefined ? await TestCluster.start() : new TestCluster(DevCluster.open(waiting)),
+    );
+    for (const line of swollenIn(cluster.dev, cluster.mayGrow)) cluster.#reported.add(line);
+    await cluster.importImages("redis", ...images);
+    cluster.#asBorrowed = await portraitOf(cluster);
+    stack.move();
+    return cluster;
+  }
+
+  /** Imports images that set-up has built, unless the cluster has them. */
+  async importImages(...names: string[]): Promise<void> {
+    const present = (await this.json<{ name: string }[]>("image", "ls")).map(({ name }) => name);
+    for (const name of new Set(names).difference(new Set(present)))
+      await this.must("image", "import", name, imagePath(name));
   }
 
   /** Returns the program and arguments that run a script of the tests inside a host. */
@@ -164,12 +192,28 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       throw new Error(`a restore has added to a container's memory:\n${swollen.join("\n")}`);
   }
 
+  async #makeFitForPool(): Promise<boolean> {
+    const before = this.#asBorrowed;
+    if (before === undefined || !poolHasRoom()) return false;
+    await tidy(this);
+    const now = await portraitOf(this);
+    const changed = Object.keys(now).filter((part) => now[part] !== before[part]);
+    if (changed.length > 0)
+      process.stdout.write(`this cluster is not used again: see ${changed.join(", ")}\n`);
+    return changed.length === 0;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    await using stack = new AsyncDisposableStack();
-    stack.defer(async () => void (await this.dev.down()));
-    this.close();
-    if (process.env["GODWIT_KEEP_LOGS"] === "1") keepLogs(this, basename(this.dev.dataDir));
-    this.checkMemoryCharges();
+    let isFit = false;
+    try {
+      if (process.env["GODWIT_KEEP_LOGS"] === "1") keepLogs(this, basename(this.dev.dataDir));
+      this.checkMemoryCharges();
+      isFit = await this.#makeFitForPool();
+    } finally {
+      this.close();
+      if (isFit) putIntoPool(this.dev.dataDir);
+      else await this.dev.down();
+    }
   }
 }
 
@@ -189,19 +233,24 @@ export function until<T>(
   timeoutMs = 90_000,
 ): Promise<T> {
   let why = "";
+  let lookMs = 0;
   const tolerant = async (): Promise<T | undefined | false> => {
+    const beganMs = performance.now();
     try {
       return await look();
     } catch (error) {
       why = ` (last: ${messageOf(error)})`;
       return false;
+    } finally {
+      lookMs = performance.now() - beganMs;
     }
   };
   return poll(
     () => `${what}${why}`,
     tolerant,
     timeoutMs,
-    (looks) => Math.min(50 + looks * 10, 250),
+    // A look that runs a command would otherwise take the CPU time of what it waits for.
+    (looks) => Math.min(50 + looks * 10, 250) + Math.min(2 * lookMs, 750),
   );
 }
 
@@ -209,5 +258,9 @@ export function until<T>(
  * Returns the arguments that run the demo's redis client in a host of the cluster.
  * @param pauseMs Time between two requests. Without any, the client and redis take a whole core.
  */
-export const redisClientArgv = (cluster: TestCluster, node: string, address: string, pauseMs = 5): string[] =>
-  cluster.scriptArgv(node, `${repo}test/demo/redis-client.ts`, address, String(pauseMs));
+export const redisClientArgv = (
+  cluster: TestCluster,
+  node: string,
+  address: string,
+  pauseMs = 15,
+): string[] => cluster.scriptArgv(node, `${repo}test/demo/redis-client.ts`, address, String(pauseMs));

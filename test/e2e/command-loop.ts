@@ -3,6 +3,7 @@
  * much faster than a process for each. It imports the main file again each time, and intercepts the exit.
  */
 
+import { flushCompileCache } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
@@ -25,14 +26,20 @@ process.setMaxListeners(0);
 process.stdout.setMaxListeners(0);
 process.stderr.setMaxListeners(0);
 
+const context = process.env["GODWIT_CONTEXT"];
 let turn = 0;
 process.on("message", (args: string[]) => {
   void (async () => {
     ended = Promise.withResolvers();
     process.argv = [...program, ...args];
+    // A command passes its context on to the programs that it starts, and must not pass it to the next command.
+    if (context === undefined) delete process.env["GODWIT_CONTEXT"];
+    else process.env["GODWIT_CONTEXT"] = context;
     turn += 1;
     await import(`${main}?${turn}`);
     const code = await ended.promise;
+    // This process ends by SIGKILL, when Node writes no compile cache.
+    flushCompileCache();
     process.send?.({ code, stdout: take("stdout"), stderr: take("stderr") });
   })();
 });

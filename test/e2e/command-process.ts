@@ -4,6 +4,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 
 import type { CommandResult } from "../../services/cli/testing/run-command.ts";
+import { CODE_CACHE } from "../../services/dev/launch.ts";
 
 const LOOP = new URL("command-loop.ts", import.meta.url).pathname;
 
@@ -15,6 +16,7 @@ export class CommandProcess implements Disposable {
   constructor(tree: string, options: { readonly cwd?: string; readonly env: NodeJS.ProcessEnv }) {
     this.#child = fork(LOOP, [tree], {
       ...options,
+      env: { ...CODE_CACHE, ...options.env },
       execArgv: [],
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });

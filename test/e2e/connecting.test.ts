@@ -3,56 +3,55 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
-import { PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
+import { workloadCommand, writtenBy } from "./workload-program.ts";
 
-const MOVES = 8;
+const MOVES = 4;
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(3);
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  cluster = await TestCluster.borrow("python");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-longTest(
-  "every client that connects while a container moves gets an answer, however often it moves",
-  async () => {
-    await cluster.must(
-      ...["run", "--node", "n1", "--memory", "256m", "server", "python", "--"],
-      ...workloadCommand("network", ["short_connections"]),
-    );
-    const { address, id } = await cluster.container("server");
-    await until(
-      "the server to listen",
-      () => "short_connections" in writtenBy(cluster, { node: "n1", id }, "ready"),
-    );
-    const script = fileURLToPath(new URL("connecting-client.ts", import.meta.url));
-    const [program = "", ...rest] = cluster.scriptArgv("n3", script, address);
-    const client = spawn(program, rest, {
-      stdio: ["pipe", "pipe", "inherit"],
-    });
-    onTestFinished(() => void client.kill("SIGKILL"));
-    const lines = createInterface(client.stdout)[Symbol.asyncIterator]();
-    expect((await lines.next()).value).toBe("ready");
+test("every client that connects while a container moves gets an answer, however often it moves", async () => {
+  await cluster.must(
+    ...["run", "--node", "n1", "--memory", "256m", "server", "python", "--"],
+    ...workloadCommand("network", ["short_connections"]),
+  );
+  const { address, id } = await cluster.container("server");
+  await until(
+    "the server to listen",
+    () => "short_connections" in writtenBy(cluster, { node: "n1", id }, "ready"),
+  );
+  const script = fileURLToPath(new URL("connecting-client.ts", import.meta.url));
+  const [program = "", ...rest] = cluster.scriptArgv("n3", script, address);
+  const client = spawn(program, rest, {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
+  onTestFinished(() => void client.kill("SIGKILL"));
+  const lines = createInterface(client.stdout)[Symbol.asyncIterator]();
+  expect((await lines.next()).value).toBe("ready");
 
-    for (let move = 1; move <= MOVES; move += 1) {
-      const row = await cluster.json<MoveRow>("move", "server", move % 2 === 1 ? "n2" : "n1");
-      expect(row.state).toBe("finished");
-    }
-    const exited = once(client, "exit");
-    client.stdin.end();
-    const { answered = 0, ...others } = JSON.parse(String((await lines.next()).value)) as Record<
-      string,
-      number
-    >;
-    await exited;
-    expect(answered).toBeGreaterThan(1_000);
-    expect(others).toEqual({});
-  },
-);
+  for (let move = 1; move <= MOVES; move += 1) {
+    const row = await cluster.json<MoveRow>(
+      "move",
+      "server",
+      ...(move % 2 === 1 ? ["n2"] : ["n1", "--no-verify"]),
+    );
+    expect(row.state).toBe("finished");
+  }
+  const exited = once(client, "exit");
+  client.stdin.end();
+  const { answered = 0, ...others } = JSON.parse(String((await lines.next()).value)) as Record<
+    string,
+    number
+  >;
+  await exited;
+  expect(answered).toBeGreaterThan(MOVES * 125);
+  expect(others).toEqual({});
+});

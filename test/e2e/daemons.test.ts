@@ -1,14 +1,11 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { TestCluster, until } from "./cluster.ts";
-import { PYTHON_IMAGE } from "./workload-program.ts";
 
 /** Tests habits of daemons: they detach from their output and their parents, and remember inode numbers. */
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(3);
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
-  await cluster.must("image", "import", "inodes", PYTHON_IMAGE.replace("python.tar", "inodes.tar"));
+  cluster = await TestCluster.borrow("python", "inodes");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

@@ -5,10 +5,10 @@ import { cpSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 
-import { expect } from "vitest";
+import { expect, test } from "vitest";
 
 import { CODE_CACHE } from "../../services/dev/mod.ts";
-import { longTest } from "../ci/test-if.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { CLI } from "./cluster-user.ts";
 import { TestCluster } from "./cluster.ts";
 import { define, expectDefined } from "./definitions.ts";
@@ -25,30 +25,34 @@ function copyRepository(from: string, to: string): void {
     cpSync(`${from}/${name}`, `${to}/${name}`, { recursive: true });
 }
 
-longTest("projects, networks, configs, secrets and services outlive their cluster", async () => {
-  using safe = mkdtempDisposableSync(`${tmpdir()}/godwit-definitions-`);
-  {
-    await using lost = await TestCluster.start(1, { rehearsals: false });
-    await lost.must("backup", "init");
-    await define(shellOf(lost));
-    copyRepository(lost.dev.dataDir, safe.path);
-  }
-  // Version 0.2 sees only snapshots with this tag.
-  const flags = ["--no-cache", "-r", `${safe.path}/backups`, "-p", `${safe.path}/backup-password`];
-  expect(execFileSync("restic", [...flags, "snapshots", "--tag", "godwit"]).toString()).not.toContain(
-    "definitions",
-  );
+test(
+  "projects, networks, configs, secrets and services outlive their cluster",
+  mainPathOf("backups", "definitions"),
+  async () => {
+    using safe = mkdtempDisposableSync(`${tmpdir()}/godwit-definitions-`);
+    {
+      await using lost = await TestCluster.start(1, { rehearsals: false });
+      await lost.must("backup", "init");
+      await define(shellOf(lost));
+      copyRepository(lost.dev.dataDir, safe.path);
+    }
+    // Version 0.2 sees only snapshots with this tag.
+    const flags = ["--no-cache", "-r", `${safe.path}/backups`, "-p", `${safe.path}/backup-password`];
+    expect(execFileSync("restic", [...flags, "snapshots", "--tag", "godwit"]).toString()).not.toContain(
+      "definitions",
+    );
 
-  // Its sealKey follows from the password that it has at its start, so it is another one.
-  await using cluster = await TestCluster.start(2, { rehearsals: false, images: {} });
-  const sh = shellOf(cluster);
-  copyRepository(safe.path, cluster.dev.dataDir);
-  await sh(`printf hasty | godwit secret set --project shop key
+    // Its sealKey follows from the password that it has at its start, so it is another one.
+    await using cluster = await TestCluster.start(2, { rehearsals: false, images: {} });
+    const sh = shellOf(cluster);
+    copyRepository(safe.path, cluster.dev.dataDir);
+    await sh(`printf hasty | godwit secret set --project shop key
     godwit backup definitions create; godwit secret rm --project shop key`);
-  expect(await cluster.json("backup", "definitions", "ls")).toMatchObject([
-    { own: false, secrets: 1, services: 2 },
-    { own: true, secrets: 1, services: 0 },
-  ]);
-  await expectDefined(sh, await sh("godwit backup restore --all"));
-  expect((await cluster.container("store-1")).node).not.toBe((await cluster.container("store-2")).node);
-});
+    expect(await cluster.json("backup", "definitions", "ls")).toMatchObject([
+      { own: false, secrets: 1, services: 2 },
+      { own: true, secrets: 1, services: 0 },
+    ]);
+    await expectDefined(sh, await sh("godwit backup restore --all"));
+    expect((await cluster.container("store-1")).node).not.toBe((await cluster.container("store-2")).node);
+  },
+);

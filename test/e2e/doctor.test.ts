@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { CODE_CACHE } from "../../services/dev/mod.ts";
 import type { Finding } from "../../services/machine/checks/verdict.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { CLI, type ContainerRow, type MoveRow } from "./cluster-user.ts";
 
@@ -45,16 +46,20 @@ async function disturbed(
   return { code: (await exited)[0], said };
 }
 
-test("the program moves there and back with its crowd, sleeps, wakes and is checkpointed", async () => {
-  const { code, stdout } = await cluster.cli(["doctor", "--try", "n2", "-o", "json"]);
-  expect(code, stdout).toBe(0);
-  expect((JSON.parse(stdout) as Finding[]).map(({ check, result }) => `${result} ${check}`)).toEqual(
-    ["start", "move there", "sleep", "move back", "checkpoint"].map((check) => `ok ${check}`),
-  );
-  const moves = await cluster.json<MoveRow[]>("migrations");
-  const crowd = { threads: 100, siblings: 7, connections: 300 };
-  expect(moves.map((move) => cluster.crowdOf(move))).toMatchObject([crowd, crowd]);
-});
+test(
+  "the program moves there and back with its crowd, sleeps, wakes and is checkpointed",
+  mainPathOf("doctor"),
+  async () => {
+    const { code, stdout } = await cluster.cli(["doctor", "--try", "n2", "-o", "json"]);
+    expect(code, stdout).toBe(0);
+    expect((JSON.parse(stdout) as Finding[]).map(({ check, result }) => `${result} ${check}`)).toEqual(
+      ["start", "move there", "sleep", "move back", "checkpoint"].map((check) => `ok ${check}`),
+    );
+    const moves = await cluster.json<MoveRow[]>("migrations");
+    const crowd = { threads: 100, siblings: 7, connections: 300 };
+    expect(moves.map((move) => cluster.crowdOf(move))).toMatchObject([crowd, crowd]);
+  },
+);
 
 test("Ctrl-C ends it", async () => {
   const { code, said } = await disturbed((command) => command.kill("SIGINT"));

@@ -7,12 +7,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
 import { cutOff } from "../faults/partition.ts";
 import { signal } from "../faults/faults.ts";
 import { CONTROL_ADDRESS, netnsPrefix } from "../../services/dev/plan.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { type ContainerRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
-import { PYTHON_IMAGE, SHARER } from "./workload-program.ts";
+import { SHARER } from "./workload-program.ts";
 import { FS } from "./volume-kind.ts";
 
 const run = promisify(execFile);
@@ -26,7 +26,7 @@ const ELSEWHERE_WITHIN_MS = 60_000;
 const FILLED_BYTES = 5_000 * 4_000;
 const FILL = `for i = 1, 5000 do redis.call("set", "k" .. i, string.rep(string.format("%08d", i), 500)) end`;
 const WRONG = `local n = 0; for i = 1, 5000 do if redis.call("get", "k" .. i) ~= string.rep(string.format("%08d", i), 500) then n = n + 1 end end return n`;
-const COUNTER = ["sh", "-c", "i=0; while :; do i=$((i+1)); echo $i >/count; sleep 0.02; done"];
+const COUNTER = ["sh", "-c", "i=0; while :; do i=$((i+1)); echo $i >/count; sleep 0.1; done"];
 
 /** Returns the regular files of that name below a folder. */
 const filesNamed = (folder: string, name: string): string[] =>
@@ -77,6 +77,7 @@ describe("lost hosts", () => {
     });
     expect(await row("steady")).toMatchObject({ node: "n1", state: "running", epoch: 1, restarts: 0 });
     await until("it to count on", () => count("n1", id) > before + 10);
+    await cluster.must("rm", "-f", "steady");
   });
 
   test("commands that come while a checkpoint is taken wait for it", async () => {
@@ -141,7 +142,7 @@ describe("lost hosts", () => {
       const [second] = await cluster.json<{ id: string }[]>("kept", "ls");
       return second !== undefined && second.id !== copy?.id;
     });
-    await cluster.must("rm", "--force", "waiting");
+    await cluster.must("rm", "--force", "waiting", "moving");
   });
 
   interface CheckpointRow {
@@ -203,8 +204,8 @@ describe("lost hosts", () => {
     await until("nothing to be kept", () => ["n1", "n2", "n3"].every((node) => kept(node).length === 0));
   });
 
-  longTest("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
-    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  test("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
+    await cluster.importImages("python");
     await cluster.must(
       "run",
       "--node",
@@ -310,126 +311,125 @@ describe("lost hosts", () => {
     await cluster.must("rm", "--force", "odd");
   });
 
-  longTest(
-    "a container's own files in a volume at / move, are committed, and outlive their host",
-    async () => {
-      const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
-      const RUN = `run --stop-signal KILL --node n2 --volume root:/:size=64m${FS},copies=2 --volume own:/own:size=64m${FS},copies=2`;
-      const LOOK = "cat /own/file /etc/issue; ls /etc /media; stat -c %u /nap";
-      await godwit(`${RUN} first redis -- sleep 9999`);
-      await cluster.sh(
-        "first",
-        `echo bob:x:1234:1234::/:/bin/sh >>/etc/passwd; echo changed >>/etc/issue; echo own >/own/file; rm /etc/group
+  test("a container's own files in a volume at / move, are committed, and outlive their host", async () => {
+    const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
+    const RUN = `run --stop-signal KILL --node n2 --volume root:/:size=64m${FS},copies=2 --volume own:/own:size=64m${FS},copies=2`;
+    const LOOK = "cat /own/file /etc/issue; ls /etc /media; stat -c %u /nap";
+    await godwit(`${RUN} first redis -- sleep 9999`);
+    await cluster.sh(
+      "first",
+      `echo bob:x:1234:1234::/:/bin/sh >>/etc/passwd; echo changed >>/etc/issue; echo own >/own/file; rm /etc/group
       mkdir -p /media; touch /media/new; echo '#!/bin/sh
       exec 3>/tmp/held; rm /tmp/held; while :; do echo $(id -u) >/dev/stdout; sleep 0.2; done' >/nap
       chmod 755 /nap; chown 1234 /nap; mkdir -p /tmp; chmod 1777 /tmp`,
+    );
+    const files = await cluster.sh("first", LOOK);
+    await godwit("rm -f first");
+
+    // The image has neither this user nor this command.
+    await godwit(`${RUN} --user bob server redis -- /nap`);
+    await godwit("move --verify server");
+    await godwit("move server n2");
+    const logged = (await godwit("logs server")).length;
+    await until("more output", async () => (await godwit("logs server")).length > logged);
+    expect(await godwit("logs server")).toMatch(/^(1234\n)+$/);
+    expect(await cluster.sh("server", `${LOOK}; cat /etc/hostname`)).toBe(`${files}server\n`);
+    await godwit("commit server committed");
+    await godwit("run --stop-signal KILL --node n1 plain committed -- /nap");
+    expect(await cluster.sh("plain", "test ! -e /etc/group && tail -n 1 /etc/issue")).toBe("changed\n");
+
+    await cluster.sh("server", "echo last >/tmp/last");
+    const writtenAtMs = Date.now();
+    await until("the replica to catch up", async () => {
+      const { replica } = await cluster.json<{ replica?: { copiedAt?: string } }>(
+        "volume",
+        "inspect",
+        "root",
       );
-      const files = await cluster.sh("first", LOOK);
-      await godwit("rm -f first");
+      return Date.parse(replica?.copiedAt ?? "") > writtenAtMs;
+    });
+    {
+      const addresses = cluster.dev.nodes.map(({ underlayAddress }) => underlayAddress);
+      await using _ = await cutOff(cluster, "n2", [CONTROL_ADDRESS, ...addresses]);
+      await until(
+        "it to run elsewhere",
+        async () => {
+          const { node, state } = await row("server");
+          return node !== "n2" && state === "running";
+        },
+        ELSEWHERE_WITHIN_MS,
+      );
+      expect(await cluster.sh("server", `${LOOK}; cat /tmp/last`)).toBe(`${files}last\n`);
+    }
+    await godwit("rm -f server plain");
+    await until("n2 to be back", async () => (await cluster.nodes()).every(({ state }) => state === "ready"));
+  });
 
-      // The image has neither this user nor this command.
-      await godwit(`${RUN} --user bob server redis -- /nap`);
-      await godwit("move --verify server");
-      await godwit("move server n2");
-      const logged = (await godwit("logs server")).length;
-      await until("more output", async () => (await godwit("logs server")).length > logged);
-      expect(await godwit("logs server")).toMatch(/^(1234\n)+$/);
-      expect(await cluster.sh("server", `${LOOK}; cat /etc/hostname`)).toBe(`${files}server\n`);
-      await godwit("commit server committed");
-      await godwit("run --stop-signal KILL --node n1 plain committed -- /nap");
-      expect(await cluster.sh("plain", "test ! -e /etc/group && tail -n 1 /etc/issue")).toBe("changed\n");
-
-      await cluster.sh("server", "echo last >/tmp/last");
-      const writtenAtMs = Date.now();
-      await until("the replica to catch up", async () => {
-        const { replica } = await cluster.json<{ replica?: { copiedAt?: string } }>(
-          "volume",
-          "inspect",
-          "root",
-        );
-        return Date.parse(replica?.copiedAt ?? "") > writtenAtMs;
+  test(
+    "containers of a host that vanishes run elsewhere, with their memory if they have checkpoints",
+    mainPathOf("availability"),
+    async () => {
+      const names = ["one", "two", "cache"];
+      await cluster.must(
+        ...["run", "--node", "n3", "--memory", "128m", "--checkpoint-every", "5s", "cache", "redis", "--"],
+        ...REDIS_COMMAND,
+      );
+      const cache = (...words: string[]): Promise<string> =>
+        cluster.must("exec", "cache", "--", "redis-cli", ...words);
+      await cache("eval", FILL, "0");
+      /** Returns the first wanted checkpoint that was taken after this call. */
+      const taken = async (isWanted: (one: CheckpointRow) => boolean): Promise<CheckpointRow> => {
+        const askedAtMs = Date.now();
+        return await until("a checkpoint with it", async () => {
+          const rows = await cluster.json<CheckpointRow[]>("checkpoint", "ls", "cache");
+          const fresh = rows.filter(({ at, state }) => state === "stored" && Date.parse(at) > askedAtMs);
+          return fresh.find(isWanted);
+        });
+      };
+      await taken(() => true);
+      await cache("set", "moment", "then");
+      for (const name of ["one", "two"])
+        await cluster.must("run", "--node", "n3", "--failover", "auto", name, "redis", "--", ...COUNTER);
+      const last = await taken(({ base }) => base !== null);
+      expect(last.sizeBytes).toBeLessThan(last.wholeBytes / 3);
+      const { netns, cgroupDirs } = cluster.dev.node("n3");
+      await run("ip", [
+        "-netns",
+        `${netns.slice(0, netnsPrefix("").length + 6)}ctl`,
+        "link",
+        "set",
+        "to-n3",
+        "down",
+      ]);
+      const vanishedAt = performance.now();
+      signal(cluster.dev.node("n3").shimPid(), "SIGKILL");
+      await until("n3 to be dead", () => {
+        const pids = pidsBelow(cgroupDirs[0] ?? "");
+        for (const pid of pids) signal(pid, "SIGKILL");
+        for (const one of cgroupDirs) {
+          const freezer = join(one, "godwit/freezer.state");
+          if (existsSync(freezer)) writeFileSync(freezer, "THAWED");
+        }
+        return pids.length === 0;
       });
-      {
-        const addresses = cluster.dev.nodes.map(({ underlayAddress }) => underlayAddress);
-        await using _ = await cutOff(cluster, "n2", [CONTROL_ADDRESS, ...addresses]);
-        await until(
-          "it to run elsewhere",
-          async () => {
-            const { node, state } = await row("server");
-            return node !== "n2" && state === "running";
-          },
-          ELSEWHERE_WITHIN_MS,
-        );
-        expect(await cluster.sh("server", `${LOOK}; cat /tmp/last`)).toBe(`${files}last\n`);
-      }
-      await godwit("rm -f server plain");
-      await until("n2 to be back", async () =>
-        (await cluster.nodes()).every(({ state }) => state === "ready"),
+      await until(
+        "all to run elsewhere",
+        async () => {
+          const rows = await cluster.json<ContainerRow[]>("ps");
+          return names.every((name) =>
+            rows.some((one) => one.name === name && one.node !== "n3" && one.state === "running"),
+          );
+        },
+        ELSEWHERE_WITHIN_MS,
       );
+      expect((await cache("get", "moment")).trim()).toBe("then");
+      expect((await cache("eval", WRONG, "0")).trim()).toBe("0");
+      process.stderr.write(`everything was back after ${Math.round(performance.now() - vanishedAt)} ms\n`);
+      const events = await cluster.json<{ kind: string; subject: string }[]>("events");
+      for (const name of names)
+        expect(events.some(({ kind, subject }) => kind === "container.failed-over" && subject === name)).toBe(
+          true,
+        );
     },
   );
-
-  test("containers of a host that vanishes run elsewhere, with their memory if they have checkpoints", async () => {
-    const names = ["one", "two", "cache"];
-    await cluster.must(
-      ...["run", "--node", "n3", "--memory", "128m", "--checkpoint-every", "5s", "cache", "redis", "--"],
-      ...REDIS_COMMAND,
-    );
-    const cache = (...words: string[]): Promise<string> =>
-      cluster.must("exec", "cache", "--", "redis-cli", ...words);
-    await cache("eval", FILL, "0");
-    /** Returns the first wanted checkpoint that was taken after this call. */
-    const taken = async (isWanted: (one: CheckpointRow) => boolean): Promise<CheckpointRow> => {
-      const askedAtMs = Date.now();
-      return await until("a checkpoint with it", async () => {
-        const rows = await cluster.json<CheckpointRow[]>("checkpoint", "ls", "cache");
-        const fresh = rows.filter(({ at, state }) => state === "stored" && Date.parse(at) > askedAtMs);
-        return fresh.find(isWanted);
-      });
-    };
-    await taken(() => true);
-    await cache("set", "moment", "then");
-    for (const name of ["one", "two"])
-      await cluster.must("run", "--node", "n3", "--failover", "auto", name, "redis", "--", ...COUNTER);
-    const last = await taken(({ base }) => base !== null);
-    expect(last.sizeBytes).toBeLessThan(last.wholeBytes / 3);
-    const { netns, cgroupDirs } = cluster.dev.node("n3");
-    await run("ip", [
-      "-netns",
-      `${netns.slice(0, netnsPrefix("").length + 6)}ctl`,
-      "link",
-      "set",
-      "to-n3",
-      "down",
-    ]);
-    const vanishedAt = performance.now();
-    signal(cluster.dev.node("n3").shimPid(), "SIGKILL");
-    await until("n3 to be dead", () => {
-      const pids = pidsBelow(cgroupDirs[0] ?? "");
-      for (const pid of pids) signal(pid, "SIGKILL");
-      for (const one of cgroupDirs) {
-        const freezer = join(one, "godwit/freezer.state");
-        if (existsSync(freezer)) writeFileSync(freezer, "THAWED");
-      }
-      return pids.length === 0;
-    });
-    await until(
-      "all to run elsewhere",
-      async () => {
-        const rows = await cluster.json<ContainerRow[]>("ps");
-        return names.every((name) =>
-          rows.some((one) => one.name === name && one.node !== "n3" && one.state === "running"),
-        );
-      },
-      ELSEWHERE_WITHIN_MS,
-    );
-    expect((await cache("get", "moment")).trim()).toBe("then");
-    expect((await cache("eval", WRONG, "0")).trim()).toBe("0");
-    process.stderr.write(`everything was back after ${Math.round(performance.now() - vanishedAt)} ms\n`);
-    const events = await cluster.json<{ kind: string; subject: string }[]>("events");
-    for (const name of names)
-      expect(events.some(({ kind, subject }) => kind === "container.failed-over" && subject === name)).toBe(
-        true,
-      );
-  });
 });

@@ -4,23 +4,22 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { afterAll, expect, onTestFinished } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
-import { longTest } from "../ci/test-if.ts";
 import { cutOff } from "../faults/partition.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 const MAIN = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
 
-let starting: Promise<TestCluster> | undefined;
-const started = (): Promise<TestCluster> => (starting ??= TestCluster.start(2, { leaseMs: 6_000 }));
-afterAll(async () => {
-  await (await starting)?.[Symbol.asyncDispose]();
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start(2, { leaseMs: 6_000 });
 });
+afterAll(() => cluster[Symbol.asyncDispose]());
 
 /** Starts `godwit run` on n1, for a shell script. */
-function attached(cluster: TestCluster, flags: string, script: string) {
+function attached(flags: string, script: string) {
   const words = [
     "run",
     "--api",
@@ -44,9 +43,8 @@ function attached(cluster: TestCluster, flags: string, script: string) {
 const isGone = async (cluster: TestCluster, name: string): Promise<boolean> =>
   (await cluster.must("ps", "-aq", "--filter", `name=^${name}$`)) === "";
 
-longTest("an attached run passes on every byte through a move, a new agent and a new API", async () => {
-  const cluster = await started();
-  const { child, code, output } = attached(cluster, "--rm -i --name pipe", "cat; exit 7");
+test("an attached run passes on every byte through a move, a new agent and a new API", async () => {
+  const { child, code, output } = attached("--rm -i --name pipe", "cat; exit 7");
   const sent: Buffer[] = [];
   const send = (): void => void child.stdin.write(sent[sent.push(randomBytes(50_000)) - 1] ?? "");
   const echoed = () => until("the echo", () => output().length >= sent.length * 50_000);
@@ -67,9 +65,8 @@ longTest("an attached run passes on every byte through a move, a new agent and a
   expect(await isGone(cluster, "pipe")).toBe(true);
 });
 
-longTest("--rm holds when the command line is killed", async () => {
-  const cluster = await started();
-  const { child, output } = attached(cluster, "--rm -i --name orphan", "echo up; cat");
+test("--rm holds when the command line is killed", async () => {
+  const { child, output } = attached("--rm -i --name orphan", "echo up; cat");
   await until("the command to run", () => output().length > 0);
   child.kill("SIGKILL");
   // The command's input was open, so it is hung up.
@@ -77,8 +74,7 @@ longTest("--rm holds when the command line is killed", async () => {
   await until("the removal", () => isGone(cluster, "orphan"));
 });
 
-longTest("a signal reaches the command, and a kill ends it for good", async () => {
-  const cluster = await started();
+test("a signal reaches the command, and a kill ends it for good", async () => {
   const script = "trap 'echo hup' HUP; trap '' TERM; echo up; while :; do sleep 0.1; done";
   await cluster.must("run", "--stop-grace", "1h", "deaf", "redis", "--", "sh", "-c", script);
   await until("the traps", async () => (await cluster.must("logs", "deaf")) === "up\n");
@@ -92,10 +88,9 @@ longTest("a signal reaches the command, and a kill ends it for good", async () =
   await cluster.must("rm", "deaf");
 });
 
-longTest("a paused container runs no instruction through a new agent, a fence and a commit", async () => {
-  const cluster = await started();
+test("a paused container runs no instruction through a new agent, a fence and a commit", async () => {
   const health = ["--health-cmd", "true", "--health-interval", "1s", "--health-timeout", "2s"];
-  const script = "while :; do echo tick; sleep 0.01; done";
+  const script = "while :; do echo tick; sleep 0.05; done";
   await cluster.must("run", "--node", "n1", ...health, "still", "redis", "--", "sh", "-c", script);
   await cluster.must("run", "--node", "n1", "witness", "redis", "--", "sleep", "1d");
   const [{ id }, witness] = [await cluster.container("still"), await cluster.container("witness")];

@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.borrow();
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -51,7 +51,7 @@ test.each([
   expect(readdirSync(`${cluster.dev.node("n1").dataDir}/snapshots`)).toEqual([]);
 });
 
-longTest("a clone has the files of one moment, and an identity of its own", async () => {
+test("a clone has the files of one moment, and an identity of its own", mainPathOf("images"), async () => {
   // Copying the large file takes long enough for the two others to drift apart.
   const writer =
     "[ -e /a ] && exec sleep 9999; yes | head -c 30000000 >/m; while :; do echo >>/a; echo >>/z; done";

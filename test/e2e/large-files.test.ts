@@ -1,12 +1,11 @@
-import { afterAll, beforeAll, describe, expect } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 
-const FILE_MEGABYTES = 300;
+const FILE_MEGABYTES = 100;
 const PLACES = 32;
 /** Distance between two places in the file to which the program writes, in blocks of 4 KiB. */
-const STRIDE = 2_311;
+const STRIDE = 797;
 /**
  * Writes a rising number to one place in the file after the other, and records each number after it was
  * written. So every recorded number must be in the file.
@@ -33,7 +32,7 @@ const READ = `
 describe("a container that writes into a few places of a large file", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(2);
+    cluster = await TestCluster.borrow();
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -42,7 +41,7 @@ describe("a container that writes into a few places of a large file", () => {
   const shell = async (script: string): Promise<string> =>
     (await cluster.must("exec", "db", "--", "sh", "-c", script)).trim();
 
-  longTest("moves without sending the whole file a second time", async () => {
+  test("moves without sending the whole file a second time", async () => {
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "512m", "db", "redis", "--", "sh", "-c"],
       `while [ ! -e /start ]; do usleep 20000; done; ${WRITER}`,

@@ -1,10 +1,9 @@
 /** Hosts that go down move or save their containers first. test/rack has the same with systemd and real boots. */
 
-import { expect, onTestFinished } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 import { askOwnAgent } from "../../agent/leaving/socket.ts";
 import { type LeavingStatus, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
-import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 
 interface Ways {
@@ -40,26 +39,23 @@ async function start() {
   return { cluster, count, run, untilOn, shutDown, boot };
 }
 
-longTest(
-  "a shutdown moves, saves or stops each container, and the boot brings all of them back",
-  async () => {
-    const { boot, cluster, count, run, shutDown, untilOn } = await start();
-    await run("mover");
-    await run("pinned", "--migration", "never");
-    await run(
-      "sharer",
-      ..."--migration never --restart on-failure --volume data:/data:shared,size=100m".split(" "),
-    );
-    expect(waysOf((await shutDown("n1")).items).sort()).toEqual(["pinned save", "sharer stop"]);
-    expect(await cluster.must("node", "ls")).toMatch(/n1 +\S*rebooting/);
-    await untilOn("mover", "n2");
-    await boot("n1");
-    for (const name of ["mover", "pinned", "sharer"]) await untilOn(name, "n1");
-    expect([await count("mover"), await count("pinned")]).toEqual([2, 2]);
-  },
-);
+test("a shutdown moves, saves or stops each container, and the boot brings all of them back", async () => {
+  const { boot, cluster, count, run, shutDown, untilOn } = await start();
+  await run("mover");
+  await run("pinned", "--migration", "never");
+  await run(
+    "sharer",
+    ..."--migration never --restart on-failure --volume data:/data:shared,size=100m".split(" "),
+  );
+  expect(waysOf((await shutDown("n1")).items).sort()).toEqual(["pinned save", "sharer stop"]);
+  expect(await cluster.must("node", "ls")).toMatch(/n1 +\S*rebooting/);
+  await untilOn("mover", "n2");
+  await boot("n1");
+  for (const name of ["mover", "pinned", "sharer"]) await untilOn(name, "n1");
+  expect([await count("mover"), await count("pinned")]).toEqual([2, 2]);
+});
 
-longTest("the last host saves its containers behind its closed fence", async () => {
+test("the last host saves its containers behind its closed fence", async () => {
   const { boot, cluster, count, run, shutDown, untilOn } = await start();
   await run("counter");
   const { id } = await cluster.container("counter");
@@ -76,26 +72,23 @@ longTest("the last host saves its containers behind its closed fence", async () 
   expect(await count("counter")).toBe(2);
 });
 
-longTest(
-  "a host's own notice can be cancelled, and after an operator's a checkpoint outlives the host",
-  async () => {
-    const { cluster, count, run, untilOn } = await start();
-    await run("pinned", "--migration", "never");
-    await run("mover", "--priority", "5");
-    const own = ["node", "leaving", "--agent-config", cluster.dev.node("n1").configPath];
-    const ways = ["mover precopy", "pinned checkpoint"];
-    expect(waysOf((await cluster.json<Ways>(...own, "--in", "1m", "--dry-run")).plan)).toEqual(ways);
-    expect(await cluster.must("node", "leaving", "n1")).toBe("n1 is not leaving\n");
-    expect(waysOf((await cluster.json<Ways>(...own, "--in", "25s")).containers)).toEqual(ways);
-    await cluster.must(...own, "--cancel");
-    for (const name of ["mover", "pinned"]) await untilOn(name, "n1");
-    expect([await count("mover"), await count("pinned")]).toEqual([2, 2]);
+test("a host's own notice can be cancelled, and after an operator's a checkpoint outlives the host", async () => {
+  const { cluster, count, run, untilOn } = await start();
+  await run("pinned", "--migration", "never");
+  await run("mover", "--priority", "5");
+  const own = ["node", "leaving", "--agent-config", cluster.dev.node("n1").configPath];
+  const ways = ["mover precopy", "pinned checkpoint"];
+  expect(waysOf((await cluster.json<Ways>(...own, "--in", "1m", "--dry-run")).plan)).toEqual(ways);
+  expect(await cluster.must("node", "leaving", "n1")).toBe("n1 is not leaving\n");
+  expect(waysOf((await cluster.json<Ways>(...own, "--in", "40s")).containers)).toEqual(ways);
+  await cluster.must(...own, "--cancel");
+  for (const name of ["mover", "pinned"]) await untilOn(name, "n1");
+  expect([await count("mover"), await count("pinned")]).toEqual([2, 2]);
 
-    expect(await cluster.must("node", "leaving", "n1", "--in", "25s")).toMatch(
-      /n1 may be switched off: 1 moved, 1 checkpointed/,
-    );
-    await cluster.dev.run("n1", ["ip", "link", "set", "eth0", "down"]);
-    await untilOn("pinned", "n2");
-    expect([await count("mover"), await count("pinned")]).toEqual([3, 3]);
-  },
-);
+  expect(await cluster.must("node", "leaving", "n1", "--in", "40s")).toMatch(
+    /n1 may be switched off: 1 moved, 1 checkpointed/,
+  );
+  await cluster.dev.run("n1", ["ip", "link", "set", "eth0", "down"]);
+  await untilOn("pinned", "n2");
+  expect([await count("mover"), await count("pinned")]).toEqual([3, 3]);
+});

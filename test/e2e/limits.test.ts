@@ -1,18 +1,19 @@
-/** Checks disk quotas and rates, also after a move and a change. `npm run bench:limits` measures their accuracy. */
+/** Checks disk quotas and rates, also after a move and a change. `npm run bench -- limits` measures their accuracy. */
 
 import { execFileSync } from "node:child_process";
 import { statSync } from "node:fs";
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
+import { mainPathOf } from "../ci/main-path.ts";
 import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
-import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
+import { workloadCommand } from "./workload-program.ts";
 
 const MIB = 2 ** 20;
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.borrow();
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -68,7 +69,7 @@ test("a full container moves and restarts, its quota changes while it runs, and 
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(id));
 });
 
-longTest("a container gets its first quota at a restart, and keeps its files", async () => {
+test("a container gets its first quota at a restart, and keeps its files", async () => {
   await run("later", "--system");
   await cluster.sh("later", "rm /bin/vi; rm -r /var; mkdir /var; echo kept >/var/file; chown 33 /var/file");
   expect(await refusal("update later --disk 1m")).toContain("--restart");
@@ -102,7 +103,7 @@ test("a checkpoint of a container with a quota is restored, and the replaced fil
 });
 
 longTest("open, locked, mapped and watched files move with a quota, too", async () => {
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   for (const [group, ...kinds] of [
     ["files", "deleted_but_open", "open_name_removed", "replaced_while_open", "locks", "attributes_of_files"],
     ["channels", "inotify", "unix_stream_named", "fifo"],
@@ -120,7 +121,7 @@ longTest("open, locked, mapped and watched files move with a quota, too", async 
   }
 });
 
-test("rates, CPUs and swap are limited after a move, and can be lifted", async () => {
+test("rates, CPUs and swap are limited after a move, and can be lifted", mainPathOf("limits"), async () => {
   await run(
     "slow",
     "--memory 64m --swap 0 --cpuset 0 --cpu-weight 50 --io-write 1m --iops-read 20 --net-rate 8mbit",
@@ -155,6 +156,7 @@ test("rates, CPUs and swap are limited after a move, and can be lifted", async (
 
 test("a project limits the sum of its containers' rates", async () => {
   await godwit("project set team --net-rate 3m");
+  onTestFinished(async () => void (await godwit("project rm team")));
   await run("first", "--project team --net-rate 2m");
   expect(await refusal("run --project team second redis -- true")).toContain("add --net-rate");
   expect(await refusal("run --project team --net-rate 2m second redis -- true")).toContain("no room for 2");

@@ -5,15 +5,13 @@
 import { readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { dirname } from "node:path";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
-import { longTest } from "../ci/test-if.ts";
-import { type MoveRow, REDIS_COMMAND, REDIS_IMAGE, redisClientArgv, TestCluster, until } from "./cluster.ts";
+import { mainPathOf } from "../ci/main-path.ts";
+import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
 
-const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
 const IO_URING =
   "import ctypes, time; ctypes.CDLL(None).syscall(425, 8, ctypes.create_string_buffer(120)); time.sleep(100000)";
 
@@ -52,8 +50,7 @@ const namesOf = (items: readonly Item[]): string[] => items.map(({ container }) 
 describe("maintenance of nodes", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
-    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+    cluster = await TestCluster.borrow("python");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -68,70 +65,74 @@ describe("maintenance of nodes", () => {
   const nodeRow = async (name: string): Promise<NodeRow | undefined> =>
     (await cluster.json<NodeRow[]>("node", "ls")).find((row) => row.name === name);
 
-  test("a drain follows its plan, and with a deadline and --force also moves the remaining containers", async () => {
-    await cluster.must("run", "--node", "n1", "--memory", "256m", "cache", "redis", "--", ...REDIS_COMMAND);
-    const files = ["--dir", "/var/lib/redis", "--appendonly", "yes"];
-    await cluster.must(
-      ...["run", "--node", "n1", "--memory", "128m", "--migration", "cold", "store", "redis", "--"],
-      ...REDIS_COMMAND,
-      ...files,
-    );
-    await cluster.sh("store", "redis-cli set key kept");
-    await sleeper("plain");
-    await sleeper("pinned", "--migration", "never");
-    await sleeper("idle");
-    await cluster.must("stop", "idle");
-    await cluster.must(
-      ...["run", "--node", "n1", "--memory", "64m", ...AT_ONCE, "--no-cures"],
-      ...["ring", "python", "--", "python3", "-c", IO_URING],
-    );
-    await until("io_uring to be found", async () =>
-      JSON.stringify(await cluster.json("why", "ring")).includes("io-uring"),
-    );
-    await using client = new RedisClient(
-      redisClientArgv(cluster, "n3", (await cluster.container("cache")).address),
-    );
-    await client.fill(20);
-    await client.mark();
+  test(
+    "a drain follows its plan, and with a deadline and --force also moves the remaining containers",
+    mainPathOf("maintenance"),
+    async () => {
+      await cluster.must("run", "--node", "n1", "--memory", "256m", "cache", "redis", "--", ...REDIS_COMMAND);
+      const files = ["--dir", "/var/lib/redis", "--appendonly", "yes"];
+      await cluster.must(
+        ...["run", "--node", "n1", "--memory", "128m", "--migration", "cold", "store", "redis", "--"],
+        ...REDIS_COMMAND,
+        ...files,
+      );
+      await cluster.sh("store", "redis-cli set key kept");
+      await sleeper("plain");
+      await sleeper("pinned", "--migration", "never");
+      await sleeper("idle");
+      await cluster.must("stop", "idle");
+      await cluster.must(
+        ...["run", "--node", "n1", "--memory", "64m", ...AT_ONCE, "--no-cures"],
+        ...["ring", "python", "--", "python3", "-c", IO_URING],
+      );
+      await until("io_uring to be found", async () =>
+        JSON.stringify(await cluster.json("why", "ring")).includes("io-uring"),
+      );
+      await using client = new RedisClient(
+        redisClientArgv(cluster, "n3", (await cluster.container("cache")).address),
+      );
+      await client.fill(20);
+      await client.mark();
 
-    const { plan, state } = await cluster.json<Drain>("node", "drain", "n1", "--dry-run");
-    expect(state).toBe("planned");
-    const actions = Object.fromEntries(plan.map(({ action, container }) => [container, action]));
-    expect(actions).toEqual({
-      ...{ cache: "live", plain: "live", store: "cold" },
-      ...{ idle: "stay", pinned: "stay", ring: "stay" },
-    });
-    const cache = plan.find(({ container }) => container === "cache");
-    expect(cache?.blackoutMs).toBeGreaterThan(0);
-    expect(cache?.sentBytes).toBeGreaterThan(10e6);
-    expect(await nodeRow("n1")).toMatchObject({ state: "ready", schedulable: true });
+      const { plan, state } = await cluster.json<Drain>("node", "drain", "n1", "--dry-run");
+      expect(state).toBe("planned");
+      const actions = Object.fromEntries(plan.map(({ action, container }) => [container, action]));
+      expect(actions).toEqual({
+        ...{ cache: "live", plain: "live", store: "cold" },
+        ...{ idle: "stay", pinned: "stay", ring: "stay" },
+      });
+      const cache = plan.find(({ container }) => container === "cache");
+      expect(cache?.blackoutMs).toBeGreaterThan(0);
+      expect(cache?.sentBytes).toBeGreaterThan(10e6);
+      expect(await nodeRow("n1")).toMatchObject({ state: "ready", schedulable: true });
 
-    const result = await cluster.cli(["node", "drain", "n1", "-o", "json"]);
-    expect(result.code).toBe(1);
-    expect(result.stderr).toMatch(/n1 could not be drained: .*pinned .*ring/);
-    const drain = JSON.parse(result.stdout) as Drain;
-    expect(namesOf(drain.moved)).toEqual(["cache", "plain", "store"]);
-    for (const { container, mode, to } of drain.moved) {
-      expect(to).toBe(drain.plan.find((item) => item.container === container)?.to);
-      expect(mode).toBe(container === "store" ? "cold" : "precopy");
-      expect(await on(container)).toBe(to);
-    }
-    expect(namesOf(drain.failed)).toEqual(["pinned", "ring"]);
-    expect(namesOf(drain.remaining)).toEqual(["idle"]);
-    expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
-    expect(await client.wrongKeys()).toBe(0);
-    expect((await cluster.sh("store", "redis-cli get key")).trim()).toBe("kept");
-    expect(await cluster.must("logs", "store")).toMatch(/User requested shutdown|Received SIGTERM/);
+      const result = await cluster.cli(["node", "drain", "n1", "-o", "json"]);
+      expect(result.code).toBe(1);
+      expect(result.stderr).toMatch(/n1 could not be drained: .*pinned .*ring/);
+      const drain = JSON.parse(result.stdout) as Drain;
+      expect(namesOf(drain.moved)).toEqual(["cache", "plain", "store"]);
+      for (const { container, mode, to } of drain.moved) {
+        expect(to).toBe(drain.plan.find((item) => item.container === container)?.to);
+        expect(mode).toBe(container === "store" ? "cold" : "precopy");
+        expect(await on(container)).toBe(to);
+      }
+      expect(namesOf(drain.failed)).toEqual(["pinned", "ring"]);
+      expect(namesOf(drain.remaining)).toEqual(["idle"]);
+      expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
+      expect(await client.wrongKeys()).toBe(0);
+      expect((await cluster.sh("store", "redis-cli get key")).trim()).toBe("kept");
+      expect(await cluster.must("logs", "store")).toMatch(/User requested shutdown|Received SIGTERM/);
 
-    const rest = await cluster.json<Drain>("node", "drain", "n1", "--deadline", "1s", "--force");
-    expect(rest).toMatchObject({ state: "drained", failed: [] });
-    expect(namesOf(rest.moved)).toEqual(["pinned", "ring"]);
-    expect(rest.moved.find(({ container }) => container === "ring")?.mode).toBe("cold");
-    expect(await nodeRow("n1")).toMatchObject({ state: "drained", schedulable: false });
-    await cluster.must("run", "--memory", "64m", "late", "redis", "--", "sleep", "100000");
-    expect(await on("late")).not.toBe("n1");
-    await cluster.must("rm", "-f", "late", "ring", "pinned", "plain", "idle", "store");
-  });
+      const rest = await cluster.json<Drain>("node", "drain", "n1", "--deadline", "1s", "--force");
+      expect(rest).toMatchObject({ state: "drained", failed: [] });
+      expect(namesOf(rest.moved)).toEqual(["pinned", "ring"]);
+      expect(rest.moved.find(({ container }) => container === "ring")?.mode).toBe("cold");
+      expect(await nodeRow("n1")).toMatchObject({ state: "drained", schedulable: false });
+      await cluster.must("run", "--memory", "64m", "late", "redis", "--", "sleep", "100000");
+      expect(await on("late")).not.toBe("n1");
+      await cluster.must("rm", "-f", "late", "ring", "pinned", "plain", "idle", "store");
+    },
+  );
 
   test("evacuated containers return, except those that were moved or removed meanwhile", async () => {
     await cluster.must("node", "uncordon", "n1");
@@ -153,47 +154,29 @@ describe("maintenance of nodes", () => {
     await cluster.must("rm", "-f", "b");
   });
 
-  longTest(
-    "rolling maintenance handles one node after the other, and stops at the first failure",
-    async () => {
-      const folder = await mkdtemp(`${tmpdir()}/godwit-maintenance-`);
-      try {
-        const script = `echo "$GODWIT_NODE $1" >> ${folder}/done`;
-        const said = await cluster.must(
-          ...[
-            "maintenance",
-            "run",
-            "-o",
-            "json",
-            "--nodes",
-            "n1,n2",
-            "--",
-            "sh",
-            "-c",
-            script,
-            "sh",
-            "{node}",
-          ],
-        );
-        const reports = JSON.parse(said) as { node: string; state: string }[];
-        expect(reports).toMatchObject([
-          { node: "n1", state: "done", evacuated: { state: "drained" }, returned: { state: "returned" } },
-          { node: "n2", state: "done", command: { exitCode: 0 } },
-        ]);
-        expect(readFileSync(`${folder}/done`, "utf8")).toBe("n1 n1\nn2 n2\n");
-        expect(await on("a")).toBe("n1");
-      } finally {
-        await rm(folder, { recursive: true });
-      }
-      const failed = await cluster.cli(["maintenance", "run", "--nodes", "n1,n2", "--command", "false"]);
-      expect(failed.code).toBe(1);
-      expect(failed.stderr).toMatch(
-        /^godwit: n1: the command ended with exit code 1 .*godwit node return n1/,
+  test("rolling maintenance handles one node after the other, and stops at the first failure", async () => {
+    const folder = await mkdtemp(`${tmpdir()}/godwit-maintenance-`);
+    try {
+      const script = `echo "$GODWIT_NODE $1" >> ${folder}/done`;
+      const said = await cluster.must(
+        ...["maintenance", "run", "-o", "json", "--nodes", "n1,n2", "--", "sh", "-c", script, "sh", "{node}"],
       );
-      expect(await nodeRow("n1")).toMatchObject({ state: "drained" });
-      expect(await nodeRow("n2")).toMatchObject({ state: "ready" });
-      await cluster.must("node", "return", "n1");
+      const reports = JSON.parse(said) as { node: string; state: string }[];
+      expect(reports).toMatchObject([
+        { node: "n1", state: "done", evacuated: { state: "drained" }, returned: { state: "returned" } },
+        { node: "n2", state: "done", command: { exitCode: 0 } },
+      ]);
+      expect(readFileSync(`${folder}/done`, "utf8")).toBe("n1 n1\nn2 n2\n");
       expect(await on("a")).toBe("n1");
-    },
-  );
+    } finally {
+      await rm(folder, { recursive: true });
+    }
+    const failed = await cluster.cli(["maintenance", "run", "--nodes", "n1,n2", "--command", "false"]);
+    expect(failed.code).toBe(1);
+    expect(failed.stderr).toMatch(/^godwit: n1: the command ended with exit code 1 .*godwit node return n1/);
+    expect(await nodeRow("n1")).toMatchObject({ state: "drained" });
+    expect(await nodeRow("n2")).toMatchObject({ state: "ready" });
+    await cluster.must("node", "return", "n1");
+    expect(await on("a")).toBe("n1");
+  });
 });

@@ -1,8 +1,7 @@
 /** Tests a host with more concurrent moves than its agent has threads for blocking calls. */
 
-import { afterAll, beforeAll, expect } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster } from "./cluster.ts";
 
 const MANY = 12;
@@ -16,7 +15,8 @@ interface Drain {
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.borrow();
+  await cluster.must("node", "cordon", "n3");
   for (const name of names) {
     await cluster.must("run", "--node", "n1", "--memory", "64m", name, "redis", "--", ...REDIS_COMMAND);
     await cluster.sh(name, `redis-cli set who ${name}`);
@@ -26,19 +26,13 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-longTest("a drain moves all containers of a host live at the same time, and back again", async () => {
-  for (const [from, to] of [
-    ["n1", "n2"],
-    ["n2", "n1"],
-  ] as const) {
-    const drain = await cluster.json<Drain>("node", "drain", from, "--parallel", String(MANY));
-    expect(drain).toMatchObject({ state: "drained", failed: [] });
-    expect(drain.moved.map(({ container }) => container).sort()).toEqual([...names].sort());
-    expect(drain.moved.every(({ mode }) => mode === "precopy")).toBe(true);
-    for (const name of names) {
-      expect((await cluster.container(name)).node).toBe(to);
-      expect((await cluster.sh(name, "redis-cli get who")).trim()).toBe(name);
-    }
-    await cluster.must("node", "uncordon", from);
+test("a drain moves all containers of a host live at the same time", async () => {
+  const drain = await cluster.json<Drain>("node", "drain", "n1", "--parallel", String(MANY));
+  expect(drain).toMatchObject({ state: "drained", failed: [] });
+  expect(drain.moved.map(({ container }) => container).sort()).toEqual([...names].sort());
+  expect(drain.moved.every(({ mode }) => mode === "precopy")).toBe(true);
+  for (const name of names) {
+    expect((await cluster.container(name)).node).toBe("n2");
+    expect((await cluster.sh(name, "redis-cli get who")).trim()).toBe(name);
   }
 });

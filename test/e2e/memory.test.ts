@@ -3,10 +3,9 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { RedisClient } from "../demo/client-process.ts";
 import { longTest } from "../ci/test-if.ts";
+import { RedisClient } from "../demo/client-process.ts";
 import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
-import { PYTHON_IMAGE } from "./workload-program.ts";
 
 /**
  * An agent streams a container's memory, so it may grow by only this part of it. Its absolute size depends on
@@ -23,7 +22,7 @@ const MAX_TIMES = 1.2;
 describe("an agent that moves 1 GB", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(2);
+    cluster = await TestCluster.borrow();
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -101,8 +100,7 @@ time.sleep(3600)
 `;
 
 test("forked processes go on sharing their memory, while the rest of it is filled on demand", async () => {
-  await using cluster = await TestCluster.start(2);
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await using cluster = await TestCluster.borrow("python");
   const program = ["python", "--", "python3", "-c", FAMILY];
   await cluster.must("run", "--node", "n1", "--memory", "320m", "family", ...program);
   const { id } = await cluster.container("family");
@@ -139,32 +137,29 @@ for n in range(5):
 time.sleep(3600)
 `;
 
-longTest(
-  "a container that would outgrow its memory limit by a move stays, and moves with a higher limit",
-  async () => {
-    await using cluster = await TestCluster.start(2);
-    await cluster.must("image", "import", "python", PYTHON_IMAGE);
-    const program = ["python", "--", "python3", "-c", SPLIT_FAMILY];
-    await cluster.must("run", "--node", "n1", "--memory", "200m", "--swap", "0", "family", ...program);
-    const { id } = await cluster.container("family");
-    await until(
-      "all children",
-      async () => (await cluster.must("logs", "family")).match(/ready/g)?.length === 5,
-    );
+test("a container that would outgrow its memory limit by a move stays, and moves with a higher limit", async () => {
+  await using cluster = await TestCluster.borrow("python");
+  const program = ["python", "--", "python3", "-c", SPLIT_FAMILY];
+  await cluster.must("run", "--node", "n1", "--memory", "200m", "--swap", "0", "family", ...program);
+  const { id } = await cluster.container("family");
+  await until(
+    "all children",
+    async () => (await cluster.must("logs", "family")).match(/ready/g)?.length === 5,
+  );
 
-    const { code, stderr } = await cluster.cli(["move", "family", "n2"]);
-    const needed = Number(/at least (\d+) MiB after the move, and its limit is 200 MiB/.exec(stderr)?.[1]);
-    expect(needed / (6 * 48), stderr).toBeGreaterThan(0.9);
-    expect(needed / (6 * 48)).toBeLessThan(MAX_TIMES);
-    expect(code).toBe(3);
-    await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
+  const { code, stderr } = await cluster.cli(["move", "family", "n2"]);
+  const needed = Number(/at least (\d+) MiB after the move, and its limit is 200 MiB/.exec(stderr)?.[1]);
+  expect(needed / (6 * 48), stderr).toBeGreaterThan(0.9);
+  expect(needed / (6 * 48)).toBeLessThan(MAX_TIMES);
+  expect(code).toBe(3);
+  await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
 
-    await cluster.must("update", "family", "--memory", "400m");
-    await cluster.must("move", "family", "n2");
-    await until("each process to have its copy", () => containerBytes(cluster, "n2", id) > 6 * 48 * 2 ** 20);
-    expect(await cluster.container("family")).toMatchObject({ node: "n2", state: "running", restarts: 0 });
-  },
-);
+  cluster.mayGrow.add("family");
+  await cluster.must("update", "family", "--memory", "400m");
+  await cluster.must("move", "family", "n2");
+  await until("each process to have its copy", () => containerBytes(cluster, "n2", id) > 6 * 48 * 2 ** 20);
+  expect(await cluster.container("family")).toMatchObject({ node: "n2", state: "running", restarts: 0 });
+});
 
 /** Returns the resident memory of a process, anonymous and mapped. */
 function residentBytes(pid: number): number {

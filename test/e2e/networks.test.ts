@@ -2,7 +2,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 
 import { TestCluster, until } from "./cluster.ts";
 import { Outside, PEER, peerIn, runPeer } from "./peers.ts";
-import { PYTHON_IMAGE } from "./workload-program.ts";
 
 const [N1, N2, N3] = ["10.77.0.11", "10.77.0.12", "10.77.0.13"];
 const NODES_OWN = /^\S+ 10\.95\.224\.\d+$/;
@@ -14,7 +13,7 @@ let onHost: Outside;
 
 beforeAll(async () => {
   cluster = await TestCluster.start(3);
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   const { netns } = cluster.dev.node("n3");
   [outside, onHost] = await Promise.all([Outside.start(cluster), Outside.in(netns)]);
   // The hosts' name server is in the control namespace.
@@ -279,4 +278,15 @@ test("names and rules come back after a restart of the agent, and after a flush 
   await cluster.dev.run("n1", ["nft", "flush", "ruleset"]);
   await eventually(() => app.knock(Outside.ADDRESS)).toBe(`outside ${N1}`);
   expect(await app.knock(await addressOf("other"))).toBe("no");
+});
+
+test("a download from outside goes on through two moves", async () => {
+  const app = await runPeer(cluster, "app", "n1");
+  await app.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
+  for (const node of ["n2", "n3", undefined]) {
+    // This is more than the sockets' buffers hold.
+    await app.downloaded(Number(await app.ask("downloaded")) + 50);
+    if (node !== undefined) await cluster.must("move", "app", node);
+  }
+  expect(await cluster.container("app")).toMatchObject({ node: "n3", restarts: 0 });
 });

@@ -5,6 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { mainPathOf } from "../ci/main-path.ts";
 import { type ContainerRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 
 interface Plan {
@@ -17,7 +18,7 @@ interface Plan {
 describe("placement", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
+    cluster = await TestCluster.borrow();
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -34,55 +35,56 @@ describe("placement", () => {
     const address = cluster.dev.node(node).underlayAddress;
     const script = `exec 3<>/dev/tcp/${address}/${port} && printf 'PING\\r\\n' >&3 && timeout 5 head -c 5 <&3`;
     const from = node === "n2" ? "n3" : "n2";
-    const { stdout, stderr } = await cluster.cli([
-      ...["dev", "exec", "--data", cluster.dev.dataDir, from, "--"],
-      ...["timeout", "10", "bash", "-c", script],
-    ]);
+    const { stdout, stderr } = await cluster.dev.run(from, ["timeout", "10", "bash", "-c", script]);
     return stdout || stderr;
   };
 
-  test("keeps containers apart by anti-affinity, and their published ports follow a move", async () => {
-    const rules = [
-      "--label",
-      "app=web",
-      "--anti-affinity",
-      "app=web",
-      "--publish",
-      "8080:6379",
-      "--memory",
-      "64m",
-    ];
-    for (const name of ["w1", "w2"])
-      await cluster.must("run", ...rules, name, "redis", "--", ...REDIS_COMMAND);
-    const [first, second] = [await row("w1"), await row("w2")];
-    expect(first?.node).not.toBe(second?.node);
-    const third = ["n1", "n2", "n3"].find((node) => node !== first?.node && node !== second?.node) ?? "";
-    await cluster.must("node", "cordon", third);
+  test(
+    "keeps containers apart by anti-affinity, and their published ports follow a move",
+    mainPathOf("scheduling"),
+    async () => {
+      const rules = [
+        "--label",
+        "app=web",
+        "--anti-affinity",
+        "app=web",
+        "--publish",
+        "8080:6379",
+        "--memory",
+        "64m",
+      ];
+      for (const name of ["w1", "w2"])
+        await cluster.must("run", ...rules, name, "redis", "--", ...REDIS_COMMAND);
+      const [first, second] = [await row("w1"), await row("w2")];
+      expect(first?.node).not.toBe(second?.node);
+      const third = ["n1", "n2", "n3"].find((node) => node !== first?.node && node !== second?.node) ?? "";
+      await cluster.must("node", "cordon", third);
 
-    const refused = await cluster.cli(["run", "--dry-run", "-o", "json", ...rules, "w3", "redis"]);
-    expect(refused.code).toBe(3);
-    const plan = JSON.parse(refused.stdout) as Plan;
-    expect(plan.node).toBeNull();
-    expect(plan.reasons.map(({ nodes, reason }) => `${nodes} ${reason}`)).toEqual(
-      [
-        "2 have a container with app=web (anti-affinity)",
-        "2 have a container that must not run beside app=web",
-        "2 have their port 8080/tcp taken",
-        "1 cordoned",
-      ].toSorted((a, b) => Number(b[0]) - Number(a[0]) || (a.slice(2) < b.slice(2) ? -1 : 1)),
-    );
-    await cluster.must("node", "uncordon", third);
+      const refused = await cluster.cli(["run", "--dry-run", "-o", "json", ...rules, "w3", "redis"]);
+      expect(refused.code).toBe(3);
+      const plan = JSON.parse(refused.stdout) as Plan;
+      expect(plan.node).toBeNull();
+      expect(plan.reasons.map(({ nodes, reason }) => `${nodes} ${reason}`)).toEqual(
+        [
+          "2 have a container with app=web (anti-affinity)",
+          "2 have a container that must not run beside app=web",
+          "2 have their port 8080/tcp taken",
+          "1 cordoned",
+        ].toSorted((a, b) => Number(b[0]) - Number(a[0]) || (a.slice(2) < b.slice(2) ? -1 : 1)),
+      );
+      await cluster.must("node", "uncordon", third);
 
-    await until("the port to lead to the container", async () =>
-      /\+PONG/.test(await ping(first?.node ?? "", 8080)),
-    );
-    await cluster.must("move", "w1", third);
-    await until("the port to have followed it", async () => /\+PONG/.test(await ping(third, 8080)));
-    expect(await ping(first?.node ?? "", 8080)).toContain("+PONG");
-    expect((await cluster.cli(["move", "w2", third])).code).toBe(3);
-    await remove("w1", "w2");
-    await until("it to be gone with its containers", async () => /refused/.test(await ping(third, 8080)));
-  });
+      await until("the port to lead to the container", async () =>
+        /\+PONG/.test(await ping(first?.node ?? "", 8080)),
+      );
+      await cluster.must("move", "w1", third);
+      await until("the port to have followed it", async () => /\+PONG/.test(await ping(third, 8080)));
+      expect(await ping(first?.node ?? "", 8080)).toContain("+PONG");
+      expect((await cluster.cli(["move", "w2", third])).code).toBe(3);
+      await remove("w1", "w2");
+      await until("it to be gone with its containers", async () => /refused/.test(await ping(third, 8080)));
+    },
+  );
 
   test("respects node labels, affinity and the limits of projects", async () => {
     await cluster.must("node", "label", "n2", "zone=a", "tier=old");
@@ -116,6 +118,8 @@ describe("placement", () => {
     const projects = await cluster.json<{ name: string; used: { containers: number } }[]>("project", "ls");
     expect(projects.find(({ name }) => name === "team")?.used.containers).toBe(2);
     await remove("db", "beside");
+    await cluster.must("project", "rm", "team");
+    await cluster.must("node", "label", "n2", "zone-");
   });
 
   test("gives a container the cluster's default limits, which it keeps when it moves", async () => {

@@ -1,12 +1,13 @@
-import { expect } from "vitest";
+import { expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
 import { RedisClient } from "../demo/client-process.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { REDIS_COMMAND, redisClientArgv, until } from "./cluster.ts";
 import { PowerCluster } from "./power-cluster.ts";
 
-longTest(
+test(
   "a host is emptied unnoticed, switched off without an alarm, and switched on when it is needed",
+  mainPathOf("power"),
   async () => {
     await using power = await PowerCluster.start(4);
     const { cluster } = power;

@@ -1,27 +1,20 @@
-/** Moves real programs live under load. Heavier ones are in test/programs (`npm run test:programs`). */
+/** Moves real programs live under load. Heavier ones are in test/programs (`npm run test:long -- programs`). */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { expectAllAnswered, readAccessLog, startNginx } from "../programs/nginx.ts";
-import {
-  expectEveryTick,
-  importImages,
-  loadOn,
-  logOf,
-  moveRound,
-  moveUnderLoad,
-} from "../programs/program.ts";
-import { workload } from "../programs/workload.ts";
 import { longTest } from "../ci/test-if.ts";
+import { expectAllAnswered, readAccessLog, startNginx } from "../programs/nginx.ts";
+import { expectEveryTick, loadOn, logOf, moveRound, moveUnderLoad } from "../programs/program.ts";
+import { workload } from "../programs/workload.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 const CONNECTIONS = 8;
+const ROUND = { moves: 3, halfUnverified: true };
 
-describe("real programs, moved five times round three hosts under load", () => {
+describe("real programs, moved round three hosts under load", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
-    await importImages(cluster, "memcached", "nginx", "python");
+    cluster = await TestCluster.borrow("memcached", "nginx", "python");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -34,7 +27,7 @@ describe("real programs, moved five times round three hosts under load", () => {
     );
     const { address } = await cluster.container("mc");
     await using load = loadOn(cluster, "memcached", address, 11211, CONNECTIONS);
-    expect(await moveUnderLoad(cluster, "mc", load, CONNECTIONS)).toHaveLength(5);
+    expect(await moveUnderLoad(cluster, "mc", load, CONNECTIONS, ROUND)).toHaveLength(ROUND.moves);
     await cluster.must("rm", "-f", "mc");
   });
 
@@ -45,7 +38,7 @@ describe("real programs, moved five times round three hosts under load", () => {
     );
     const { address } = await cluster.container("py");
     await using load = loadOn(cluster, "http", address, 8080, CONNECTIONS);
-    await moveUnderLoad(cluster, "py", load, CONNECTIONS);
+    await moveUnderLoad(cluster, "py", load, CONNECTIONS, ROUND);
     await expectEveryTick(cluster, "py");
     await cluster.must("rm", "-f", "py");
   });
@@ -57,7 +50,7 @@ describe("real programs, moved five times round three hosts under load", () => {
       `http://${address}:80/`,
     );
     await until("nginx to be under load", async () => (await readAccessLog(cluster)).connections === 16);
-    await moveRound(cluster, "web");
+    await moveRound(cluster, "web", ROUND);
     await generator.finish("wrk", "INT");
     const { code, stdout } = await running;
     expect(code).toBe(0);

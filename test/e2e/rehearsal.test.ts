@@ -4,15 +4,13 @@
  */
 
 import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
 
-import { afterAll, beforeAll, describe, expect, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
-import { RedisClient } from "../demo/client-process.ts";
 import { longTest } from "../ci/test-if.ts";
-import { type MoveRow, REDIS_COMMAND, REDIS_IMAGE, redisClientArgv, TestCluster, until } from "./cluster.ts";
+import { RedisClient } from "../demo/client-process.ts";
+import { type MoveRow, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "./cluster.ts";
 
-const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
 /**
  * This program has a unix socket whose nameless peer has turned to another, which CRIU cannot dump. It closes
  * the socket when a file tells it to.
@@ -46,7 +44,7 @@ describe("a rehearsal of the dump", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await TestCluster.start(3, { rehearsals: true });
-    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+    await cluster.importImages("python");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -63,43 +61,40 @@ describe("a rehearsal of the dump", () => {
       .map((line) => (JSON.parse(line) as { rehearsal: Rehearsal }).rehearsal);
   }
 
-  longTest(
-    "finds a blocker that is on no list before anybody moves the container, until it is gone",
-    async () => {
-      onTestFinished(async () => void (await cluster.cli(["rm", "-f", "listener"])));
-      const where = ["--node", "n1", "--memory", "64m"];
-      await cluster.must("run", ...where, "listener", "python", "--", "python3", "-c", LISTENER);
-      const [blocker] = await until(
-        "the obstacle to be found",
-        async () => {
-          const found = await blockersOf("listener");
-          return found.length > 0 && found;
-        },
-        FOUND_MS,
-      );
-      expect(blocker?.kind).toBe("criu");
-      expect(blocker?.reason).toMatch(/^CRIU cannot checkpoint it: .*nameless/);
-      expect(await cluster.must("ps")).toMatch(/^listener .* criu$/m);
-      const refused = await cluster.cli(["move", "listener", "n2"]);
-      expect(refused.code).toBe(3);
-      expect(refused.stderr).toContain(blocker?.reason);
-      expect(await cluster.json("migrations", "--container", "listener")).toEqual([]);
-      await cluster.sh("listener", "touch /let-go");
-      await until("it to be gone", async () => (await blockersOf("listener")).length === 0, FOUND_MS);
-      expect(await cluster.json<MoveRow>("move", "listener", "n2")).toMatchObject({ state: "finished" });
+  test("finds a blocker that is on no list before anybody moves the container, until it is gone", async () => {
+    onTestFinished(async () => void (await cluster.cli(["rm", "-f", "listener"])));
+    const where = ["--node", "n1", "--memory", "64m"];
+    await cluster.must("run", ...where, "listener", "python", "--", "python3", "-c", LISTENER);
+    const [blocker] = await until(
+      "the obstacle to be found",
+      async () => {
+        const found = await blockersOf("listener");
+        return found.length > 0 && found;
+      },
+      FOUND_MS,
+    );
+    expect(blocker?.kind).toBe("criu");
+    expect(blocker?.reason).toMatch(/^CRIU cannot checkpoint it: .*nameless/);
+    expect(await cluster.must("ps")).toMatch(/^listener .* criu$/m);
+    const refused = await cluster.cli(["move", "listener", "n2"]);
+    expect(refused.code).toBe(3);
+    expect(refused.stderr).toContain(blocker?.reason);
+    expect(await cluster.json("migrations", "--container", "listener")).toEqual([]);
+    await cluster.sh("listener", "touch /let-go");
+    await until("it to be gone", async () => (await blockersOf("listener")).length === 0, FOUND_MS);
+    expect(await cluster.json<MoveRow>("move", "listener", "n2")).toMatchObject({ state: "finished" });
 
-      // The container has been dumped successfully, so it is not rehearsed again until a move is refused.
-      await cluster.sh("listener", "rm /let-go");
-      await until("it to listen again", async () => {
-        const said = await cluster.must("logs", "listener");
-        return said.split("\n").filter((line) => line === "listening").length === 2;
-      });
-      const failed = await cluster.cli(["move", "listener", "n3"]);
-      expect(failed.code).not.toBe(0);
-      expect(failed.stderr).toContain(blocker?.reason);
-      await until("MOVABLE to say so", async () => (await blockersOf("listener")).length > 0, FOUND_MS);
-    },
-  );
+    // The container has been dumped successfully, so it is not rehearsed again until a move is refused.
+    await cluster.sh("listener", "rm /let-go");
+    await until("it to listen again", async () => {
+      const said = await cluster.must("logs", "listener");
+      return said.split("\n").filter((line) => line === "listening").length === 2;
+    });
+    const failed = await cluster.cli(["move", "listener", "n3"]);
+    expect(failed.code).not.toBe(0);
+    expect(failed.stderr).toContain(blocker?.reason);
+    await until("MOVABLE to say so", async () => (await blockersOf("listener")).length > 0, FOUND_MS);
+  });
 
   longTest("is not noticed by redis under load, which can move afterwards", async () => {
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", "cache"])));
@@ -108,7 +103,7 @@ describe("a rehearsal of the dump", () => {
     await cluster.must("run", "--node", "n2", "--memory", "512m", "cache", "redis", "--", ...REDIS_COMMAND);
     const { address, id } = await cluster.container("cache");
     await using client = new RedisClient(redisClientArgv(cluster, "n3", address));
-    await client.fill(100);
+    await client.fill(20);
     await client.mark();
     // On a busy machine, a rehearsal may be given up. The next attempts then follow at growing intervals.
     await until("a rehearsal by itself", () => rehearsalsOf("n2", id).length > 0, FOUND_MS);

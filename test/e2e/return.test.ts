@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 
 const KEYS = 110;
@@ -17,7 +16,7 @@ const DIGEST = `
 describe("a container that is moved back to a host that it left a minute ago", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(2);
+    cluster = await TestCluster.borrow();
   });
   beforeEach(async () => {
     await cluster.must("run", "--node", "n1", "--memory", "512m", "there", "redis", "--", ...REDIS_COMMAND);
@@ -33,53 +32,45 @@ describe("a container that is moved back to a host that it left a minute ago", (
   const digestNow = (): Promise<string> => inside("redis-cli", "eval", DIGEST, "0");
   /** The cache is used only where it is faster than the link. */
   const move = (to: string): Promise<MoveRow> =>
-    cluster.json<MoveRow>("move", "there", to, "--bandwidth", "30m");
+    cluster.json<MoveRow>("move", "there", to, "--bandwidth", "10m");
   const heldOn = (node: string): string[] => {
     const folder = `${cluster.dev.node(node).dataDir}/held-memory`;
     return readdirSync(folder).map((file) => `${folder}/${file}`);
   };
 
-  longTest(
-    "sends almost nothing if it was idle, and otherwise little more than what it has written",
-    async () => {
-      const digest = await digestNow();
-      const away = await move("n2");
-      expect(away).toMatchObject({ state: "finished", reusedBytes: 0 });
-      expect(away.memoryBytes).toBeGreaterThan(100e6);
-      const [file = ""] = await until("the memory that n1 holds", () => {
-        const files = heldOn("n1");
-        return files.length > 0 && files;
-      });
-      expect(statSync(file).mode & 0o777).toBe(0o600);
-      // This is a part of a key's name in the container's memory, so it must not be readable in the file.
-      expect(readFileSync(file).includes("key:77")).toBe(false);
+  test("sends almost nothing if it was idle, and otherwise little more than what it has written", async () => {
+    const digest = await digestNow();
+    const away = await move("n2");
+    expect(away).toMatchObject({ state: "finished", reusedBytes: 0 });
+    expect(away.memoryBytes).toBeGreaterThan(100e6);
+    const [file = ""] = await until("the memory that n1 holds", () => {
+      const files = heldOn("n1");
+      return files.length > 0 && files;
+    });
+    expect(statSync(file).mode & 0o777).toBe(0o600);
+    // This is a part of a key's name in the container's memory, so it must not be readable in the file.
+    expect(readFileSync(file).includes("key:77")).toBe(false);
 
-      const returns: MoveRow[] = [];
-      for (const to of ["n1", "n2", "n1"]) returns.push(await move(to));
-      expect(await digestNow()).toBe(digest);
-      const shares = returns
-        .map(({ sentBytes, memoryBytes }) => sentBytes / memoryBytes)
-        .sort((a, b) => a - b);
-      process.stdout.write(
-        `moved back, of its memory: ${shares.map((share) => `${(share * 100).toFixed(2)} %`).join(", ")}\n`,
-      );
-      // On a busy machine, a single move may find fewer pages in the page cache.
-      expect(shares[1]).toBeLessThan(0.05);
-      for (const { state } of returns) expect(state).toBe("finished");
+    const returns: MoveRow[] = [];
+    for (const to of ["n1", "n2", "n1"]) returns.push(await move(to));
+    expect(await digestNow()).toBe(digest);
+    const shares = returns.map(({ sentBytes, memoryBytes }) => sentBytes / memoryBytes).sort((a, b) => a - b);
+    process.stdout.write(
+      `moved back, of its memory: ${shares.map((share) => `${(share * 100).toFixed(2)} %`).join(", ")}\n`,
+    );
+    // On a busy machine, a single move may find fewer pages in the page cache.
+    expect(shares[1]).toBeLessThan(0.05);
+    for (const { state } of returns) expect(state).toBe("finished");
 
-      await inside("sh", "-c", fill(1, 10));
-      const changed = await digestNow();
-      expect(changed).not.toBe(digest);
-      const back = await move("n2");
-      expect(await digestNow()).toBe(changed);
-      expect(back.sentBytes).toBeGreaterThan(9e6);
-      expect(back.sentBytes).toBeLessThan(0.6 * back.memoryBytes);
-      expect(back.reusedBytes).toBeGreaterThan(0.4 * back.memoryBytes);
-    },
-  );
+    await inside("sh", "-c", fill(1, 10));
+    const changed = await digestNow();
+    expect(changed).not.toBe(digest);
+    const back = await move("n2");
+    expect(await digestNow()).toBe(changed);
+    expect(back.sentBytes).toBeGreaterThan(9e6);
+    expect(back.sentBytes).toBeLessThan(0.6 * back.memoryBytes);
+    expect(back.reusedBytes).toBeGreaterThan(0.4 * back.memoryBytes);
 
-  longTest("leaves nothing in the hosts' page caches when it is removed", async () => {
-    await move("n2");
     await until("the memory that n1 holds", () => heldOn("n1").length > 0);
     await cluster.must("rm", "--force", "there");
     await until("its memory to be gone", () => heldOn("n1").length + heldOn("n2").length === 0);

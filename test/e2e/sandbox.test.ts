@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { readBootId } from "../../shared/linux/proc.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 import { bootIdIn, expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
 
@@ -25,7 +26,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-test("a container keeps its sandbox in a move", async () => {
+test("a container keeps its sandbox in a move", mainPathOf("containers", "security"), async () => {
   await expectSandboxMoves(cluster);
   const bootId = await bootIdIn(cluster, "boxed");
   expect(bootId).toMatch(/^[0-9a-f-]{36}$/);

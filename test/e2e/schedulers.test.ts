@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { RedisClient } from "../demo/client-process.ts";
-import { longTest } from "../ci/test-if.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import {
   type ContainerRow,
   type MoveRow,
@@ -50,13 +50,14 @@ test("status lists all schedulers, and each of their addresses leads to the lead
     expect(await cluster.cli(["--api", api, "node", "ls", "-o", "json"])).toMatchObject({ code: 0 });
 });
 
-longTest(
+test(
   "no container is lost when the leader and a nats-server are killed during a move and several starts",
+  mainPathOf("control-plane"),
   async () => {
     await cluster.must("run", "--node", "n1", "--memory", "256m", "cache", "redis", "--", ...REDIS_COMMAND);
     const [{ address, id } = { address: "", id: "" }] = await cluster.json<ContainerRow[]>("ps");
     await using client = new RedisClient(redisClientArgv(cluster, "n2", address));
-    await client.fill(100);
+    await client.fill(20);
     await client.mark();
 
     const { epoch, leader, servers } = await status();
@@ -64,7 +65,7 @@ longTest(
     const running = Promise.all(
       names.map((name) => cluster.cli(["run", "--memory", "32m", name, "redis", "--", "sleep", "100000"])),
     );
-    const moving = cluster.cli(["move", "cache", "n2", "-o", "json"]);
+    const moving = cluster.cli(["move", "cache", "n2", "--bandwidth", "5m", "-o", "json"]);
     await until("the move to begin", async () => {
       const all = await cluster.json<MoveRow[]>("migrations");
       return all.some((one) => one.state === "running");
@@ -101,7 +102,7 @@ longTest(
   },
 );
 
-longTest("a paused leader is replaced, and follows when it continues", async () => {
+test("a paused leader is replaced, and follows when it continues", async () => {
   const { leader, epoch } = await status();
   cluster.dev.signal(processOf(leader), "SIGSTOP");
   await cluster.must("run", "--memory", "32m", "e", "redis", "--", "sleep", "100000");

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 let cluster: TestCluster;
@@ -16,52 +16,56 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 const set = async (kind: string, name: string, value: string): Promise<void> =>
   expect(await cluster.cli([kind, "set", name], value)).toMatchObject({ code: 0 });
 
-test("they are in memory, travel with a move, and are replaced at the next start", async () => {
-  await set("secret", "password", "first-s3cr3t");
-  await set("config", "app.conf", "port 80\n");
-  const flags = [
-    "--node",
-    "n1",
-    "--stop-grace",
-    "1s",
-    "--read-only",
-    "--secret",
-    "password",
-    "--config",
-    "app.conf:/etc/app.conf",
-  ];
-  // The program keeps the file open, as many do.
-  await cluster.must(
-    "run",
-    ...flags,
-    "app",
-    "redis",
-    "--",
-    "sh",
-    "-c",
-    "exec 3</run/secrets/password; exec sleep 9999",
-  );
-  const read = () => cluster.sh("app", "cat /etc/app.conf /run/secrets/password");
-  expect(await read()).toBe("port 80\nfirst-s3cr3t");
-  expect(await cluster.sh("app", "stat -c %F /etc/app.conf")).toBe("regular file\n");
-  expect(await cluster.sh("app", "grep ' /run/secrets ' /proc/mounts")).toContain(" tmpfs ");
+test(
+  "they are in memory, travel with a move, and are replaced at the next start",
+  mainPathOf("secrets"),
+  async () => {
+    await set("secret", "password", "first-s3cr3t");
+    await set("config", "app.conf", "port 80\n");
+    const flags = [
+      "--node",
+      "n1",
+      "--stop-grace",
+      "1s",
+      "--read-only",
+      "--secret",
+      "password",
+      "--config",
+      "app.conf:/etc/app.conf",
+    ];
+    // The program keeps the file open, as many do.
+    await cluster.must(
+      "run",
+      ...flags,
+      "app",
+      "redis",
+      "--",
+      "sh",
+      "-c",
+      "exec 3</run/secrets/password; exec sleep 9999",
+    );
+    const read = () => cluster.sh("app", "cat /etc/app.conf /run/secrets/password");
+    expect(await read()).toBe("port 80\nfirst-s3cr3t");
+    expect(await cluster.sh("app", "stat -c %F /etc/app.conf")).toBe("regular file\n");
+    expect(await cluster.sh("app", "grep ' /run/secrets ' /proc/mounts")).toContain(" tmpfs ");
 
-  await set("secret", "password", "second-s3cr3t");
-  await cluster.must("move", "app", "n2");
-  expect(await read()).toBe("port 80\nfirst-s3cr3t");
-  await cluster.must("move", "app", "n1", "--mode", "cold");
-  expect(await read()).toBe("port 80\nsecond-s3cr3t");
+    await set("secret", "password", "second-s3cr3t");
+    await cluster.must("move", "app", "n2");
+    expect(await read()).toBe("port 80\nfirst-s3cr3t");
+    await cluster.must("move", "app", "n1", "--mode", "cold");
+    expect(await read()).toBe("port 80\nsecond-s3cr3t");
 
-  // This machine does not see the hosts' mounts, so it finds only what is on their disks.
-  const found = spawnSync("grep", ["-rlF", "-D", "skip", "s3cr3t", cluster.dev.dataDir], {
-    encoding: "utf8",
-    timeout: 120_000,
-  });
-  expect(found.stdout).toBe("");
-  expect(await cluster.must("inspect", "app")).toMatch(
-    /Secrets +password\nConfigs +app.conf:\/etc\/app.conf\n/,
-  );
-});
+    // This machine does not see the hosts' mounts, so it finds only what is on their disks.
+    const found = spawnSync("grep", ["-rlF", "-D", "skip", "s3cr3t", cluster.dev.dataDir], {
+      encoding: "utf8",
+      timeout: 120_000,
+    });
+    expect(found.stdout).toBe("");
+    expect(await cluster.must("inspect", "app")).toMatch(
+      /Secrets +password\nConfigs +app.conf:\/etc\/app.conf\n/,
+    );
+  },
+);
 
 test("a system container has them below its own /run, before and after a move", async () => {
   await set("secret", "root-key", "k3y");
@@ -80,7 +84,7 @@ test("a path that cannot be made says why", async () => {
   expect(stderr).toContain("cannot put lost at /etc: it is a folder");
 });
 
-longTest("paths work as in Docker, before and after a verified move, and a commit has no value", async () => {
+test("paths work as in Docker, before and after a verified move, and a commit has no value", async () => {
   await set("secret", "token", "t0k3n");
   const paths = [
     "/data/sub/token:mode=0440,uid=7,gid=8",

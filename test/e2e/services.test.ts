@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import type { ContainerInfo, ServiceInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { LineProcess } from "../bench/line-process.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { CLI } from "./cluster-user.ts";
 import { type ContainerRow, TestCluster, until } from "./cluster.ts";
 
@@ -63,7 +64,7 @@ describe("a service", () => {
   let cluster: TestCluster;
   let client: LineProcess;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
+    cluster = await TestCluster.borrow();
     client = new LineProcess("the client of the service", [
       ...[process.execPath, CLI, "dev", "exec", "--data", cluster.dev.dataDir, "n1", "--"],
       ...[process.execPath, fileURLToPath(new URL("service-client.ts", import.meta.url))],
@@ -101,7 +102,7 @@ describe("a service", () => {
     return { result: await ended, requests, unserved, fewest: follower.fewest };
   };
 
-  test("is applied, updated, moved, rolled back, scaled and removed", async () => {
+  test("is applied, updated, moved, rolled back, scaled and removed", mainPathOf("services"), async () => {
     const first = file(manifest("one"));
     expect(await cluster.cli(["diff", first])).toMatchObject({
       code: 4,

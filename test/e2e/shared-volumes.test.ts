@@ -1,6 +1,6 @@
 /** Checks that containers which share a volume lose no write, whatever happens to them and to their hosts. */
 
-import { afterAll, afterEach, beforeAll, expect } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
@@ -51,7 +51,7 @@ const settled = (): Promise<unknown> =>
 
 /** The counter is only in the shell's memory, so a restart shows in the file as well as a lost write. */
 const counter = (name: string): string =>
-  `exec 3>>/data/lines; i=0; while :; do i=$((i+1)); echo ${name} $i >&3; usleep 5000; done`;
+  `exec 3>>/data/lines; i=0; while :; do i=$((i+1)); echo ${name} $i >&3; usleep 30000; done`;
 
 async function linesOf(name: string): Promise<number[]> {
   const lines = (await cluster.sh(name, "cat /data/lines")).split("\n");
@@ -77,7 +77,7 @@ async function killAgentInMove(node: string, to: string): Promise<void> {
   await settled();
 }
 
-longTest("two containers append to one file through moves, a drain and killed agents", async () => {
+test("two containers append to one file through moves, a drain and killed agents", async () => {
   await run("a", counter("a"), " --node n1");
   await run("b", counter("b"), " --volume own:/own:size=64m");
   await run("idle", "touch /own-file; sleep 9999");
@@ -130,7 +130,7 @@ longTest(
   },
 );
 
-longTest("they fail over together, and a snapshot is restored only when all have stopped", async () => {
+test("they fail over together, and a snapshot is restored only when all have stopped", async () => {
   await run("a", "sleep 9999", ",copies=2 --node n1");
   await run("b", "sleep 9999");
   await cluster.sh("a", "echo first >/data/file");
@@ -175,7 +175,7 @@ while True:
     time.sleep(0.002)
 `;
 
-longTest("file locks and shared mappings hold between them through live moves", async () => {
+test("file locks and shared mappings hold between them through live moves", async () => {
   const locks = { a: "flock", b: "flock", c: "lockf", d: "lockf" } as const;
   for (const [name, lock] of Object.entries(locks)) {
     const flags = `--stop-signal KILL --restart never --node n1 --volume data:/data:shared,size=100m${FS}`;
@@ -198,7 +198,7 @@ longTest("file locks and shared mappings hold between them through live moves", 
   }
 });
 
-longTest("their backups bring all of them back, with the newest files of the volume", async () => {
+test("their backups bring all of them back, with the newest files of the volume", async () => {
   await godwit("backup init");
   for (const name of ["a", "b"]) {
     await run(name, "sleep 9999");

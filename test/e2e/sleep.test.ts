@@ -5,11 +5,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { SHARING_STEP } from "../../agent/migration/steps.ts";
-import { longTest } from "../ci/test-if.ts";
+import { IS_LONG_RUN, longTest } from "../ci/test-if.ts";
 import { leftovers } from "../faults/host-view.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { loggedOf, QuietRedis, reboot, runSharer, sleepFolderOf } from "./sleepers.ts";
-import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
+import { kindsOf, paceOf, workloadCommand, writtenBy } from "./workload-program.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -27,29 +28,33 @@ async function redis(name: string, ...flags: string[]): Promise<QuietRedis> {
 const becomes = (name: string, state: string): Promise<unknown> =>
   until(`${name} to be ${state}`, async () => (await cluster.container(name)).state === state);
 
-test("a redis sleeps without processes, and a request on its open connection wakes it", async () => {
-  await using client = await redis("cache", "--no-verify-moves");
-  const { container } = client;
-  // With this much, the pager reads the memory from the sealed file.
-  await client.fill(56);
-  await client.say("set secret only-in-its-memory");
-  const digest = await client.say("debug digest");
+test(
+  "a redis sleeps without processes, and a request on its open connection wakes it",
+  mainPathOf("sleep"),
+  async () => {
+    await using client = await redis("cache", "--no-verify-moves");
+    const { container } = client;
+    // With this much, the pager reads the memory from the sealed file.
+    await client.fill(56);
+    await client.say("set secret only-in-its-memory");
+    const digest = await client.say("debug digest");
 
-  await cluster.must("sleep", "cache");
-  expect(await cluster.container("cache")).toMatchObject({ state: "asleep", address: container.address });
-  await until("no process to be left", () => cluster.processesOn("n1", container.id).length === 0);
-  const folder = sleepFolderOf(cluster, container);
-  expect(readFileSync(`${folder}/pages`).includes("only-in-its-memory")).toBe(false);
+    await cluster.must("sleep", "cache");
+    expect(await cluster.container("cache")).toMatchObject({ state: "asleep", address: container.address });
+    await until("no process to be left", () => cluster.processesOn("n1", container.id).length === 0);
+    const folder = sleepFolderOf(cluster, container);
+    expect(readFileSync(`${folder}/pages`).includes("only-in-its-memory")).toBe(false);
 
-  expect(await client.say("get secret")).toBe("only-in-its-memory");
-  expect(await client.say("debug digest")).toBe(digest);
-  await becomes("cache", "running");
-  expect(await cluster.container("cache")).toMatchObject({ restarts: 0 });
-  await until("nothing of the sleep to be left", () => {
-    expect(leftovers(cluster, "n1", container.id, true)).toEqual([]);
-    return true;
-  });
-});
+    expect(await client.say("get secret")).toBe("only-in-its-memory");
+    expect(await client.say("debug digest")).toBe(digest);
+    await becomes("cache", "running");
+    expect(await cluster.container("cache")).toMatchObject({ restarts: 0 });
+    await until("nothing of the sleep to be left", () => {
+      expect(leftovers(cluster, "n1", container.id, true)).toEqual([]);
+      return true;
+    });
+  },
+);
 
 /** Wakes a program with shared memory once for each of the deeds in workload/late-segment.py. */
 async function expectRightAfter(deeds: readonly string[], ...flags: string[]): Promise<void> {
@@ -80,7 +85,7 @@ for (const [kind, flags] of Object.entries({
   "a container with a quota and a volume": ["--disk", "300m", "--volume", "kept:/kept:size=300m"],
   "a system container": ["--system", "--stop-grace", "1s"],
 }))
-  longTest(`${kind} wakes after a reboot with its files, tmpfs and log, verified`, async () => {
+  test(`${kind} wakes after a reboot with its files, tmpfs and log, verified`, async () => {
     await using client = await redis("whole", ...flags);
     await client.fill(56);
     const files = "/in-layer /dev/shm/in-memory /kept/file";
@@ -109,7 +114,7 @@ for (const [kind, flags] of Object.entries({
     ]);
   });
 
-longTest("commands do what users expect with a sleeper", async () => {
+test("commands do what users expect with a sleeper", async () => {
   await using client = await redis("asked", "--health-tcp", "6379", "--memory", "64m");
   const sleep = (): Promise<string> => cluster.must("sleep", "asked");
   await client.say("set kept 1");
@@ -150,14 +155,18 @@ longTest("commands do what users expect with a sleeper", async () => {
 /** These kinds need a client outside, whose packets would keep the container awake. */
 const AWAKE = new Set(["tcp_outside", "short_connections", "udp_outside"]);
 
-for (const group of ["processes", "settings", "memory", "channels", "files", "network", "sockets", "crowds"])
-  longTest(`a container keeps in its sleep what it keeps in a move: ${group}`, async () => {
+const FURTHER_GROUPS = IS_LONG_RUN
+  ? ["processes", "settings", "memory", "channels", "sockets", "crowds"]
+  : [];
+
+for (const group of ["files", "network", ...FURTHER_GROUPS])
+  test(`a container keeps in its sleep what it keeps in a move: ${group}`, async () => {
     const kinds = kindsOf(group).filter((kind) => !AWAKE.has(kind));
-    await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
+    await cluster.importImages("python");
     onTestFinished(async () => void (await cluster.cli(["rm", "-f", group])));
     await cluster.must(
       ...["run", "--node", "n1", "--memory", "1g", ...(group === "sockets" ? ["--cap-add", "NET_RAW"] : [])],
-      ...[group, "python", "--", ...workloadCommand(group, kinds)],
+      ...[...paceOf(group), group, "python", "--", ...workloadCommand(group, kinds)],
     );
     const home = await cluster.container(group);
     const all = (folder: "ready" | "result"): Promise<Record<string, string>> =>

@@ -1,10 +1,9 @@
 /** Sleeping containers stay on the network, fall asleep by themselves, and move asleep. */
 
-import { afterAll, afterEach, expect } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
-import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { Outside, PEER, type Peer, runPeer } from "./peers.ts";
 import { PYTHON_IMAGE } from "./workload-program.ts";
@@ -14,22 +13,17 @@ const LIMIT_MS = 300_000;
 
 let cluster: TestCluster;
 let outside: Outside;
-let started: Promise<void> | undefined;
 
-/** Starts the cluster for the first test that is not skipped. */
-const start = (): Promise<void> =>
-  (started ??= (async () => {
-    cluster = await TestCluster.start(2, { images: { python: PYTHON_IMAGE }, memoryBytes: 2 ** 30 });
-    outside = await Outside.start(cluster);
-  })());
-
+beforeAll(async () => {
+  cluster = await TestCluster.start(2, { images: { python: PYTHON_IMAGE }, memoryBytes: 2 ** 30 });
+  outside = await Outside.start(cluster);
+});
 afterEach(async () => {
-  if (started === undefined) return;
   const names = (await cluster.json<{ name: string }[]>("ps")).map(({ name }) => name);
   if (names.length > 0) await cluster.must("rm", "-f", ...names);
 });
 afterAll(async () => {
-  if (started !== undefined) await cluster[Symbol.asyncDispose]();
+  await cluster[Symbol.asyncDispose]();
 });
 
 const untilIs = (name: string, state: string): Promise<unknown> =>
@@ -46,10 +40,9 @@ async function untilProbed(client: Peer): Promise<void> {
   await until("keepalive probes", async () => Number(await client.ask("probes")) > before + 4, 20_000);
 }
 
-longTest(
+test(
   "a sleeper wakes for a packet that is meant for it, and for nothing else",
   async () => {
-    await start();
     await cluster.must("network", "create", "back", "--range", "10.1.0.0/24", "--range6", "fd00:1::/64");
     const networks = (address: string) => ["--network", `back:${address}`, "--network", "default"];
     const [, client, stranger] = await Promise.all([
@@ -93,10 +86,9 @@ longTest(
   LIMIT_MS,
 );
 
-longTest(
+test(
   "a sleeper is heard by the next agent, also if its link and namespace are gone as after a boot",
   async () => {
-    await start();
     const [, client] = await Promise.all([runPeer(cluster, "app", "n1"), runPeer(cluster, "client", "n2")]);
     const { hostInterface, namespace } = attachmentOf((await cluster.container("app")).id);
     const answer = await client.open("idle", "app");
@@ -112,10 +104,9 @@ longTest(
   LIMIT_MS,
 );
 
-longTest(
+test(
   "an idle container falls asleep in spite of health checks and keepalive probes, and a busy one does not",
   async () => {
-    await start();
     const client = await runPeer(cluster, "client", "n2");
     const idle = ["--sleep-after", "3s", "--health-interval", "1s"];
     const run = (name: string, flags: readonly string[], command = PEER) =>
@@ -137,11 +128,14 @@ longTest(
       run("asked", ["--health-tcp", "7000"]),
     ]);
     await until("a connection", async () => (await client.open("idle", "by-port")).startsWith("by-port"));
-    await client.ask("probe idle");
+    // Nobody answers during the dump, which takes seconds on a busy machine.
+    await client.ask("probe idle 100");
     await until("asked to listen", async () =>
       (await client.open("asking", "asked", 7000, "udp")).startsWith("asked"),
     );
     await Promise.all([untilIs("by-port", "asleep"), untilIs("by-command", "asleep")]);
+    await untilProbed(client);
+    await client.ask("probe idle");
     await untilProbed(client);
     const rows = await cluster.json<{ name: string }[]>("ps");
     expect(rows.toSorted((a, b) => a.name.localeCompare(b.name))).toMatchObject([
@@ -158,10 +152,9 @@ longTest(
   LIMIT_MS,
 );
 
-longTest(
+test(
   "a sleeper moves asleep, and a crash of either agent in its move loses nothing",
   async () => {
-    await start();
     const [, client] = await Promise.all([runPeer(cluster, "app", "n1"), runPeer(cluster, "client", "n2")]);
     const { id } = await cluster.container("app");
     await cluster.sh("app", "echo layer > /root/file; echo memory > /dev/shm/file");
@@ -194,10 +187,9 @@ longTest(
   LIMIT_MS,
 );
 
-longTest(
+test(
   "a datagram for a sleeper whose host is full is answered from another host",
   async () => {
-    await start();
     const memory = ["--memory", "600m"];
     const [, client] = await Promise.all([
       runPeer(cluster, "app", "n1", ...memory),

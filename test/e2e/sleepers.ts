@@ -8,7 +8,7 @@ import { signal } from "../faults/faults.ts";
 import { endFrozen } from "../faults/host-faults.ts";
 import { hostProcesses, PAGER_PROGRAM } from "../faults/host-view.ts";
 import { type ContainerRow, REDIS_COMMAND, type TestCluster, until } from "./cluster.ts";
-import { LATE_SEGMENT, PYTHON_IMAGE } from "./workload-program.ts";
+import { LATE_SEGMENT } from "./workload-program.ts";
 
 const CLIENT = fileURLToPath(new URL("quiet-redis.ts", import.meta.url));
 /** A key with this much takes about a kilobyte of redis's memory. */
@@ -50,8 +50,7 @@ export interface Sleeper extends AsyncDisposable {
 
 /** Starts workload/late-segment.py on n1. Each request is a new connection from the last host. */
 export async function runSharer(cluster: TestCluster, name: string, ...flags: string[]): Promise<Sleeper> {
-  if (!(await cluster.must("image", "ls")).includes("python"))
-    await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
+  await cluster.importImages("python");
   await cluster.must("run", "--node", "n1", ...flags, name, "python", "--", "python3", "-c", LATE_SEGMENT);
   const container = await cluster.container(name);
   const ended = new AbortController();

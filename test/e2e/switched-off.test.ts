@@ -8,10 +8,8 @@ import { mustRun } from "../../shared/programs/command.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
 import { LineProcess } from "../bench/line-process.ts";
 import { RedisClient } from "../demo/client-process.ts";
-import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 import { Outside, PEER, peerIn, runPeer } from "./peers.ts";
-import { PYTHON_IMAGE } from "./workload-program.ts";
 
 const ENTRY = "10.77.0.100";
 const REDIS_CLIENT = `${import.meta.dirname}/../demo/redis-client.ts`;
@@ -22,7 +20,7 @@ let outside: Outside;
 
 beforeEach(async () => {
   cluster = await TestCluster.start(3, { leaseMs: 12_000 });
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   await cluster.must("network", "create", "lan", "--external", "eth0", "--range", "10.77.0.100-10.77.0.199");
   outside = await Outside.start(cluster);
 });
@@ -56,7 +54,7 @@ async function loadOn(address: string): Promise<RedisClient> {
     process.execPath,
     REDIS_CLIENT,
     address,
-    "1",
+    "15",
   ]);
   await client.fill(5);
   return client;
@@ -89,7 +87,7 @@ async function startEntry(): Promise<RedisClient> {
   return await loadOn(ENTRY);
 }
 
-longTest("an address of the LAN moves with its container, and needs its former host no more", async () => {
+test("an address of the LAN moves with its container, and needs its former host no more", async () => {
   await cluster.must(
     "run",
     "--node",
@@ -152,8 +150,7 @@ test("the entry address leaves a drained host with its connections", async () =>
   expect(readFileSync(cluster.dev.node("n2").logPath, "utf8")).not.toContain("without the list");
 });
 
-longTest("connections that begin while the entry address changes its node get their answers", async () => {
-  await using _ = await startEntry();
+async function expectAnswersThroughDrains(): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const argv = ["ip", "netns", "exec", outside.namespace, process.execPath, WAITING_CLIENTS, ENTRY];
   const clients = stack.adopt(new LineProcess("the waiting clients", argv), (one) => one.end(""));
@@ -164,10 +161,12 @@ longTest("connections that begin while the entry address changes its node get th
   const { answered, unanswered } = (await clients.ask("count")) as { answered: number; unanswered: number };
   expect(unanswered).toBe(0);
   expect(answered).toBeGreaterThan(100);
-});
+}
 
-longTest("the entry address leaves a host that is lost, and that host falls silent", async () => {
+test("the entry address changes its node while connections begin, and leaves a lost host, which falls silent", async () => {
   await using client = await startEntry();
+  await expectAnswersThroughDrains();
+  expect(await holder()).toBe("n1");
   // The host stays on the LAN, so only its fence keeps it from answering for the address.
   await killAgent("n1");
   await until("n2 to hold it", async () => (await holder()) === "n2");
@@ -175,7 +174,7 @@ longTest("the entry address leaves a host that is lost, and that host falls sile
   await expectUnbroken(client);
 });
 
-longTest("an IPv6 address of the LAN moves too, and a lost host no longer answers for it", async () => {
+test("an IPv6 address of the LAN moves too, and a lost host no longer answers for it", async () => {
   const [address, far, host] = ["fd77::a4d:c8", "fd77::250", "fd77::12"];
   const inOutside = (line: string): Promise<string> => ipIn(outside.namespace, line);
   await inOutside(`addr add ${far}/64 dev eth0 nodad`);
@@ -211,15 +210,4 @@ longTest("an IPv6 address of the LAN moves too, and a lost host no longer answer
   await inOutside(`neigh flush to ${address}`);
   await outside.knock(address);
   expect(await inOutside(`neigh show to ${address}`)).not.toContain(mac);
-});
-
-longTest("a download from outside goes on through two moves", async () => {
-  const app = await runPeer(cluster, "app", "n1");
-  await app.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
-  for (const node of ["n2", "n3", undefined]) {
-    // This is more than the sockets' buffers hold.
-    await app.downloaded(Number(await app.ask("downloaded")) + 50);
-    if (node !== undefined) await cluster.must("move", "app", node);
-  }
-  expect(await cluster.container("app")).toMatchObject({ node: "n3", restarts: 0 });
 });

@@ -1,10 +1,10 @@
 /** Lets two teams run the same file on real hosts, each with nothing but its token. */
 
-import { afterAll, beforeAll, expect } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { runCommand } from "../../services/cli/testing/run-command.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
-import { longTest } from "../ci/test-if.ts";
+import { mainPathOf } from "../ci/main-path.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 
 const FILE = `name: db
@@ -19,7 +19,7 @@ container:
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.borrow();
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
@@ -27,7 +27,7 @@ async function team(project: string): Promise<(...words: string[]) => Promise<st
   const token = await cluster.must("token", "create", project, "--role", `operator:${project}`);
   return async (...words) => {
     const env = { ...CODE_CACHE, GODWIT_TOKEN: token };
-    const stdin = Buffer.from(words[0] === "apply" ? FILE : "");
+    const stdin = words[0] === "apply" ? Buffer.from(FILE) : undefined;
     const { code, stderr, stdout } = await runCommand(words, {
       api: cluster.target,
       env,
@@ -39,8 +39,9 @@ async function team(project: string): Promise<(...words: string[]) => Promise<st
   };
 }
 
-longTest(
+test(
   "each finds its own database under the same name, through a move, a clone and a new name",
+  mainPathOf("access", "networks"),
   async () => {
     const [shop, blog] = [await team("shop"), await team("blog")];
     await Promise.all(

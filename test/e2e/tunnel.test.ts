@@ -12,7 +12,6 @@ import { KEY_LIFE_MS, type TunnelKey } from "../../agent/runtime/network/tunnel-
 import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { Outside, type Peer, runPeer } from "./peers.ts";
-import { PYTHON_IMAGE } from "./workload-program.ts";
 
 let cluster: TestCluster;
 let client: Peer;
@@ -20,7 +19,7 @@ let server: Peer;
 
 beforeEach(async () => {
   cluster = await TestCluster.start(3);
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   [client, server] = await Promise.all([runPeer(cluster, "client", "n1"), runPeer(cluster, "server", "n2")]);
 });
 afterEach(async () => {
@@ -98,7 +97,7 @@ longTest("a download from outside goes on when its container moves behind the en
   expect(await client.ask("downloaded")).not.toBe("wrong");
 });
 
-longTest("a path that swallows large packets is found, and kept to with and without encryption", async () => {
+test("a path that swallows large packets is found, and kept to with and without encryption", async () => {
   // The hosts' switch drops what is too large for n2's port, and tells nobody.
   const control = cluster.dev.node("n1").netns.replace(/n1$/, "ctl");
   const dropLarge = `table netdev narrow { chain from_n2 {

@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { expectGroupToFollowInMove, expectHolesAndFullVolume, expectTakeOver } from "./replicas.ts";
-import { PYTHON_IMAGE, workloadCommand } from "./workload-program.ts";
+import { paceOf, workloadCommand } from "./workload-program.ts";
 import { FS } from "./volume-kind.ts";
 
 interface VolumeRow {
@@ -101,54 +101,51 @@ test("a volume moves with its container, sends only differences on the way back,
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(restored.id));
 });
 
-longTest(
-  "a volume is converted to XFS, and is copied, moved and replicated while its container writes",
-  async () => {
-    await run("first", `--node n1 --volume data:/data:size=200m,copies=2`);
-    await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; echo old >/data/file");
-    await godwit("volume snapshot create data old");
-    const sum = await cluster.sh("first", "md5sum /data/big");
-    expect(await refusal("volume convert data zfs")).toContain("use btrfs or xfs");
-    expect(await refusal("volume convert data xfs")).toContain('run "godwit stop first" first');
-    await godwit("rm -f first");
-    expect(await godwit("volume convert data xfs")).toBe("data has 200 MiB of xfs and a replica\n");
+test("a volume is converted to XFS, and is copied, moved and replicated while its container writes", async () => {
+  await run("first", `--node n1 --volume data:/data:size=200m,copies=2`);
+  await cluster.sh("first", "dd if=/dev/urandom of=/data/big bs=1M count=20; echo old >/data/file");
+  await godwit("volume snapshot create data old");
+  const sum = await cluster.sh("first", "md5sum /data/big");
+  expect(await refusal("volume convert data zfs")).toContain("use btrfs or xfs");
+  expect(await refusal("volume convert data xfs")).toContain('run "godwit stop first" first');
+  await godwit("rm -f first");
+  expect(await godwit("volume convert data xfs")).toBe("data has 200 MiB of xfs and a replica\n");
 
-    // In a copy of one moment, the first file has as many lines as the second, or one more.
-    const writer = "cd /data; echo new >file; while :; do echo >>a; echo >>z; sleep 0.01; done";
-    await cluster.must(
-      ..."run --stop-signal KILL --volume data:/data second redis -- sh -c".split(" "),
-      writer,
-    );
-    const mounted = "grep -o ' /data [a-z]*' /proc/mounts";
-    // The replica's copy from before the conversion is no base for a move.
-    const startedAtMs = Date.now();
-    const replica = await until("a new copy on its replica", async () => {
-      const { copiedAt, node } = (await volume("data")).replica ?? {};
-      return copiedAt && Date.parse(copiedAt) > startedAtMs ? node : undefined;
-    });
-    for (const node of [replica, replica === "n2" ? "n3" : "n2"]) {
-      const { filesystemBytes } = await move(`second ${node}`);
-      expect(filesystemBytes < MIB).toBe(node === replica);
-      expect(await cluster.sh("second", `${mounted}; md5sum /data/big`)).toBe(` /data xfs\n${sum}`);
-    }
-    await godwit("volume snapshot create data busy");
-    await godwit(`volume export data ${scratch}/busy.tar`);
-    await godwit(`volume create copy --size 100m --fs xfs --from ${scratch}/busy.tar`);
-    await run("reader", "--volume copy:/data");
-    const lead = "echo $(($(wc -l </data/a) - $(wc -l </data/z))); cat /data/file";
-    expect(await cluster.sh("reader", lead)).toMatch(/^[01]\nnew\n$/);
+  // In a copy of one moment, the first file has as many lines as the second, or one more.
+  const writer = "cd /data; echo new >file; while :; do echo >>a; echo >>z; sleep 0.01; done";
+  await cluster.must(
+    ..."run --stop-signal KILL --volume data:/data second redis -- sh -c".split(" "),
+    writer,
+  );
+  const mounted = "grep -o ' /data [a-z]*' /proc/mounts";
+  // The replica's copy from before the conversion is no base for a move.
+  const startedAtMs = Date.now();
+  const replica = await until("a new copy on its replica", async () => {
+    const { copiedAt, node } = (await volume("data")).replica ?? {};
+    return copiedAt && Date.parse(copiedAt) > startedAtMs ? node : undefined;
+  });
+  for (const node of [replica, replica === "n2" ? "n3" : "n2"]) {
+    const { filesystemBytes } = await move(`second ${node}`);
+    expect(filesystemBytes < MIB).toBe(node === replica);
+    expect(await cluster.sh("second", `${mounted}; md5sum /data/big`)).toBe(` /data xfs\n${sum}`);
+  }
+  await godwit("volume snapshot create data busy");
+  await godwit(`volume export data ${scratch}/busy.tar`);
+  await godwit(`volume create copy --size 100m --fs xfs --from ${scratch}/busy.tar`);
+  await run("reader", "--volume copy:/data");
+  const lead = "echo $(($(wc -l </data/a) - $(wc -l </data/z))); cat /data/file";
+  expect(await cluster.sh("reader", lead)).toMatch(/^[01]\nnew\n$/);
 
-    await godwit("rm -f second");
-    await godwit("volume snapshot restore data old");
-    await godwit("volume convert data btrfs");
-    await run("third", "--volume data:/data");
-    expect(await cluster.sh("third", `${mounted}; cat /data/file`)).toBe(" /data btrfs\nold\n");
-    expect(await volume("data")).toMatchObject({
-      fileSystem: "btrfs",
-      snapshots: [{ name: "old" }, { name: "busy" }, { name: "before-restore" }],
-    });
-  },
-);
+  await godwit("rm -f second");
+  await godwit("volume snapshot restore data old");
+  await godwit("volume convert data btrfs");
+  await run("third", "--volume data:/data");
+  expect(await cluster.sh("third", `${mounted}; cat /data/file`)).toBe(" /data btrfs\nold\n");
+  expect(await volume("data")).toMatchObject({
+    fileSystem: "btrfs",
+    snapshots: [{ name: "old" }, { name: "busy" }, { name: "before-restore" }],
+  });
+});
 
 test("a full volume without a container moves with its snapshots, and back", async () => {
   await run("first", `--node n1 --volume data:/data:size=100m${FS}`);
@@ -165,14 +162,14 @@ test("a full volume without a container moves with its snapshots, and back", asy
 });
 
 test("open, locked, mapped and watched files in a volume move", async () => {
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   for (const [flags, group, ...kinds] of [
     ["--init", "files", "deleted_but_open", "open_name_removed", "replaced_while_open", "locks"],
     ["--system", "channels", "inotify", "unix_stream_named", "fifo"],
     ["--init", "memory", "mapped_file_shared", "mapped_in_passing"],
   ] as const) {
-    const words = `run --node n1 ${flags} --stop-signal KILL --volume ${group}:/data:size=100m${FS} ${group} python --`;
-    await cluster.must(...words.split(" "), ...workloadCommand(group, kinds));
+    const words = `--node n1 ${flags} --stop-signal KILL --volume ${group}:/data:size=100m${FS} ${group} python --`;
+    await cluster.must("run", ...paceOf(group), ...words.split(" "), ...workloadCommand(group, kinds));
     const read = (folder: string): Promise<string[]> =>
       until(`its ${folder} files`, async () => [
         await cluster.sh(group, `cd /${folder}; cat ${kinds.join(" ")}`),
@@ -318,7 +315,7 @@ test("shared storage is not copied, has one writer, and a lock on it prevents a 
   expect((await move("writer n2")).filesystemBytes).toBeLessThan(MIB);
   await cluster.sh("writer", "echo moved >/data/file");
   expect(readFileSync(`${scratch}/db/file`, "utf8")).toBe("moved\n");
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   await godwit("rm -f writer");
   const program =
     "import fcntl, time; f = open('/data/file'); fcntl.flock(f, fcntl.LOCK_EX); open('/locked', 'w'); time.sleep(9999)";
@@ -349,7 +346,7 @@ open("/ready", "w")
 while not os.path.exists("/finish"): time.sleep(0.05)
 os.write(opened, os.pread(alone, 3, 0)); mapped[:] = b"new"
 open("/done", "w"); time.sleep(9999)`;
-  await cluster.must("image", "import", "python", PYTHON_IMAGE);
+  await cluster.importImages("python");
   await cluster.must(
     ..."run --node n1 --stop-signal KILL --volume shared:/spool:/data spooler python -- python3 -c".split(
       " ",
@@ -430,10 +427,8 @@ test("a drain with --all takes stopped containers and unused volumes along, and 
 test("a replica changes places with its volume in a move, and takes over when the host is lost", () =>
   expectTakeOver(cluster));
 
-longTest(
-  "the replicas of two volumes follow during a slow move, and take over with files of one moment",
-  () => expectGroupToFollowInMove(cluster),
-);
+test("the replicas of two volumes follow during a slow move, and take over with files of one moment", () =>
+  expectGroupToFollowInMove(cluster));
 
 test("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
   expectHolesAndFullVolume(cluster));

@@ -1,5 +1,5 @@
 /**
- * Opens a connection to a redis every two milliseconds, and waits on each for an answer that takes a second. Such a client
+ * Opens a connection to a redis every five milliseconds, and waits on each for an answer that takes a second. Such a client
  * sends nothing that would remind a gateway of it. A line on standard input ends that, and is answered with the counts.
  *
  * Run as: waiting-clients.ts ADDRESS
@@ -24,7 +24,7 @@ async function isAnswered(): Promise<boolean> {
 }
 
 const asked: Promise<boolean>[] = [];
-const timer = setInterval(() => asked.push(isAnswered()), 2);
+const timer = setInterval(() => asked.push(isAnswered()), 5);
 await once(process.stdin, "data");
 clearInterval(timer);
 const answered = (await Promise.all(asked)).filter(Boolean).length;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 
 import { IS_LONG_RUN } from "../ci/test-if.ts";
 import { type ContainerRow, type MoveRow, TestCluster, until } from "./cluster.ts";
-import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "./workload-program.ts";
+import { kindsOf, paceOf, workloadCommand, writtenBy } from "./workload-program.ts";
 
 /**
  * One container runs for each group. It runs the kinds of work in workload/GROUP.py, each in its own process.
@@ -24,14 +24,15 @@ const GROUPS = [
   "crowds",
   "many",
 ] as const;
+/** Moves back to n1 are not verified, so they take the order of production. */
 const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
-  processes: IS_LONG_RUN ? ["n2", "n1"] : ["n2"],
+  processes: ["n2", "n1"],
   settings: ["n2", "n1"],
   times: ["n2", "n1"],
   memory: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
   channels: ["n2", "n1"],
   files: ["n2", "n1"],
-  network: ["n2", "n1", "n2"],
+  network: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
   sockets: ["n2", "n1"],
   crowds: ["n2", "n1"],
   many: ["n2"],
@@ -56,8 +57,7 @@ const chosen = GROUPS.map((group) => ({
 describe("what a container may hold while it moves", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
-    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+    cluster = await TestCluster.borrow("python");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
@@ -101,7 +101,9 @@ describe("what a container may hold while it moves", () => {
       for (let at = 0; group === "network" && at < CHECKPOINTS; at += 1)
         await cluster.must("checkpoint", "create", group);
       for (const target of ROUTES[group]) {
-        moves.push(await cluster.json<MoveRow>("move", group, target));
+        moves.push(
+          await cluster.json<MoveRow>("move", group, target, target === "n1" ? "--no-verify" : "--verify"),
+        );
         home = { node: (await cluster.container(group)).node, id };
         const before = counts(cluster, home);
         await until(
@@ -186,7 +188,7 @@ async function start(
   name = group,
 ): Promise<ContainerRow> {
   await cluster.must(
-    ...["run", "--node", "n1", "--memory", "1g"],
+    ...["run", "--node", "n1", "--memory", "1g", ...paceOf(group)],
     ...(group === "sockets" ? ["--cap-add", "NET_RAW"] : []),
     ...[name, "python", "--"],
     ...workloadCommand(group, kinds),

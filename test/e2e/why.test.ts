@@ -5,15 +5,13 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { type MoveRow, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
+import { type MoveRow, TestCluster, until } from "./cluster.ts";
 
 const CLI = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
-const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
 const LIBC = "import ctypes, os, socket, time\nlibc = ctypes.CDLL(None)\n";
 const IO_URING = `${LIBC}print(libc.syscall(425, 8, ctypes.create_string_buffer(120)), flush=True)\ntime.sleep(100000)`;
 
@@ -33,8 +31,7 @@ interface Why {
 describe("why a container is where it is", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
-    await cluster.must("image", "import", "python", PYTHON_IMAGE);
+    cluster = await TestCluster.borrow("python");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();

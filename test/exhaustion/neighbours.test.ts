@@ -1,4 +1,4 @@
-/** Checks that a container that is out of something harms only itself. `npm run bench:neighbours` has the figures. */
+/** Checks that a container that is out of something harms only itself. `npm run bench -- neighbours` has the figures. */
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 

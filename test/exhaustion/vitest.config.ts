@@ -1,4 +1,4 @@
-/** Runs the tests in which a host or a container runs out of something. They take too long for `npm test`. */
+/** Runs the tests in which a host or a container runs out of something. They take too long for CI. */
 
 import { defineConfig } from "vitest/config";
 

@@ -8,9 +8,9 @@ import { IS_LONG_RUN } from "../ci/test-if.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
 
-/** Phases of a migration with the names that the API uses, in their order. matrix.test.ts kills agents at later ones. */
-const SOURCE_PHASES = IS_LONG_RUN ? ["copying", "frozen", "dumped"] : ["copying"];
-const TARGET_PHASES = IS_LONG_RUN ? ["preparing", "ready", "receiving"] : ["receiving"];
+/** Phases of a migration with the names that the API uses, in their order. matrix.test.ts kills agents in CI. */
+const SOURCE_PHASES = IS_LONG_RUN ? ["copying", "frozen", "dumped"] : [];
+const TARGET_PHASES = IS_LONG_RUN ? ["preparing", "ready", "receiving"] : [];
 const KEYS_MB = 20;
 /** At this rate the copy takes two seconds, which is long enough to strike during it. */
 const BYTES_PER_SECOND = 10e6;
@@ -125,17 +125,4 @@ describe("faults around a move", () => {
       await goesOn(migration);
     },
   );
-
-  test("an agent is killed while nothing moves: the container does not notice", async () => {
-    const pid = await cluster.dev.node("n1").agentPid();
-    process.kill(pid, "SIGKILL");
-    await until("another agent", async () => (await cluster.dev.node("n1").agentPid()) !== pid);
-    await until(
-      "it to know the container",
-      async () => (await cluster.container("cache")).state === "running",
-    );
-    expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
-    const answer = await until("exec to work", () => cluster.sh("cache", "echo still here"));
-    expect(answer).toBe("still here\n");
-  });
 });

@@ -11,7 +11,6 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
 import { type ContainerRow, TestCluster, until } from "../e2e/cluster.ts";
-import { longTest } from "../ci/test-if.ts";
 import { signal } from "./faults.ts";
 import { orderBlock } from "./hold.ts";
 import { FIXTURES } from "./laboratory.ts";
@@ -90,36 +89,33 @@ describe("nobody answers for longer than a lease", () => {
   const log = (host: string): string =>
     readFileSync(join(cluster.dev.dataDir, "logs", `${host}.log`), "utf8");
 
-  longTest(
-    "an agent that is busy for longer than its lease keeps it, and logs what it was busy with",
-    async () => {
-      const states = new Set<string>();
-      const before = log("n1").length;
-      const busy = (): string | undefined =>
-        log("n1")
-          .slice(before)
-          .split("\n")
-          .find((line) => line.includes("standInTheWay"));
-      const still = await standstills(async () => {
-        orderBlock(cluster.dev.node("n1").stateDir, OUTAGE_MS);
-        await until(
-          "the agent to be told of",
-          async () => {
-            const n1 = (await cluster.nodes()).find(({ name }) => name === "n1");
-            states.add(n1?.state ?? "none");
-            return busy() !== undefined;
-          },
-          OUTAGE_MS + 60_000,
-        );
-      });
-      expect([...states]).toEqual(["ready"]);
-      expect([...still].filter(([, ms]) => ms > PAUSE_MS)).toEqual([]);
-      const { doing, ms } = JSON.parse(busy() ?? "{}") as { doing: string; ms: number };
-      expect(doing).toMatch(/standInTheWay .*hold.ts:/);
-      expect(ms).toBeGreaterThan(OUTAGE_MS - 1_000);
-      await expectAllAsBefore();
-    },
-  );
+  test("an agent that is busy for longer than its lease keeps it, and logs what it was busy with", async () => {
+    const states = new Set<string>();
+    const before = log("n1").length;
+    const busy = (): string | undefined =>
+      log("n1")
+        .slice(before)
+        .split("\n")
+        .find((line) => line.includes("standInTheWay"));
+    const still = await standstills(async () => {
+      orderBlock(cluster.dev.node("n1").stateDir, OUTAGE_MS);
+      await until(
+        "the agent to be told of",
+        async () => {
+          const n1 = (await cluster.nodes()).find(({ name }) => name === "n1");
+          states.add(n1?.state ?? "none");
+          return busy() !== undefined;
+        },
+        OUTAGE_MS + 60_000,
+      );
+    });
+    expect([...states]).toEqual(["ready"]);
+    expect([...still].filter(([, ms]) => ms > PAUSE_MS)).toEqual([]);
+    const { doing, ms } = JSON.parse(busy() ?? "{}") as { doing: string; ms: number };
+    expect(doing).toMatch(/standInTheWay .*hold.ts:/);
+    expect(ms).toBeGreaterThan(OUTAGE_MS - 1_000);
+    await expectAllAsBefore();
+  });
 
   test("containers keep running without nats-server and scheduler, even where an agent restarts", async () => {
     const still = await standstills(async () => {

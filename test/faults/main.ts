@@ -1,5 +1,5 @@
 /**
- * npm run test:faults [-- --rows REGEXP] [--at-once N] [--times N] [--missing] [--volume]
+ * npm run test:long -- faults [--rows REGEXP] [--at-once N] [--times N] [--missing] [--volume]
  *
  * Runs the whole fault matrix, or the rows whose names match the expression, or those that have no right
  * result yet. Each row runs N times (1), and N clusters run at once (1), because most of a row is spent

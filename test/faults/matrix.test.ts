@@ -9,7 +9,7 @@ import { type Point, POINTS } from "./points.ts";
 import { runRow } from "./run-row.ts";
 import { rowName, ROWS } from "./rows.ts";
 
-/** One row of each kind, and those that failed once. `npm run test:faults` runs all of them. */
+/** One row of each kind, and those that failed once. `npm run test:long -- faults` runs all of them. */
 const CHOSEN = [
   "target, after phase READY: cancel",
   "source, after status frozen:no: kill agent",
@@ -81,6 +81,8 @@ describe("rows of the fault matrix", () => {
   test.each(CHOSEN)("%s", async (name) => {
     const row = ROWS.find((candidate) => rowName(candidate) === name);
     if (row === undefined) throw new Error("there is no such row");
+    // Production does not verify its moves, and their steps then overlap more.
+    await laboratory.cluster.must("verify-moves", CHOSEN.indexOf(name) % 2 === 0 ? "on" : "off");
     const result = await runRow(laboratory, row);
     if (result.outcome === "wrong") {
       process.stdout.write(`its logs: ${keepLogs(laboratory.cluster, result.row)}\n`);

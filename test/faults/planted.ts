@@ -1,5 +1,5 @@
 /**
- * npm run test:faults:planted [-- --only NAME,…]
+ * npm run test:long -- faults-planted [--only NAME,…]
  *
  * Runs the row of each planted bug twice: it must be right without the bug, and wrong with it. Exits with 1
  * otherwise.

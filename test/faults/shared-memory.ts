@@ -2,7 +2,7 @@
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { until } from "../e2e/cluster.ts";
-import { PYTHON_IMAGE, SHARER } from "../e2e/workload-program.ts";
+import { SHARER } from "../e2e/workload-program.ts";
 import { signal, whole } from "./faults.ts";
 import { GUEST, Guest } from "./guests.ts";
 import { heldAt, type Outcome } from "./held-at.ts";
@@ -35,7 +35,7 @@ async function moveSharer(
   inflict: (agent: number, containerId: string) => void,
 ): Promise<Outcome> {
   const { cluster } = laboratory;
-  await cluster.cli(["image", "import", "python", PYTHON_IMAGE]);
+  await cluster.importImages("python");
   await cluster.must(
     "run",
     "--node",

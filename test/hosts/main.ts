@@ -1,5 +1,5 @@
 /**
- * npm run test:hosts [-- --debian 12|13 --one-cpu --results FILE --stay -t NAME FILE…]
+ * npm run test:hosts [-- --debian 12|13 --one-core --results FILE --stay -t NAME FILE…]
  *
  * Runs tests in a virtual machine with a stock Debian: those of this folder, or any others that are named. With --stay it
  * runs none, and keeps the machine until Ctrl-C.
@@ -32,7 +32,7 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     debian: { type: "string", default: "13" },
-    "one-cpu": { type: "boolean", default: false },
+    "one-core": { type: "boolean", default: false },
     results: { type: "string" },
     stay: { type: "boolean", default: false },
     test: { type: "string", short: "t" },
@@ -48,10 +48,8 @@ execFileSync(`${REPOSITORY}/test/vm/setup.sh`, [suite], { stdio: "inherit" });
 compileSources();
 const interrupted = interruption();
 await using stack = new AsyncDisposableStack();
-const speed = values["one-cpu"]
-  ? ({ clock: "instructions" } as const)
-  : ({ clock: "slow", cpus: 2 } as const);
-const machine = await bootWithCheckout({ suite, ...speed }, stack);
+const clock = values["one-core"] ? "instructions" : "slow";
+const machine = await bootWithCheckout({ suite, clock, cpus: 2 }, stack);
 say(`Debian ${values.debian} runs Linux ${(await machine.sh("uname -r")).trim()}`);
 
 if (values.stay) {

@@ -1,4 +1,4 @@
-/** Takes containers and checkpoints from an older release of CRIU to Godwit's own: `npm run test:programs`. */
+/** Takes containers and checkpoints from an older release of CRIU to Godwit's own: `npm run test:long -- programs`. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 

@@ -1,9 +1,8 @@
-/** Boots, moves, reboots and shuts down a Debian 12 server with each init (`npm run test:guests`). */
+/** Boots, moves, reboots and shuts down a Debian 12 server with each init (`npm run test:long -- programs guest`). */
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { TestCluster, until } from "../e2e/cluster.ts";
-import { importImages } from "./program.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -19,7 +18,7 @@ async function boot(
   init: string,
   ...flags: string[]
 ): Promise<(script: string) => Promise<string>> {
-  await importImages(cluster, `init-${init}`);
+  await cluster.importImages(`init-${init}`);
   await cluster.must("run", "--node", "n1", "--memory", "256m", "--system", ...flags, name, `init-${init}`);
   onTestFinished(async () => void (await cluster.must("rm", "-f", name)));
   return async (script) => {

@@ -1,10 +1,9 @@
-/** Moves a whole Debian server with systemd while its services are in use (`npm run test:guests`). */
+/** Moves a whole Debian server with systemd while its services are in use (`npm run test:long -- programs guest`). */
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
 import { bootServer, startClients } from "./debian-server.ts";
-import { importImages } from "./program.ts";
 
 const MOVES = 10;
 const SERVICES = ["ssh", "mariadb", "php", "mail"];
@@ -15,7 +14,7 @@ const UNITS =
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.start(2);
-  await importImages(cluster, "guest");
+  await cluster.importImages("guest");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

@@ -1,18 +1,10 @@
-/** Tests real programs whose images take long to build, and more difficult cases: `npm run test:programs`. */
+/** Tests real programs whose images take long to build, and more difficult cases: `npm run test:long -- programs`. */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { TestCluster, until } from "../e2e/cluster.ts";
 import { expectAllAnswered, startNginx } from "./nginx.ts";
-import {
-  expectEveryTick,
-  GeneratorContainer,
-  importImages,
-  logOf,
-  loadOn,
-  moveRound,
-  moveUnderLoad,
-} from "./program.ts";
+import { expectEveryTick, GeneratorContainer, logOf, loadOn, moveRound, moveUnderLoad } from "./program.ts";
 import { workload } from "./workload.ts";
 
 const CONNECTIONS = 8;
@@ -46,7 +38,7 @@ describe("real programs, moved five times round three hosts under load", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await TestCluster.start(3);
-    await importImages(cluster, "postgres", "node", "java", "nginx");
+    await cluster.importImages("postgres", "node", "java", "nginx");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();

@@ -1,4 +1,4 @@
-/** Moves MariaDB while it reads and writes with O_DIRECT and native AIO: `npm run test:programs`. */
+/** Moves MariaDB while it reads and writes with O_DIRECT and native AIO: `npm run test:long -- programs`. */
 
 import { constants } from "node:fs";
 
@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestCluster, until } from "../e2e/cluster.ts";
 import { FS } from "../e2e/volume-kind.ts";
 import { ACCOUNTS_PER_CLIENT } from "./load/mariadb.ts";
-import { importImages, loadOn, logOf, moveUnderLoad } from "./program.ts";
+import { loadOn, logOf, moveUnderLoad } from "./program.ts";
 import { workload } from "./workload.ts";
 
 const CONNECTIONS = 4;
@@ -42,7 +42,7 @@ const SUMS = `select count(*), sum(balance), sum(balance <> coalesce(booked, 0))
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.start(3);
-  await importImages(cluster, "mariadb");
+  await cluster.importImages("mariadb");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

@@ -1,11 +1,11 @@
-/** Moves a threaded program whose glibc guards stacks with MADV_GUARD_INSTALL: `npm run test:programs`. */
+/** Moves a threaded program whose glibc guards stacks with MADV_GUARD_INSTALL: `npm run test:long -- programs`. */
 
 import { open } from "node:fs/promises";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { TestCluster, until } from "../e2e/cluster.ts";
-import { importImages, loadOn, logOf, moveUnderLoad } from "./program.ts";
+import { loadOn, logOf, moveUnderLoad } from "./program.ts";
 import { workload } from "./workload.ts";
 
 const CONNECTIONS = 4;
@@ -27,7 +27,7 @@ print(int.from_bytes(entry, "little") >> ${GUARD_BIT} & 1)`;
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.start(3);
-  await importImages(cluster, "new-glibc");
+  await cluster.importImages("new-glibc");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

@@ -1,13 +1,12 @@
 /** Starts real programs in containers, puts them under load, moves them and checks them. */
 
 import { fileURLToPath } from "node:url";
-import { dirname } from "node:path";
 
 import { expect } from "vitest";
 
 import { LoadClient } from "../demo/client-process.ts";
 import type { Window } from "../demo/redis-client.ts";
-import { type MoveRow, REDIS_IMAGE, type TestCluster, until } from "../e2e/cluster.ts";
+import { type MoveRow, type TestCluster, until } from "../e2e/cluster.ts";
 import type { CommandResult } from "../../services/cli/testing/run-command.ts";
 
 /** A container starts on n1, and moves to n2, n3, n1 and so on. */
@@ -18,12 +17,9 @@ interface Round {
   readonly moves?: number;
   /** Flags of `godwit move`. */
   readonly flags?: readonly string[];
+  /** Every other move takes the order of production, in which nothing waits for a verification. */
+  readonly halfUnverified?: boolean;
   readonly afterEach?: (move: MoveRow) => Promise<void>;
-}
-
-export async function importImages(cluster: TestCluster, ...names: string[]): Promise<void> {
-  for (const name of names)
-    await cluster.must("image", "import", name, `${dirname(REDIS_IMAGE)}/${name}.tar`);
 }
 
 /** Runs load/main.ts on the host n3. */
@@ -47,7 +43,8 @@ export async function moveRound(cluster: TestCluster, name: string, round: Round
   const moves: MoveRow[] = [];
   for (let step = 1; step <= (round.moves ?? 5); step++) {
     const to = `n${(step % HOSTS) + 1}`;
-    const move = await cluster.json<MoveRow>("move", name, to, ...(round.flags ?? []));
+    const order = round.halfUnverified === true && step % 2 === 0 ? ["--no-verify"] : [];
+    const move = await cluster.json<MoveRow>("move", name, to, ...order, ...(round.flags ?? []));
     expect(move).toMatchObject({ state: "finished", to });
     // A container is frozen for a moment whenever the replica of a volume with XFS is updated.
     const running = await until("it to run", () => cluster.runningOn(id).join() || undefined);

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
-import { importImages, logOf } from "./program.ts";
+import { logOf } from "./program.ts";
 
 const POSTGRES = `
 initdb --no-sync --data-checksums -A trust -U postgres --locale=C >/dev/null
@@ -20,7 +20,7 @@ const PROBES = `awk '/^TcpExt/ { if (at) print $at; for (i = 1; i <= NF; i++) if
 
 test("an idle connection to a sleeping PostgreSQL gets its answer after the host was drained", async () => {
   await using cluster = await TestCluster.start(2, { images: {} });
-  await importImages(cluster, "postgres");
+  await cluster.importImages("postgres");
   await cluster.must(
     ...["run", "--node", "n1", "--memory", "512m", "-u", "postgres", "--sleep-after", "3s"],
     ...["--volume", "data:/var/lib/postgresql:size=1g", "-e", "PGDATA=/var/lib/postgresql/data"],

@@ -85,6 +85,9 @@ export const registerSimulation = (bug?: Planted): void => {
           return { url: `${ABSENT}${specifier}`, format: "module", shortCircuit: true };
         return { url: instead, shortCircuit: true };
       }
+      // A simulation compresses nothing, and must also run where set-up has not compiled this addon.
+      if (specifier === "zstd-napi/binding.js")
+        return { url: "data:text/javascript,export default {}", shortCircuit: true };
       const resolved = next(specifier, given);
       const file = resolved.url.startsWith(root) ? resolved.url.slice(root.length) : "";
       const isOfVolumes = given.parentURL?.startsWith(`${root}agent/volumes/`) === true;

@@ -1,5 +1,5 @@
 /**
- * `npm run sim:planted [-- --only NAME,…]`: runs seeds with each planted bug, or with those named, until one
+ * `npm run test:long -- sim-planted [--only NAME,…]`: runs seeds with each planted bug, or with those named, until one
  * finds it, and writes the results into the README.
  */
 
@@ -23,7 +23,7 @@ import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 const SEEDS = 10_000;
 /** Largest number of seeds to run for a bug. Only seeds in which it can show are counted. */
 const TRIED = 2_000;
-const BEGIN = "<!-- planted bugs: written by npm run sim:planted -->";
+const BEGIN = "<!-- planted bugs: written by npm run test:long -- sim-planted -->";
 const END = "<!-- end of planted bugs -->";
 
 const { values } = parseArgs({

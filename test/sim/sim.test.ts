@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { FATES, type Fate } from "./conditions.ts";
 import { plant } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
-import { runSeeds } from "./pool.ts";
+import { faultsOf, run } from "./outcomes.ts";
 import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, POWER_OFFSET } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
@@ -22,26 +22,29 @@ const FIRST_SEED = 50_001;
 /** Only one seed in hundreds stops a restore. If a change of timing takes that from this one, look for another. */
 const RARE_SEED = 50_321;
 
-/** Number of seeds that are run again, in one thread and in another order. */
+/** Number of seeds that are run again, in a new thread and in another order. */
 const AGAIN = 6;
 
-const run = async (seeds: readonly number[], threads: number): Promise<Outcome[]> => {
-  const outcomes: Outcome[] = [];
-  await runSeeds(seeds, { threads, onOutcome: (outcome) => outcomes.push(outcome) > 0 });
-  return outcomes.toSorted((a, b) => a.seed - b.seed);
+const KINDS = {
+  plain: [...Array.from({ length: SEEDS - 1 }, (_, at) => FIRST_SEED + at), RARE_SEED],
+  storage: Array.from({ length: WITH_STORAGE }, (_, at) => FIRST_STORAGE_SEED + at),
+  sleep: Array.from({ length: WITH_SLEEP }, (_, at) => SLEEP_SEED + at),
+  shutdowns: [
+    ...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at),
+    RESTART_SEED,
+  ],
+  power: Array.from({ length: WITH_POWER }, (_, at) => POWER_OFFSET + 1 + at),
 };
 
-const faultsOf = (outcomes: readonly Outcome[]): string[] =>
-  outcomes
-    .filter(({ violation }) => violation !== undefined)
-    .map(({ seed, violation }) => `npm run sim -- --seed ${seed} --trace: ${violation}`);
-
 describe("simulation", () => {
-  const seeds = [...Array.from({ length: SEEDS - 1 }, (_, at) => FIRST_SEED + at), RARE_SEED];
+  let all: Outcome[] = [];
   let outcomes: Outcome[] = [];
+  const outcomesOf = (seeds: readonly number[]): Outcome[] => all.filter(({ seed }) => seeds.includes(seed));
+  // A new thread needs several seconds until its code is optimized, so one runs them all.
   beforeAll(async () => {
-    outcomes = await run(seeds, 2);
-  }, 600_000);
+    all = await run(Object.values(KINDS).flat());
+    outcomes = outcomesOf(KINDS.plain);
+  });
 
   test(`${SEEDS} seeds break no rule`, () => {
     expect(faultsOf(outcomes)).toEqual([]);
@@ -50,7 +53,10 @@ describe("simulation", () => {
 
   // Without events in the cluster, the simulation would find nothing.
   const sum = (...kinds: string[]): number =>
-    outcomes.reduce((all, { counts }) => all + kinds.reduce((of, kind) => of + (counts[kind] ?? 0), 0), 0);
+    outcomes.reduce(
+      (total, { counts }) => total + kinds.reduce((of, kind) => of + (counts[kind] ?? 0), 0),
+      0,
+    );
   test.each([
     ["migrationSwitched", 50],
     ["migrationAborted", 50],
@@ -93,18 +99,15 @@ describe("simulation", () => {
       expect(sum(...kind.split(" or ").map((one) => `${one} ${fate}`)), fate).toBeGreaterThan(0);
   });
 
-  test("a seed gives the same run each time", { timeout: 120_000 }, async () => {
-    const again = await run(seeds.slice(-AGAIN).toReversed(), 1);
+  test("a seed gives the same run each time", async () => {
+    const again = await run(KINDS.plain.slice(-AGAIN).toReversed());
     const first = outcomes.slice(-AGAIN);
     expect(again.map(({ traceHash }) => traceHash)).toEqual(first.map(({ traceHash }) => traceHash));
     expect(new Set(first.map(({ traceHash }) => traceHash)).size).toBe(AGAIN);
   });
 
-  test(`${WITH_STORAGE} seeds with storage break no rule`, { timeout: 300_000 }, async () => {
-    const ran = await run(
-      Array.from({ length: WITH_STORAGE }, (_, at) => FIRST_STORAGE_SEED + at),
-      2,
-    );
+  test(`${WITH_STORAGE} seeds with storage break no rule`, () => {
+    const ran = outcomesOf(KINDS.storage);
     expect(faultsOf(ran)).toEqual([]);
     for (const kind of [
       "replica called fresh",
@@ -120,21 +123,15 @@ describe("simulation", () => {
       ).toBe(true);
   });
 
-  test(`${WITH_SLEEP} seeds with sleep break no rule`, { timeout: 300_000 }, async () => {
-    const ran = await run(
-      Array.from({ length: WITH_SLEEP }, (_, at) => SLEEP_SEED + at),
-      2,
-    );
+  test(`${WITH_SLEEP} seeds with sleep break no rule`, () => {
+    const ran = outcomesOf(KINDS.sleep);
     expect(faultsOf(ran)).toEqual([]);
     const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
     expect(kinds).toEqual(expect.arrayContaining(["fell asleep", "woken by a packet", "sleeper received"]));
   });
 
-  test(`${WITH_SHUTDOWNS} seeds with shutdowns break no rule`, { timeout: 300_000 }, async () => {
-    const ran = await run(
-      [...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at), RESTART_SEED],
-      2,
-    );
+  test(`${WITH_SHUTDOWNS} seeds with shutdowns break no rule`, () => {
+    const ran = outcomesOf(KINDS.shutdowns);
     expect(faultsOf(ran)).toEqual([]);
     const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
     expect(kinds).toEqual(
@@ -142,11 +139,8 @@ describe("simulation", () => {
     );
   });
 
-  test(`${WITH_POWER} seeds that save power break no rule`, { timeout: 300_000 }, async () => {
-    const ran = await run(
-      Array.from({ length: WITH_POWER }, (_, at) => POWER_OFFSET + 1 + at),
-      2,
-    );
+  test(`${WITH_POWER} seeds that save power break no rule`, () => {
+    const ran = outcomesOf(KINDS.power);
     expect(faultsOf(ran)).toEqual([]);
     const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
     expect(kinds).toEqual(expect.arrayContaining(["host switched off", "host switched on"]));

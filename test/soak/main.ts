@@ -1,5 +1,5 @@
 /**
- * npm run soak [-- --moves N --seed N]: makes N moves (500) of different containers between three hosts, with
+ * npm run test:long -- soak [--moves N --seed N]: makes N moves (500) of different containers between three hosts, with
  * random faults. The seed decides which container moves where, and what goes wrong when. How far a move has
  * come by then depends on the machine. All invariants are checked after each move. Exits with 1 at the first
  * violation, and prints how to repeat it.
@@ -200,7 +200,7 @@ try {
 } catch (error) {
   say(`move ${done + 1} (${doing}): VIOLATION: ${error instanceof Error ? error.message : String(error)}`);
   say(`logs: ${keepLogs(cluster, `soak-${seed}-${done + 1}`)}`);
-  say(`again: npm run soak -- --seed ${seed} --moves ${done + 1}`);
+  say(`again: npm run test:long -- soak --seed ${seed} --moves ${done + 1}`);
   process.exitCode = 1;
 }
 say(`seed ${seed}: ${done} moves; the largest agent had ${largest} MB`);

@@ -1,5 +1,5 @@
 /**
- * Upgrades a running cluster of each release, one after the other: `npm run test:upgrade`.
+ * Upgrades a running cluster of each release, one after the other: `npm run test:long -- upgrade`.
  *
  *   node test/upgrade/main.ts [NUMBER of schedulers and nats-servers: 1, 3 or 5; 3]
  */

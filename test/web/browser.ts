@@ -15,6 +15,8 @@ export async function openTab(url: string, options: BrowserContextOptions = {}):
   const page = await browser.newPage({
     viewport: { width: 1280, height: 760 },
     ignoreHTTPSErrors: true,
+    // Without a graphics card, an animation takes a whole core.
+    reducedMotion: "reduce",
     ...options,
   });
   page.setDefaultTimeout(60_000);

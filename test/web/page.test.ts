@@ -4,6 +4,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { uiAddress } from "../../services/dev/web-relay.ts";
+import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { expectAccessible, openTab, press, screenshot } from "./browser.ts";
 
@@ -114,7 +115,7 @@ test("an admin logs in, watches a move, drains a host after reading its plan, an
   expect(tab.faults).toEqual([]);
 });
 
-test("a team sees its own containers on a telephone in the dark, and moves one by keyboard", async () => {
+longTest("a team sees its own containers on a telephone in the dark, and moves one by keyboard", async () => {
   await using tab = await openTab(`${url}#token=${tokens.team}`, {
     viewport: { width: 360, height: 720 },
     colorScheme: "dark",
@@ -144,7 +145,7 @@ test("a team sees its own containers on a telephone in the dark, and moves one b
   expect(tab.faults).toEqual([]);
 });
 
-test("a container is put to sleep and woken", async () => {
+longTest("a container is put to sleep and woken", async () => {
   await using tab = await openTab(url);
   const { page } = tab;
   await page.getByLabel("Token").fill(tokens.team);
@@ -157,7 +158,7 @@ test("a container is put to sleep and woken", async () => {
   await page.getByText(/last woken on request/).waitFor();
 });
 
-test("a viewer gets no buttons that change anything", async () => {
+longTest("a viewer gets no buttons that change anything", async () => {
   await using tab = await openTab(`${url}#token=${tokens.viewer}`);
   const { page } = tab;
   const buttons = () => page.getByRole("dialog").getByRole("button").allTextContents();
@@ -170,7 +171,7 @@ test("a viewer gets no buttons that change anything", async () => {
   expect(await buttons()).toEqual(["Close", "Plan a drain"]);
 });
 
-test("markup and escape sequences in labels, output and events stay text", async () => {
+longTest("markup and escape sequences in labels, output and events stay text", async () => {
   const script = `printf '%s\\033]0;title\\007\\033[31mred\\n' '${MARKUP}'; exec sleep 9999`;
   await cluster.must(
     "run",
@@ -206,7 +207,7 @@ test("markup and escape sequences in labels, output and events stay text", async
   ]);
 });
 
-test("the page says when the cluster does not answer, and goes on by itself", async () => {
+longTest("the page says when the cluster does not answer, and goes on by itself", async () => {
   await using tab = await openTab(`${url}#token=${tokens.viewer}`);
   const { page } = tab;
   await page.getByText("of 3 hosts ready").waitFor();

@@ -1,8 +1,13 @@
 #!/usr/bin/env bash
-# Installs Debian's Chromium, shells and Prometheus for the tests of this folder. It can be repeated.
+# setup.sh [browser]: installs Debian's Chromium, shells and Prometheus for the tests of this folder, or only Chromium.
+# It can be repeated.
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 unpacked=${GODWIT_PREFIX:-/opt/godwit}/prometheus
+if [ "${1:-}" = browser ]; then
+  command -v chromium >/dev/null || { apt-get update -qq && apt-get install -y -qq --no-install-recommends chromium fonts-dejavu-core; }
+  exit
+fi
 missing=()
 for program in chromium zsh fish; do command -v "$program" >/dev/null || missing+=("$program"); done
 [ ${#missing[@]} -eq 0 ] && [ -x "$unpacked/usr/bin/prometheus" ] && exit 0

@@ -61,7 +61,7 @@ export async function startSecuredApi(cluster: ApiCluster) {
       runCommand(words, {
         api: env === undefined ? socket : address,
         env: { ...env, GODWIT_TLS_CA: tls.caFile },
-        stdin: Buffer.from(input),
+        stdin: input.length === 0 ? undefined : Buffer.from(input),
         timeoutMs: 120_000,
       }),
   };

@@ -1,4 +1,4 @@
-/** The things that happen to a cluster in `npm run bench:balance`. Its hosts are small, so that two cores carry them all. */
+/** The things that happen to a cluster in `npm run bench -- balance`. Its hosts are small, so that two cores carry them all. */
 
 import { REDIS_COMMAND } from "../../e2e/cluster.ts";
 import type { Work } from "./clients.ts";

@@ -1,5 +1,5 @@
 /**
- * npm run bench:scheduler [-- --nodes 100,1000,5000] [--containers PER_NODE] [--report-every MS] [--json FILE]
+ * npm run bench -- scheduler [--nodes 100,1000,5000] [--containers PER_NODE] [--report-every MS] [--json FILE]
  *
  * Measures what one scheduler can do: the real scheduler and a real nats-server that syncs every append
  * (`sync_interval: always`), with simulated nodes in a separate process, all on this machine. For each number of
@@ -63,7 +63,7 @@ const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
 function collect(): number {
   if (globalThis.gc === undefined)
-    throw new Error("run it with --expose-gc, as npm run bench:scheduler does");
+    throw new Error("run it with --expose-gc, as npm run bench -- scheduler does");
   globalThis.gc();
   globalThis.gc();
   const { arrayBuffers, heapUsed } = process.memoryUsage();

@@ -253,7 +253,7 @@ async function switchOff(): Promise<void> {
   }
 }
 
-/** These files describe running processes, and with them this machine. `npm run test:upgrade` covers them. */
+/** These files describe running processes, and with them this machine. `npm run test:long -- upgrade` covers them. */
 const OF_PROCESSES = ["./state/runc", "bundle"];
 
 const store = join(scratch, "log");

@@ -1,4 +1,4 @@
-/** Describes what one source tree finds in the sealed files of a host's sleepers. `npm run test:upgrade` wakes some. */
+/** Describes what one source tree finds in the sealed files of a host's sleepers. `npm run test:long -- upgrade` wakes some. */
 
 import { createHash } from "node:crypto";
 import { join } from "node:path";

@@ -39,7 +39,7 @@ def work(name):
         try:
             while True:
                 count += 1
-                if count % 10 == 1:
+                if PACE > 1 or count % 10 == 1:
                     write(f"/count/{name}", str(count))
                 generator.send(not os.path.exists("/finish"))
                 time.sleep(PAUSE_SECONDS)

@@ -52,10 +52,10 @@ def keep(key, *words):
     return who(kept[key])
 
 
-def probe(key):
-    """Sends a keepalive probe each second, and gives the connection up if three in a row get no answer."""
+def probe(key, limit=3):
+    """Sends a keepalive probe each second, and gives the connection up if so many in a row get no answer."""
     kept[key].setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-    for option, value in (socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, 3):
+    for option, value in (socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, int(limit)):
         kept[key].setsockopt(socket.IPPROTO_TCP, option, value)
     return "done"
 

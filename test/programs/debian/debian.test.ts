@@ -9,7 +9,6 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "../../e2e/cluster.ts";
-import { importImages } from "../program.ts";
 import { workload } from "../workload.ts";
 import { type Program, PROGRAMS } from "./catalogue.ts";
 import { buildShaped, SHAPES } from "./popular-images.ts";
@@ -31,7 +30,7 @@ const rows = new Map<string, string>();
 
 beforeAll(async () => {
   cluster = await TestCluster.start(3);
-  await importImages(cluster, "servers");
+  await cluster.importImages("servers");
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

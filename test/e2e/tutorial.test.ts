@@ -13,11 +13,12 @@ import { expect, test } from "vitest";
 
 import { devDown } from "../../services/dev/mod.ts";
 import { DEFAULT_DATA_DIR } from "../../services/dev/up.ts";
+import { mainPathOf } from "../ci/main-path.ts";
+import { newDataDir } from "./leftovers.ts";
 
 const repo = join(import.meta.dirname, "../..");
 const TUTORIAL = join(repo, "docs/tutorial.md");
-/** Named like the folders of other tests, so that test/e2e/leftovers.ts removes it if this test is killed. */
-const DATA = `/var/lib/godwit-test-${process.pid}-tutorial`;
+const DATA = newDataDir();
 const COMMAND_TIMEOUT_MS = 300_000;
 
 /** A command with its continuation lines, and its output up to the next command or the end of the block. */
@@ -32,14 +33,15 @@ const masked = (output: string): string =>
     .replace(/\b(?!0\b(?!\.))\d+(?:\.\d+)*\b/g, "N")
     .replace(/ +/g, " ");
 
-/** Returns the output as a reader sees it, whose cluster is in the default folder. */
+/** Returns the output as a reader sees it, whose cluster is in the default folder and whose machine is not busy. */
 const asForReader = (output: string): string =>
   output
+    .replace(/^waiting: .*\n/gm, "")
     .replaceAll(` --data ${DATA}`, "")
     .replaceAll(DATA, DEFAULT_DATA_DIR)
     .replace(/#token=\S+/, "#token=…");
 
-test("the tutorial's commands print what it shows", { timeout: 900_000 }, async () => {
+test("the tutorial's commands print what it shows", mainPathOf("tutorial", "volumes"), async () => {
   await using bin = await mkdtempDisposable(join(tmpdir(), "godwit-tutorial-"));
   const main = `'${process.execPath}' --disable-warning=ExperimentalWarning '${repo}/services/cli/main.ts'`;
   await writeFile(join(bin.path, "godwit"), `#!/bin/sh\nexec ${main} "$@"\n`, { mode: 0o755 });
