@@ -22,6 +22,7 @@ import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
 /** noatime: otherwise reads would cause changes to replicate. nodev: another host's device nodes must not work here. */
 const MOUNT_OPTIONS = ["noatime", "nodev"];
 const ENDS_WITHIN_MS = 3_000;
+const CONVERSION_WAITS_MS = 30_000;
 const NEVER = new AbortController().signal;
 
 /** The parts of its host that a volume needs. */
@@ -225,29 +226,38 @@ export class LocalVolume {
     if (this.notes === undefined) this.note({ isUnused: false, isCopy: true });
     await this.#mount();
     if (isOutdated && role === VolumeRole.REPLICA && order.migrationId === "")
-      await this.#convert(fileSystemOf(order), NEVER).catch((err: unknown) =>
-        this.logger.warn({ err }, "the replica could not be converted, and keeps its file system"),
-      );
+      try {
+        using _ = await this.#endTransfersToConvert();
+        await this.#convert(fileSystemOf(order), NEVER);
+      } catch (err) {
+        this.logger.warn({ err }, "the replica could not be converted, and keeps its file system");
+      }
   }
 
   /** Converts the volume to another file system. No container may be using it. */
   async convert(fileSystem: FileSystem, signal: AbortSignal): Promise<void> {
+    const isNeeded = (): boolean => {
+      if (!this.isInUse()) return this.fileSystem !== fileSystem;
+      throw new GodwitError("refused", `the volume ${this.#order.name} is in use; stop its container first`);
+    };
+    // Transfers are locked out before the change begins, because one may need a change of its own to end.
+    using lock = (await this.change(isNeeded))
+      ? await this.#endTransfersToConvert(CONVERSION_WAITS_MS)
+      : undefined;
     await this.change(async () => {
-      if (this.isInUse())
-        throw new GodwitError(
-          "refused",
-          `the volume ${this.#order.name} is in use; stop its container first`,
-        );
-      if (this.fileSystem !== fileSystem) await this.#convert(fileSystem, signal);
+      if (lock !== undefined && isNeeded()) await this.#convert(fileSystem, signal);
       this.#readyFor = undefined;
     });
+  }
+
+  #endTransfersToConvert(withinMs?: number): Promise<Disposable> {
+    this.transfers.end(`${this.#order.name} is being converted`);
+    return this.#excludeTransfers(withinMs);
   }
 
   async #convert(fileSystem: FileSystem, signal: AbortSignal): Promise<void> {
     const { files, folder } = this;
     const { name, sizeBytes } = this.#order;
-    this.transfers.end(`${name} is being converted`);
-    using _ = await this.#excludeTransfers();
     try {
       await this.makeRoom();
       await convertCopy({ disk: this.#disk, files, folder, sizeBytes }, fileSystem, signal);
@@ -278,8 +288,8 @@ export class LocalVolume {
   }
 
   /** Times out to avoid a deadlock: a transfer that is ending may be queued for a change behind the caller's. */
-  async #excludeTransfers(): Promise<Disposable> {
-    return await this.transfers.exclude(AbortSignal.timeout(ENDS_WITHIN_MS)).catch(() => {
+  async #excludeTransfers(withinMs = ENDS_WITHIN_MS): Promise<Disposable> {
+    return await this.transfers.exclude(AbortSignal.timeout(withinMs)).catch(() => {
       throw new GodwitError("unavailable", `a transfer of ${this.#order.name} has not ended yet`);
     });
   }
