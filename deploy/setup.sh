@@ -279,9 +279,10 @@ agent_flags=$("$node" --input-type=module -e \
   "import { AGENT_FLAGS } from '$repo/agent/shim/agent-flags.$ending'; console.log(AGENT_FLAGS.join(' '))") ||
   die "cannot read agent/shim/agent-flags.ts"
 # shellcheck disable=SC2086 # they are several words
-for program in agent/main agent/agent agent/fence/thread; do precompile "$program" $agent_flags; done
+for program in agent/main agent/agent agent/fence/thread; do precompile "$program" $agent_flags; done &
 precompile agent/shim/main --max-old-space-size=32 --max-semi-space-size=1
 precompile services/api/main --external-memory-accounted-in-global-limit
+wait $!
 
 # --- the command -----------------------------------------------------------------------------------
 # Compiled code is kept between runs, but not in Node's default folder below /tmp, where another user could

@@ -2,8 +2,8 @@
 # Builds Godwit's C code into $tools. deploy/setup.sh includes this file.
 #
 # With GODWIT_SANITIZE=1, it builds a second copy instead, which tests use with GODWIT_PREFIX=$prefix/sanitized. All of that
-# ends at undefined behaviour, and programs also at a wrong access to memory. The
-# address sanitizer cannot be loaded into CRIU, Node or a static program, and the fence could not lock its memory with it.
+# ends at undefined behaviour, and programs also at a wrong access to memory. The address sanitizer cannot be loaded into
+# CRIU, Node or a static program, and the fence could not lock its memory with it.
 
 c=$repo/agent/c
 warnings=(-Wall -Wextra -Werror)

@@ -45,6 +45,7 @@ await Promise.all([
     succeeds(["sh", "-c", "test/web/setup.sh browser && test/vm/setup.sh trixie"]),
   ),
 ]);
+const check = step("check", () => succeeds(["npm", "run", "--silent", "check"], ALWAYS_YIELDS));
 await stage("sanitized");
 
 // Neither the measuring tests nor the virtual machine keep two cores busy. The machine boots in the gaps of the first, and
@@ -63,11 +64,7 @@ const HOSTS = [
 ];
 const hosts = step("hosts", () => succeeds(HOSTS, { yieldsUntil: measuring }));
 await measuring;
-await Promise.all([
-  hosts,
-  step("check", () => succeeds(["npm", "run", "--silent", "check"], ALWAYS_YIELDS)),
-  stage("simulation"),
-]);
+await Promise.all([hosts, check, stage("simulation")]);
 
 const failed = stages.flatMap((name) =>
   filesOf(name).flatMap((file) => (file.status === "failed" ? { name, path: file.name } : [])),

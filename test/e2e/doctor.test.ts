@@ -61,13 +61,13 @@ test(
   },
 );
 
-test("Ctrl-C ends it", async () => {
+test("Ctrl-C ends it", mainPathOf("doctor"), async () => {
   const { code, said } = await disturbed((command) => command.kill("SIGINT"));
   expect(code).toBe(130);
   expect(said).not.toContain("failed");
 });
 
-test("it fails if a container dies, and says which", async () => {
+test("it fails if a container dies, and says which", mainPathOf("doctor"), async () => {
   const { code, said } = await disturbed(async () => {
     const client = (await cluster.json<ContainerRow[]>("ps")).find(({ name }) => name.endsWith("client"));
     await cluster.must("kill", client?.name ?? "");

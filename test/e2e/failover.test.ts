@@ -129,7 +129,12 @@ describe("lost hosts", () => {
     await until("the other one to go on", () => count("n2", waiting) > stood);
     await until("ps to say so", async () => (await row("waiting")).state === "running");
     expect(await row("moving")).toMatchObject({ epoch: 2, state: "running" });
-    const kept = await cluster.json<{ id: string; container: string; node: string }[]>("kept", "ls");
+    // Hosts may also keep the files of containers that other tests have removed.
+    const keptHere = async () =>
+      (await cluster.json<{ id: string; container: string }[]>("kept", "ls")).filter(({ container }) =>
+        ["moving", "waiting"].includes(container),
+      );
+    const kept = await keptHere();
     expect(kept).toMatchObject([{ container: "moving", node: "n2" }]);
     const [copy] = kept;
     await cluster.must("exec", "moving", "--", "touch", "/later");
@@ -139,7 +144,7 @@ describe("lost hosts", () => {
     expect(await row("moving")).toMatchObject({ node: "n2", epoch: 3 });
     expect((await cluster.cli(["exec", "moving", "--", "test", "-e", "/later"])).code).toBe(1);
     await until("its second files to be kept in turn", async () => {
-      const [second] = await cluster.json<{ id: string }[]>("kept", "ls");
+      const [second] = await keptHere();
       return second !== undefined && second.id !== copy?.id;
     });
     await cluster.must("rm", "--force", "waiting", "moving");

@@ -4,6 +4,7 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import { mainPathOf } from "../ci/main-path.ts";
 import {
@@ -37,18 +38,22 @@ const processOf = (id: string): string => {
   return found.name;
 };
 
-test("status lists all schedulers, and each of their addresses leads to the leader", async () => {
-  const { leader, schedulers, servers } = await until("all servers to have all of the log", async () => {
-    const now = await status();
-    return now.servers.every(({ current }) => current) && now;
-  });
-  expect(schedulers.map(({ id, role }) => [id, role])).toEqual(
-    ["s1", "s2", "s3"].map((id) => [id, id === leader ? "leader" : "standby"]),
-  );
-  expect(servers.map(({ name }) => name)).toEqual(["nats1", "nats2", "nats3"]);
-  for (const { api } of cluster.dev.schedulers)
-    expect(await cluster.cli(["--api", api, "node", "ls", "-o", "json"])).toMatchObject({ code: 0 });
-});
+test(
+  "status lists all schedulers, and each of their addresses leads to the leader",
+  mainPathOf("control-plane"),
+  async () => {
+    const { leader, schedulers, servers } = await until("all servers to have all of the log", async () => {
+      const now = await status();
+      return now.servers.every(({ current }) => current) && now;
+    });
+    expect(schedulers.map(({ id, role }) => [id, role])).toEqual(
+      ["s1", "s2", "s3"].map((id) => [id, id === leader ? "leader" : "standby"]),
+    );
+    expect(servers.map(({ name }) => name)).toEqual(["nats1", "nats2", "nats3"]);
+    for (const { api } of cluster.dev.schedulers)
+      expect(await cluster.cli(["--api", api, "node", "ls", "-o", "json"])).toMatchObject({ code: 0 });
+  },
+);
 
 test(
   "no container is lost when the leader and a nats-server are killed during a move and several starts",
@@ -102,7 +107,7 @@ test(
   },
 );
 
-test("a paused leader is replaced, and follows when it continues", async () => {
+longTest("a paused leader is replaced, and follows when it continues", async () => {
   const { leader, epoch } = await status();
   cluster.dev.signal(processOf(leader), "SIGSTOP");
   await cluster.must("run", "--memory", "32m", "e", "redis", "--", "sleep", "100000");

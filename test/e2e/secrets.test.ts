@@ -5,6 +5,7 @@ import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { mainPathOf } from "../ci/main-path.ts";
+import { signal } from "../faults/faults.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 let cluster: TestCluster;
@@ -118,7 +119,7 @@ test("a restart without a scheduler waits for it", async () => {
   await cluster.must("run", "--secret", "key", "waiter", "redis", "--", "sh", "-c", "sleep 9999; true");
   const { id, node } = await cluster.container("waiter");
   await cluster.dev.killApi();
-  for (const pid of cluster.processesOn(node, id)) process.kill(pid, "SIGKILL");
+  for (const pid of cluster.processesOn(node, id)) signal(pid, "SIGKILL");
   await until(
     "the agent to wait",
     () =>

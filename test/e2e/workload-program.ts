@@ -20,11 +20,13 @@ export function kindsOf(group: string): string[] {
 }
 
 /**
- * Returns the flags of `run` that slow a group's work down. At the full pace it takes all CPUs, and its moves take minutes. Two
- * groups measure time or answer a client, and keep their pace.
+ * Returns the flags of `run` that slow a group's work down. At the full pace it takes all CPUs, and its moves take minutes. Three
+ * groups measure time or count answers, and keep their pace.
  */
 export const paceOf = (group: string): string[] =>
-  process.env["GODWIT_LONG"] === "1" || ["times", "network"].includes(group) ? [] : ["--env", "PACE=8"];
+  process.env["GODWIT_LONG"] === "1" || ["times", "network", "sockets"].includes(group)
+    ? []
+    : ["--env", "PACE=8"];
 
 /** Returns a container's command that runs these kinds of a group, each in its own process. */
 export function workloadCommand(group: string, kinds: readonly string[]): string[] {

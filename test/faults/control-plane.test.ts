@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import {
   type ContainerRow,
@@ -65,32 +66,38 @@ describe("the control plane is killed and started again", () => {
     expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
   });
 
-  test("NATS restarts in the middle of a move: the move finishes or is aborted, and nothing is lost", async () => {
-    const { node, address, id } = await cluster.container("cache");
-    const target = node === "n1" ? "n2" : "n1";
-    await using client = new RedisClient(redisClientArgv(cluster, node, address));
-    await client.fill(150);
-    await client.mark();
-    const { id: migration } = await cluster.startMove("cache", target);
-    await cluster.watchMigration(migration, (info) => info.phase === "receiving" || info.phase === "frozen");
-    await cluster.dev.killNats();
-    await cluster.dev.startNats();
-    await ready();
-    const ended = await until(
-      "the migration to end",
-      async () => {
-        const all = await cluster.json<MoveRow[]>("migrations");
-        const row = all.find((candidate) => candidate.id === migration);
-        return row !== undefined && ["finished", "aborted"].includes(row.state) ? row : undefined;
-      },
-      120_000,
-    );
-    const home = ended.state === "finished" ? target : node;
-    await until(`exactly one running copy, on ${home}`, () => cluster.runningOn(id).join() === home);
-    await until("answers", async () => (await client.mark()).requests > 0);
-    expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
-    expect(await client.wrongKeys()).toBe(0);
-  });
+  longTest(
+    "NATS restarts in the middle of a move: the move finishes or is aborted, and nothing is lost",
+    async () => {
+      const { node, address, id } = await cluster.container("cache");
+      const target = node === "n1" ? "n2" : "n1";
+      await using client = new RedisClient(redisClientArgv(cluster, node, address));
+      await client.fill(150);
+      await client.mark();
+      const { id: migration } = await cluster.startMove("cache", target);
+      await cluster.watchMigration(
+        migration,
+        (info) => info.phase === "receiving" || info.phase === "frozen",
+      );
+      await cluster.dev.killNats();
+      await cluster.dev.startNats();
+      await ready();
+      const ended = await until(
+        "the migration to end",
+        async () => {
+          const all = await cluster.json<MoveRow[]>("migrations");
+          const row = all.find((candidate) => candidate.id === migration);
+          return row !== undefined && ["finished", "aborted"].includes(row.state) ? row : undefined;
+        },
+        120_000,
+      );
+      const home = ended.state === "finished" ? target : node;
+      await until(`exactly one running copy, on ${home}`, () => cluster.runningOn(id).join() === home);
+      await until("answers", async () => (await client.mark()).requests > 0);
+      expect(await client.mark()).toMatchObject({ connections: 1, wrong: 0, lost: 0, error: "" });
+      expect(await client.wrongKeys()).toBe(0);
+    },
+  );
 
   test("a shim is replaced: no log line is lost, the container can move, and its exit is reported", async () => {
     // Each line has 4 KiB, so that 16 of them would fill a pipe and block the writer.

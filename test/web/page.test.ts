@@ -1,10 +1,10 @@
-/** Uses the page of a real cluster with three schedulers, in Chromium. */
+/** Uses the page of a real cluster in Chromium. Only the long run kills schedulers, and has three. */
 
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { uiAddress } from "../../services/dev/web-relay.ts";
-import { longTest } from "../ci/test-if.ts";
+import { IS_LONG_RUN, longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { expectAccessible, openTab, press, screenshot } from "./browser.ts";
 
@@ -15,7 +15,7 @@ let url: string;
 const tokens = { admin: "", viewer: "", team: "" };
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(3, { uplink: true, schedulers: 3 });
+  cluster = await TestCluster.start(3, { uplink: true, schedulers: IS_LONG_RUN ? 3 : 1 });
   url = uiAddress(cluster.dev.dataDir) ?? "";
   for (const [node, rack] of Object.entries({ n1: "a", n2: "a", n3: "b" }))
     await cluster.must("node", "label", node, `rack=${rack}`);
