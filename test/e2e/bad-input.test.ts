@@ -60,12 +60,13 @@ describe("bad input is answered by one line that says what to do", () => {
   });
 
   test.each(["garbage.tar", "empty.tar", "missing.tar"])("image import of %s", async (file) => {
+    const names = async (): Promise<string[]> =>
+      (await cluster.json<{ name: string }[]>("image", "ls")).map(({ name }) => name);
+    const before = await names();
     const result = await cluster.cli(["image", "import", "bad", join(folder, file)]);
     expect(result.code).toBe(1);
     expect(result.stderr.trim().split("\n")).toHaveLength(1);
-    expect((await cluster.json<{ name: string }[]>("image", "ls")).map((image) => image.name)).not.toContain(
-      "bad",
-    );
+    expect(await names()).toEqual(before);
   });
 
   test("a move to a node without enough memory is refused", async () => {

@@ -35,14 +35,10 @@ async function removeFoldersOf(isOver: (pid: number) => boolean): Promise<string
   return removed;
 }
 
-export async function removeLeftovers(): Promise<void> {
+export async function setup(): Promise<void> {
   const removed = await removeFoldersOf((pid) => !existsSync(`/proc/${pid}`));
   if (removed.length > 0)
     process.stdout.write(`removed what earlier runs have left: ${removed.join(", ")}\n`);
-}
-
-export async function setup(): Promise<void> {
-  await removeLeftovers();
   process.env[RUNNER] = String(process.pid);
   mkdirSync(poolFolder(process.pid), { recursive: true });
 }

@@ -4,12 +4,12 @@
  */
 
 import { readdirSync, readFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 
-import { REDIS_IMAGE, type TestCluster } from "./cluster.ts";
+import type { TestCluster } from "./cluster.ts";
+import { imagePath } from "./image-path.ts";
 
-export const PYTHON_IMAGE = `${dirname(REDIS_IMAGE)}/python.tar`;
+export const PYTHON_IMAGE = imagePath("python");
 
 const sourceOf = (name: string): string =>
   readFileSync(fileURLToPath(new URL(`workload/${name}.py`, import.meta.url)), "utf8");

@@ -1,10 +1,9 @@
 /** Moves containers that do something unusual during the move. */
 
 import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { type MoveRow, REDIS_IMAGE, until } from "../e2e/cluster.ts";
+import { type MoveRow, until } from "../e2e/cluster.ts";
 import { slowLinkTo } from "../e2e/slow-link.ts";
 import { signal } from "./faults.ts";
 import { leftovers } from "./host-view.ts";
@@ -50,7 +49,7 @@ const LINK_RATE = "400mbit";
 export async function guestUnder(laboratory: Laboratory, fault: WholeMoveFault): Promise<Outcome> {
   const { cluster } = laboratory;
   const isWriter = fault === "container writes faster than the link";
-  if (isWriter) await cluster.cli(["image", "import", "python", `${dirname(REDIS_IMAGE)}/python.tar`]);
+  if (isWriter) await cluster.importImages("python");
   const program = isWriter ? ["python", "--", "python3", "-c", PYTHON] : ["redis", "--", "sh", "-c", SHELL];
   await cluster.must(
     ...["run", "--node", "n1", "--restart", "never", "--memory", isWriter ? "256m" : "64m", GUEST],
