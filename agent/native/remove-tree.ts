@@ -1,6 +1,7 @@
 /** Deletes folders that may have mounts below them. */
 
 import { lstatSync } from "node:fs";
+import { rmdir } from "node:fs/promises";
 
 import { GodwitError } from "../../shared/error.ts";
 import { mustRun } from "../../shared/programs/command.ts";
@@ -33,5 +34,8 @@ export async function unmountBelow(folder: string): Promise<void> {
 export async function unmountAndRemove(folder: string): Promise<void> {
   if (isMissing(folder)) return;
   await unmountBelow(folder);
-  await mustRun("rm", ["-rf", "--one-file-system", "--", folder], { timeoutMs: 300_000 });
+  // Many are empty once they are unmounted, and starting a program holds the agent up for several milliseconds.
+  await rmdir(folder).catch(() =>
+    mustRun("rm", ["-rf", "--one-file-system", "--", folder], { timeoutMs: 300_000 }),
+  );
 }

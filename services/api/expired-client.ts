@@ -3,13 +3,13 @@
  * client never reaches the API itself, because TLS reports only one fault of a certificate and it may have others.
  */
 
-import { createServer as createHttp1Server } from "node:http";
 import { createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import type { TLSSocket } from "node:tls";
 
 import { status } from "@grpc/grpc-js";
 
 import { expiryText, HOW_TO_RENEW } from "../../shared/net/expiry-words.ts";
+import { http } from "../../shared/net/http.ts";
 
 const LINGER_MS = 5_000;
 
@@ -42,7 +42,7 @@ export function turnAway(socket: TLSSocket): void {
             if (!stream.writableEnded) stream.end(body);
           }
         })
-      : createHttp1Server((_, response) => response.writeHead(401, json).end(body));
+      : http.createServer((_, response) => response.writeHead(401, json).end(body));
   server.emit("connection", socket);
   setTimeout(() => socket.destroy(), LINGER_MS).unref();
 }

@@ -1,6 +1,6 @@
 /** Serves the web UI: its files, the way to the provider of logins, and the WebSocket for its calls. */
 
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 
 import { WebSocketServer } from "ws";
@@ -11,6 +11,7 @@ import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
 import type { Login } from "./login.ts";
 import type { OidcConfig } from "./oidc.ts";
 import { type ApiPlace, UiSession } from "./session.ts";
+import { http } from "../../shared/net/http.ts";
 
 const MAX_CONNECTIONS = 2_000;
 const MAX_MESSAGE_BYTES = 64 * 1024;
@@ -68,7 +69,7 @@ export function uiServer(options: UiOptions, onFailed: (reason: string) => void)
     else sendAsset(request, response, asset);
   }
 
-  const server = pair === undefined ? createServer() : createTlsServer(pair);
+  const server = pair === undefined ? http.createServer() : createTlsServer(pair);
   server.maxConnections = MAX_CONNECTIONS;
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     answer(request, response).catch((error: unknown) => {

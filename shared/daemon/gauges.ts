@@ -1,12 +1,13 @@
 /** Serves metrics in the format of Prometheus. Import it only where they are turned on, because it loads slowly. */
 
-import { createServer, type Server } from "node:http";
+import type { Server } from "node:http";
 
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 
 import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
 import { messageOf } from "../error.ts";
 import { VERSION } from "./version.ts";
+import { http } from "../net/http.ts";
 
 /** Scrapes within this time get the same answer, so that nobody can keep the process busy with them. */
 const FRESH_MS = 1_000;
@@ -49,14 +50,17 @@ export function metricsServer(registry: Registry, part: string, measure: () => P
     const mine = (last = { text, untilMs: Infinity });
     return text.finally(() => (mine.untilMs = performance.now() + FRESH_MS));
   };
-  const server = createServer({ requestTimeout: 10_000, headersTimeout: 10_000 }, (request, response) => {
-    if (request.url?.split("?", 1)[0] !== "/metrics")
-      return void response.writeHead(404).end("see /metrics\n");
-    scrape().then(
-      (text) => response.writeHead(200, { "content-type": registry.contentType }).end(text),
-      (error: unknown) => response.writeHead(500, { "content-type": "text/plain" }).end(messageOf(error)),
-    );
-  });
+  const server = http.createServer(
+    { requestTimeout: 10_000, headersTimeout: 10_000 },
+    (request, response) => {
+      if (request.url?.split("?", 1)[0] !== "/metrics")
+        return void response.writeHead(404).end("see /metrics\n");
+      scrape().then(
+        (text) => response.writeHead(200, { "content-type": registry.contentType }).end(text),
+        (error: unknown) => response.writeHead(500, { "content-type": "text/plain" }).end(messageOf(error)),
+      );
+    },
+  );
   server.maxConnections = 64;
   return server;
 }

@@ -3,10 +3,10 @@
  * itself, Node's `fetch` uses neither.
  */
 
-import { setGlobalProxyFromEnv } from "node:http";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
 
 import { GodwitError, messageOf } from "../error.ts";
+import { http } from "./http.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -45,7 +45,7 @@ export function loadSystemAuthorities(): void {
 function useProxies(): void {
   if (hasProxies) return;
   const skipped = variable("no_proxy");
-  setGlobalProxyFromEnv({
+  http.setGlobalProxyFromEnv({
     http_proxy: proxyIn("http_proxy"),
     https_proxy: proxyIn("https_proxy"),
     no_proxy: skipped === "*" ? skipped : `${skipped},${LOOPBACK}`,

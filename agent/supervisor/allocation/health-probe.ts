@@ -1,12 +1,12 @@
 /** Checks a container's health by TCP or HTTP, from inside its network namespace. */
 
 import { closeSync } from "node:fs";
-import { request } from "node:http";
 import { Socket } from "node:net";
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { HttpProbe } from "../../../proto/gen/godwit/v1/spec.ts";
 import { connectLoopback } from "../../native/loopback-connection.ts";
+import { http } from "../../../shared/net/http.ts";
 
 /** Result of one check. */
 export interface Finding {
@@ -70,7 +70,7 @@ function get(
   signal: AbortSignal,
 ): Promise<{ status: number; body: string }> {
   const { promise, reject, resolve } = Promise.withResolvers<{ status: number; body: string }>();
-  const call = request({
+  const call = http.request({
     createConnection: () => socket,
     host: "127.0.0.1",
     port,
