@@ -7,7 +7,8 @@ begin python python3-minimal libpython3-stdlib
 python=$(cd "$unpacked/usr/bin" && ls -d python3.* | grep -m1 -E '^python3\.[0-9]+$')
 library=$unpacked/usr/lib/$python
 # What nothing in a container without a terminal, a window or a certificate store asks for.
-rm -rf --one-file-system "$library"/{test,lib2to3,idlelib,tkinter,turtledemo,ensurepip,distutils,pydoc_data,unittest,sqlite3,curses,dbm,xmlrpc,wsgiref,venv,config-*}
+rm -rf --one-file-system "$library"/{test,lib2to3,idlelib,tkinter,turtledemo,ensurepip,distutils,pydoc_data,unittest,sqlite3,curses,dbm,xmlrpc,wsgiref,venv,config-*,xml,zoneinfo,tomllib}
+rm -f "$library"/{turtle,_pydecimal,pydoc,doctest,pickletools}.py "$library"/lib-dynload/_codecs_* "$library"/encodings/{cp[0-9],iso,mac_,euc_,koi8,shift_,gb,big5}*
 for extension in _ssl _hashlib _curses _curses_panel _dbm _tkinter readline _sqlite3 _crypt _lsprof audioop ossaudiodev nis; do
   rm -f "$library/lib-dynload/$extension".*
 done
@@ -18,7 +19,9 @@ cp -L "$unpacked/usr/bin/$python" "$root/usr/bin/"
 ln -s "$python" "$root/usr/bin/python3"
 with_libraries "$root/usr/bin/$python" "$root/usr/lib/$python"/lib-dynload/*.so
 # Compiled here and never again: a container that did it at its start would carry the result from host to host.
-PYTHONHOME=$root/usr "$loader" --library-path "$libraries" "$root/usr/bin/$python" -m compileall -q -j 0 \
+PYTHONHOME=$root/usr "$loader" --library-path "$libraries" "$root/usr/bin/$python" -m compileall -b -q -j 0 \
   --invalidation-mode unchecked-hash -s "$root" -p / "$root/usr/lib/$python" >"$work/log" 2>&1 || { tail -n 1 "$work/log" >&2; exit 1; }
+# Nearly every test cluster imports and unpacks this image, at a cost for each file.
+find "$root/usr/lib/$python" \( -name '*.py' -o -path '*/__pycache__*' \) -delete
 chown -R 0:0 "$root"
 finish python

@@ -3,9 +3,10 @@
  * `npm test` has left its results, and its exit code.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { PREFIX } from "../e2e/image-path.ts";
 import { outcomeOf, type Step, type TestFile } from "./outcome.ts";
 import { ALWAYS_YIELDS, runStage, type StageName, succeeds } from "./stages.ts";
 
@@ -51,17 +52,7 @@ await stage("sanitized");
 // Neither the measuring tests nor the virtual machine keep two cores busy. The machine boots in the gaps of the first, and
 // steps without deadlines fill those of the second.
 const measuring = stage("measuring");
-const HOSTS = [
-  "timeout",
-  "35m",
-  "npm",
-  "run",
-  "--silent",
-  "test:hosts",
-  "--",
-  "--results",
-  resultsOf("hosts"),
-];
+const HOSTS = ["timeout", "35m", process.execPath, "test/hosts/main.ts", "--results", resultsOf("hosts")];
 const hosts = step("hosts", () => succeeds(HOSTS, { yieldsUntil: measuring }));
 await measuring;
 await Promise.all([hosts, check, stage("simulation")]);
@@ -76,5 +67,8 @@ for (const [at, { name, path }] of failed.length > MAX_REPEATED ? [] : failed.en
 }
 
 const { hasPassed, lines } = outcomeOf(steps, repeated);
-console.log([`After npm test: ${times.join(", ")}`, ...lines].join("\n"));
+const summary = [`After npm test: ${times.join(", ")}`, ...lines].join("\n");
+// Some services of CI keep no output of a run that has passed, and with it no FLAKY line.
+writeFileSync(`${PREFIX}/cache/last-ci.json`, JSON.stringify({ summary, steps }));
+console.log(summary);
 process.exitCode = hasPassed ? 0 : 1;

@@ -91,7 +91,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
 
   /**
    * Returns an empty cluster of three hosts with redis and these images, which an earlier file may have used (pool.ts).
-   * Tests that kill its processes or change its hosts start their own.
+   * Tests that need other settings, or leave its hosts changed, start their own.
    */
   static async borrow(...images: string[]): Promise<TestCluster> {
     const waiting = takeFromPool();
@@ -104,6 +104,14 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     cluster.#asBorrowed = await portraitOf(cluster);
     stack.move();
     return cluster;
+  }
+
+  /** Waits until all hosts are ready, and removes what an earlier test of this file has left. */
+  async reset(): Promise<void> {
+    await until("all hosts to be ready", async () =>
+      (await this.nodes()).every(({ state }) => state === "ready"),
+    );
+    await tidy(this);
   }
 
   /** Imports images that set-up has built, unless the cluster has them. */

@@ -16,9 +16,10 @@ import { SHARER } from "./workload-program.ts";
 import { FS } from "./volume-kind.ts";
 
 const run = promisify(execFile);
-const LEASE_MS = 3_000;
+/** Beside other clusters on two cores, hosts lose a shorter one by themselves. */
+const LEASE_MS = 6_000;
 /**
- * The lease, a third of it as a margin, and the start take about 6 s together, but far longer on a busy
+ * The lease, a third of it as a margin, and the start take about 10 s together, but far longer on a busy
  * machine.
  */
 const ELSEWHERE_WITHIN_MS = 60_000;

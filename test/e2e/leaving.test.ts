@@ -1,6 +1,6 @@
 /** Hosts that go down move or save their containers first. test/rack has the same with systemd and real boots. */
 
-import { expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 
 import { askOwnAgent } from "../../agent/leaving/socket.ts";
 import { type LeavingStatus, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
@@ -14,33 +14,34 @@ interface Ways {
 const waysOf = (items: readonly { container: string; way: string }[]): string[] =>
   items.map(({ container, way }) => `${container} ${way}`);
 
-async function start() {
-  const cluster = await TestCluster.start(2, { leaseMs: 6_000, verifyMoves: false });
-  onTestFinished(() => cluster[Symbol.asyncDispose]());
-  const count = async (name: string): Promise<number> => Number(await cluster.sh(name, "redis-cli incr n"));
-  const run = async (name: string, ...flags: string[]): Promise<void> => {
-    await cluster.must("run", "--node", "n1", ...flags, name, "redis", "--", ...REDIS_COMMAND);
-    await until(`${name} to count`, async () => (await count(name)) === 1);
-  };
-  const untilOn = (name: string, node: string): Promise<boolean> =>
-    until(`${name} to run on ${node}`, async () => {
-      const now = await cluster.container(name);
-      return now.node === node && now.state === "running";
-    });
-  /** Does what godwit-shutdown.service does. */
-  const shutDown = (node: string): Promise<LeavingStatus> =>
-    until(`${node} to be ready for its reboot`, async () => {
-      const value = { kind: ShutdownKind.REBOOT, isControl: false };
-      const status = await askOwnAgent(cluster.dev.node(node).stateDir, { $case: "shutdown", value });
-      return status.state === "ready" && status;
-    });
-  const boot = async (node: string): Promise<void> =>
-    void process.kill(await cluster.dev.node(node).agentPid(), "SIGTERM");
-  return { cluster, count, run, untilOn, shutDown, boot };
-}
+let cluster: TestCluster;
+beforeAll(async () => {
+  cluster = await TestCluster.start(2, { leaseMs: 6_000, verifyMoves: false });
+});
+beforeEach(() => cluster.reset());
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const count = async (name: string): Promise<number> => Number(await cluster.sh(name, "redis-cli incr n"));
+const run = async (name: string, ...flags: string[]): Promise<void> => {
+  await cluster.must("run", "--node", "n1", ...flags, name, "redis", "--", ...REDIS_COMMAND);
+  await until(`${name} to count`, async () => (await count(name)) === 1);
+};
+const untilOn = (name: string, node: string): Promise<boolean> =>
+  until(`${name} to run on ${node}`, async () => {
+    const now = await cluster.container(name);
+    return now.node === node && now.state === "running";
+  });
+/** Does what godwit-shutdown.service does. */
+const shutDown = (node: string): Promise<LeavingStatus> =>
+  until(`${node} to be ready for its reboot`, async () => {
+    const value = { kind: ShutdownKind.REBOOT, isControl: false };
+    const status = await askOwnAgent(cluster.dev.node(node).stateDir, { $case: "shutdown", value });
+    return status.state === "ready" && status;
+  });
+const boot = async (node: string): Promise<void> =>
+  void process.kill(await cluster.dev.node(node).agentPid(), "SIGTERM");
 
 test("a shutdown moves, saves or stops each container, and the boot brings all of them back", async () => {
-  const { boot, cluster, count, run, shutDown, untilOn } = await start();
   await run("mover");
   await run("pinned", "--migration", "never");
   await run(
@@ -56,7 +57,6 @@ test("a shutdown moves, saves or stops each container, and the boot brings all o
 });
 
 test("the last host saves its containers behind its closed fence", async () => {
-  const { boot, cluster, count, run, shutDown, untilOn } = await start();
   await run("counter");
   const { id } = await cluster.container("counter");
   await until("the voters", async () => (await cluster.must("events")).includes("voters.set"));
@@ -73,7 +73,6 @@ test("the last host saves its containers behind its closed fence", async () => {
 });
 
 test("a host's own notice can be cancelled, and after an operator's a checkpoint outlives the host", async () => {
-  const { cluster, count, run, untilOn } = await start();
   await run("pinned", "--migration", "never");
   await run("mover", "--priority", "5");
   const own = ["node", "leaving", "--agent-config", cluster.dev.node("n1").configPath];
@@ -91,4 +90,6 @@ test("a host's own notice can be cancelled, and after an operator's a checkpoint
   await cluster.dev.run("n1", ["ip", "link", "set", "eth0", "down"]);
   await untilOn("pinned", "n2");
   expect([await count("mover"), await count("pinned")]).toEqual([3, 3]);
+  await cluster.dev.run("n1", ["ip", "link", "set", "eth0", "up"]);
+  await cluster.must(...own, "--cancel");
 });

@@ -41,6 +41,8 @@ const THINGS = [
   ["volume ls", "volume rm --now"],
   ["kept ls --all", "kept rm --now"],
   ["network ls", "network rm"],
+  ["secret ls", "secret rm"],
+  ["config ls", "config rm"],
 ] as const;
 
 async function namesIn(cluster: ClusterUser, list: string): Promise<string[]> {
@@ -61,7 +63,7 @@ export async function tidy(cluster: ClusterUser): Promise<void> {
 const ownImages = async (cluster: ClusterUser): Promise<string[]> =>
   (await namesIn(cluster, "image ls")).filter((name) => !existsSync(imagePath(name)));
 
-const OTHER_LISTS = ["app ls", "secret ls", "config ls", "project ls", "limits ls"];
+const OTHER_LISTS = ["app ls", "project ls", "limits ls"];
 const SWITCHES = ["placement", "failover", "verify-moves", "direct-moves"];
 
 /** Returns all that the next file could stumble over, apart from the history of moves and events. */

@@ -34,7 +34,7 @@ const CANARY = "a canary that everybody may read";
 describe("secrecy of moves", () => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
+    cluster = await TestCluster.borrow();
     await cluster.must("run", "--node", "n1", "--memory", "128m", "vault", "redis", "--", ...REDIS_COMMAND);
   });
   afterAll(async () => {

@@ -10,7 +10,7 @@ import { TestCluster, until } from "./cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.borrow();
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 

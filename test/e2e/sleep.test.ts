@@ -14,7 +14,7 @@ import { kindsOf, paceOf, workloadCommand, writtenBy } from "./workload-program.
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2);
+  cluster = await TestCluster.borrow();
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

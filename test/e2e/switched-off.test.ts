@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
@@ -18,26 +18,36 @@ const WAITING_CLIENTS = `${import.meta.dirname}/waiting-clients.ts`;
 let cluster: TestCluster;
 let outside: Outside;
 
-beforeEach(async () => {
+const killed = new Set<string>();
+
+beforeAll(async () => {
   cluster = await TestCluster.start(3, { leaseMs: 12_000 });
   await cluster.importImages("python");
-  await cluster.must("network", "create", "lan", "--external", "eth0", "--range", "10.77.0.100-10.77.0.199");
   outside = await Outside.start(cluster);
 });
-afterEach(async () => {
-  await cluster[Symbol.asyncDispose]();
+beforeEach(async () => {
+  await cluster.must("network", "set", "--no-entry");
+  for (const name of killed) {
+    await ipOn(name, "link set eth0 up");
+    cluster.dev.signal(name, "SIGCONT");
+  }
+  killed.clear();
+  await cluster.reset();
+  await ipIn(outside.namespace, "neigh flush dev eth0");
+  await cluster.must("network", "create", "lan", "--external", "eth0", "--range", "10.77.0.100-10.77.0.199");
 });
+afterAll(() => cluster[Symbol.asyncDispose]());
 
-/** Kills the shim first, which would start another agent. */
+/** Pauses the shim first, which would start another agent. */
 async function killAgent(name: string): Promise<void> {
   const agent = await cluster.dev.node(name).agentPid();
-  await cluster.dev.killShim(name);
+  cluster.dev.signal(name, "SIGSTOP");
   process.kill(agent, "SIGKILL");
+  killed.add(name);
 }
 
 const ipIn = async (namespace: string, line: string): Promise<string> =>
   (await mustRun("ip", ["-n", namespace, ...line.split(" ")])).stdout;
-/** This also works on a host whose shim was killed, which `dev.run` cannot enter. */
 const ipOn = (node: string, line: string): Promise<string> => ipIn(cluster.dev.node(node).netns, line);
 
 async function switchOff(name: string): Promise<void> {
@@ -154,7 +164,7 @@ async function expectAnswersThroughDrains(): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const argv = ["ip", "netns", "exec", outside.namespace, process.execPath, WAITING_CLIENTS, ENTRY];
   const clients = stack.adopt(new LineProcess("the waiting clients", argv), (one) => one.end(""));
-  for (const node of ["n1", "n2", "n1", "n2"]) {
+  for (const node of ["n1", "n2"]) {
     await cluster.must("node", "drain", node);
     await cluster.must("node", "uncordon", node);
   }

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { KEY_LIFE_MS, type TunnelKey } from "../../agent/runtime/network/tunnel-keys.ts";
@@ -17,12 +17,16 @@ let cluster: TestCluster;
 let client: Peer;
 let server: Peer;
 
-beforeEach(async () => {
+beforeAll(async () => {
   cluster = await TestCluster.start(3);
   await cluster.importImages("python");
+});
+beforeEach(async () => {
+  await cluster.reset();
+  await cluster.must("network", "set", "--encryption", "off");
   [client, server] = await Promise.all([runPeer(cluster, "client", "n1"), runPeer(cluster, "server", "n2")]);
 });
-afterEach(async () => {
+afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
@@ -104,6 +108,9 @@ test("a path that swallows large packets is found, and kept to with and without 
     type filter hook ingress device "to-n2" priority 0; ip protocol != tcp ip length > 1400 drop; }; chain to_n2 {
     type filter hook egress device "to-n2" priority 0; ip protocol != tcp ip length > 1400 drop; }; }`;
   await mustRun("ip", ["netns", "exec", control, "nft", "-f", "-"], { input: dropLarge });
+  onTestFinished(
+    async () => void (await mustRun("ip", ["netns", "exec", control, "nft", "delete table netdev narrow"])),
+  );
   // A veth would carry many segments as one packet, which a cable does not.
   for (const node of ["n1", "n2", "n3"]) await on(node, "ip", "link", "set", "gwvx0", "gso_max_segs", "1");
   await client.ask("download server 2");

@@ -20,7 +20,7 @@ describe("faults around a move", () => {
   let client: RedisClient;
   let id: string;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3);
+    cluster = await TestCluster.borrow();
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
