@@ -38,7 +38,7 @@ export default defineConfig({
           name: "unit",
           include: [
             "{agent,scheduler,services,shared,proto,deploy}/**/*.test.ts",
-            "test/{ci/*,faults/states,sim/*}.test.ts",
+            "test/{churn/state/system-calls,ci/*,faults/states,sim/*}.test.ts",
           ],
           exclude: ["**/*.integration.test.ts", SIMULATION],
           ...SHARED,
@@ -69,7 +69,7 @@ export default defineConfig({
         test: {
           name: "cluster",
           include: ["test/{e2e,faults,churn}/**/*.test.ts", "test/web/page.test.ts"],
-          exclude: ["test/faults/states.test.ts", ...MEASURING],
+          exclude: ["test/churn/state/system-calls.test.ts", "test/faults/states.test.ts", ...MEASURING],
           ...CLUSTER,
           sequence: { groupOrder: 1 },
           maxWorkers: AT_ONCE,

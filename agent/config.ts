@@ -8,7 +8,7 @@ import { nearestWord } from "../shared/text/suggest.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
 import { toolsFolder } from "./native/own-tools.ts";
-import { type Shortcut, SHORTCUTS } from "./criu/shortcuts.ts";
+import { type Shortcut, SHORTCUTS } from "./criu/changes.ts";
 
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
 
@@ -62,7 +62,7 @@ export interface AgentConfig {
   readonly takesAllCrowds?: boolean;
   /** Path of criu. Default: Godwit's own copy, else the one in PATH. */
   readonly criuPath?: string;
-  /** Path of the library that setup.sh built from agent/c/criu/tracking.c. */
+  /** Has no effect: that library is a part of the one that set-up builds. */
   readonly criuTrackingLibrary?: string;
   /** Path of runc. Default: Godwit's own copy, else the one in PATH. */
   readonly runcPath?: string;
@@ -220,13 +220,6 @@ export function readSecret(path: string): string {
 
 const TOOLS = toolsFolder();
 const PRIVATE_TOOLS = `${TOOLS}/bin`;
-export const CRIU_TRACKING_LIBRARY = `${TOOLS}/lib/libgodwit-tracking.so`;
-
-/** Finds a library built from agent/c/criu; undefined if setup.sh has not built it. */
-export function findCriuLibrary(name: "corrections" | "crowd" | "namespaces"): string | undefined {
-  const path = `${TOOLS}/lib/libgodwit-${name}.so`;
-  return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
-}
 
 /** Finds the program built from agent/c/fence/fence.c; undefined if setup.sh has not built it. */
 export function findFence(): string | undefined {
@@ -240,17 +233,6 @@ export function findOwnProgram(
 ): string | undefined {
   const path = `${PRIVATE_TOOLS}/godwit-${name}`;
   return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
-}
-
-export interface CrowdTools {
-  readonly program: string;
-  readonly library: string;
-}
-
-/** Finds what is built from agent/c/crowd; undefined if setup.sh has not built it. */
-export function findCrowdTools(): CrowdTools | undefined {
-  const [program, library] = [findOwnProgram("crowd"), findCriuLibrary("crowd")];
-  return program === undefined || library === undefined ? undefined : { program, library };
 }
 
 /**

@@ -2,7 +2,6 @@
 # file. It sets $prefix, $tools, $scratch and $suites, and defines say, die, need and these functions:
 #
 #   suits NAME VERSION      whether that version of a package is good enough
-#   complete NAME FOLDER    adds to a new copy what it needs on this machine
 #   works NAME PROGRAM      whether a program is good enough and starts on this machine
 #   may_renew NAME VERSION  whether that version may replace an older one that works
 #
@@ -132,7 +131,6 @@ install_private() { # NAME VERSION
   cp "$program" "$folder/$name.new"
   bind_libraries "$folder/$name.new" "$folder"
   mv "$folder/$name.new" "$folder/$name"
-  complete "$name" "$folder"
   printf '%s' "$2" >"$folder/version"
   works "$name" "$folder/$name" || { [ "$before" = "$folder" ] || rm -rf --one-file-system "$folder"; return 1; }
   point_to "$name" "$folder"

@@ -159,9 +159,20 @@ runc_holes() {
     const { openHoles } = await import(process.argv[1]);
     console.log(openHoles(process.argv[2]).join(" "));' "$repo/scheduler/model/runc-holes.$ending" "$1"
 }
+is_known_criu() {
+  "$node" --disable-warning=ExperimentalWarning --input-type=module -e '
+    const { isKnownCriu } = await import(process.argv[1]);
+    process.exitCode = isKnownCriu(process.argv[2]) ? 0 : 1;' "$repo/proto/contract/criu-release.$ending" "${1%%[+~-]*}"
+}
+# Debian's testing suite brings new releases by itself. One that Godwit does not know is taken only if no other will do.
+choose_criu() {
+  for criu_rule in "4.2 known" "$min_criu known" "4.2 any"; do
+    if [[ ${GODWIT_CRIU:-} != newest || $criu_rule = *any ]] && find_later criu; then break; fi
+  done
+}
 suits() {
   case $1 in
-  criu) at_least "${2%%[+~-]*}" 4.2 ;;
+  criu) at_least "${2%%[+~-]*}" "${criu_rule% *}" && { [[ $criu_rule = *any ]] || is_known_criu "$2"; } ;;
   nats-server) at_least "${2%%[+~-]*}" "$min_nats" ;;
   runc) [ -z "$(runc_holes "$2")" ] ;;
   esac
@@ -206,33 +217,14 @@ may_renew() {
     ;;
   esac
 }
-# agent/c/criu/limits.c explains what is different without this capability (CAP_SYS_RESOURCE).
-sees_limits() { (( 0x$(awk '/^CapEff:/{print $2}' /proc/self/status) >> 24 & 1 )); }
-complete() {
-  local folder=$2 recipe
-  recipe=$(sha256sum "$repo/agent/c/criu/limits.c" | cut -d' ' -f1)
-  [ "$1" = criu ] && ! sees_limits && [ "$(cat "$folder/limits.recipe" 2>/dev/null)" != "$recipe" ] || return 0
-  need gcc g++ "a small library, without which CRIU needs CAP_SYS_RESOURCE for containers of other users than root"
-  need patchelf patchelf "binds CRIU to it"
-  say "adding a workaround to CRIU for reading other users' process limits: CAP_SYS_RESOURCE is missing here"
-  gcc -shared -fPIC -O2 -o "$scratch/libgodwit-limits.so" "$repo/agent/c/criu/limits.c" >"$scratch/gcc.log" 2>&1 ||
-    die "agent/c/criu/limits.c does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  # Replace the files instead of writing into them: a running CRIU keeps the old ones.
-  mv "$scratch/libgodwit-limits.so" "$folder/lib/"
-  cp "$folder/criu" "$scratch/criu.new"
-  patchelf --print-needed "$scratch/criu.new" | grep -qx libgodwit-limits.so || patchelf --add-needed libgodwit-limits.so "$scratch/criu.new"
-  mv "$scratch/criu.new" "$folder/criu"
-  works criu "$folder/criu" || die "CRIU does not work with agent/c/criu/limits.c"
-  printf '%s' "$recipe" >"$folder/limits.recipe"
-}
 
 keep_tools() {
   remove_replaced
   # Use and update an existing private copy even if the host's own version has become good enough.
-  if [ -e "$tools/bin/criu" ] || ! { sees_limits && works criu criu; }; then
-    keep_private criu "the host's is missing, too old, or not good enough for this kernel" ||
+  if [ -e "$tools/bin/criu" ] || ! { works criu criu && is_known_criu "$(criu --version | awk '/^Version:/{print $2}')"; }; then
+    choose_criu
+    keep_private criu "the host's is missing, of a release that Godwit does not know, or not good enough for this kernel" ||
       die "no CRIU passes 'criu check' on this kernel: $("$tools/bin/criu" check 2>&1 | grep -m1 -i error || echo 'see criu check')"
-    complete criu "$(readlink -f "$tools/criu")"
   fi
   if [ -e "$tools/bin/nats-server" ] || ! works nats-server nats-server; then
     # A server that is too old cannot be kept, but its data must not skip a release either.

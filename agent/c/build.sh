@@ -23,14 +23,14 @@ build_inside() { # SOURCE
     -o "$scratch/inside.bin" "$1" >"$scratch/gcc.log" 2>&1 || die "$1 does not compile: $(tail -n 2 "$scratch/gcc.log")"
 }
 
-# Compiles a program (bin/…) or a library (lib/….so), unless it is up to date. All libraries but one are preloaded into CRIU.
+# Compiles a program (bin/…) or a library (lib/….so), unless it is up to date.
 build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   local name=$1 stamp=$tools/lib/$1.recipe output=$2 why=$3 built=$scratch/${2##*/} recipe source flags=()
   shift 3
   set -- "$@" "${warnings[@]}"
   if [ "${GODWIT_SANITIZE:-}" = 1 ]; then
     set -- "$@" -g -fsanitize=undefined -fsanitize-undefined-trap-on-error
-    [[ $output = *.so || $name = fence || $name = relay || $name = trial ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
+    [[ $output = *.so || $name = fence || " $* " = *" -static "* ]] || set -- "$@" -fsanitize=address "$c/sanitizer-options.c"
   fi
   recipe=$(for source; do if [[ $source = -* ]]; then printf '%s\n' "$source"; else cat "$source"; fi; done | sha256sum | cut -d' ' -f1)
   [ "$(cat "$stamp" 2>/dev/null)" != "$recipe" ] || [ ! -e "$tools/$output" ] || return 0
@@ -47,7 +47,7 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   done
   gcc -O2 -o "$built" "${flags[@]}" >"$scratch/gcc.log" 2>&1 ||
     die "$name does not compile: $(grep -m1 error "$scratch/gcc.log" || tail -n 1 "$scratch/gcc.log")"
-  [[ $output != *.so || $name = bulk ]] ||
+  [ "$name" != criu ] ||
     PATH=$tools/bin:$PATH timeout 20 env LD_PRELOAD="$built" criu --version >/dev/null ||
     die "CRIU does not start with $name"
   mkdir -p "$tools/lib"
@@ -56,27 +56,21 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   printf '%s' "$recipe" >"$stamp"
 }
 
-build tracking lib/libgodwit-tracking.so "lets CRIU leave out the memory that was sent before" "$c"/criu/{tracking.c,intercept.h} \
-  "$c"/criu/shortcuts/{switches.c,shortcuts.h}
-build corrections lib/libgodwit-corrections.so "lets CRIU dump what it otherwise refuses" "$c/criu/intercept.h" \
-  "$c"/criu/{corrections,filled-segments,guarded-code,inherited-pages}.c "$c"/criu/{terminal-queues,unix-sockets}.[ch] \
-  "$c"/criu/shortcuts/*.[ch] "$c"/kernel/listing.[ch] "$c"/criu/{proc-folder,dump-file}.h
-crowd=("$c"/crowd/{tracee,registers,tcp,workers}.c "$c"/crowd/*.h "$c"/crowd/inside/* -pthread)
-build crowd-library lib/libgodwit-crowd.so "adds threads, processes and connections to what CRIU has restored" "${crowd[@]}" \
-  "$c"/crowd/{library,hide}.c "$c"/crowd/restore/*.c "$c"/criu/{intercept,proc-folder,dump-file}.h
+tasks=("$c"/tasks/* "$c"/kernel/listing.[ch] "$c/bytes.h")
+crowd=("$c"/crowd/{lending,registers,tcp,workers}.c "$c"/crowd/*.h "$c"/crowd/inside/* "${tasks[@]}" -pthread)
+build criu lib/libgodwit-criu.so "corrects CRIU, and makes it faster" "$c"/criu/{,corrections/,shortcuts/}*.[ch] "${crowd[@]}" \
+  "$c"/crowd/{hide,restore/*}.c "$c"/sockets/terminal-queues.[ch] -fvisibility=hidden -Wl,--no-undefined
 build crowd bin/godwit-crowd "dumps many threads, processes and connections beside CRIU" "${crowd[@]}" "$c"/crowd/dump/* \
-  "$c"/kernel/listing.[ch]
-build namespaces lib/libgodwit-namespaces.so "restores user and cgroup namespaces" "$c"/criu/{namespaces.c,intercept.h}
+  "$c/criu/report-file.h"
+build holder bin/godwit-holder "provokes the faults that Godwit corrects in CRIU" "$c"/holder/* -pthread -static -s
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$c/fence/fence.c"
-build sockets bin/godwit-sockets "preserves socket settings during moves" "$c/sockets/sockets.c" "$c/crowd/hidden.h" \
-  "$c"/criu/{terminal-queues.[ch],intercept.h}
+build sockets bin/godwit-sockets "keeps what CRIU loses of sockets and other open files" "$c"/sockets/* "$c/crowd/hidden.h" \
+  "$c/tasks/clocks.h" "$c/bytes.h"
 build segments bin/godwit-segments "copies shared memory while its container runs" "$c"/segments/*.[ch]
 build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$c"/trees/*.[ch]
-build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$c"/bulk/*.[ch] \
+build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$c"/bulk/*.[ch] "$c"/kernel/listing.[ch] -pthread \
   -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/bind.c"
 build relay bin/godwit-relay "connects a container's command with 'godwit run'" "$c/relay/relay.c" -static -s
 build trial bin/godwit-trial "the program that 'godwit doctor --try' moves" "$c/trial/trial.c" -pthread -static -s
-# Version 0.2 built this library. A package is made from the whole folder, and must not contain it.
-$is_dry || rm -f "$tools"/lib/{libgodwit-guardian.so,guardian.recipe}

@@ -1,4 +1,6 @@
+import { mkdtempDisposableSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
+import { tmpdir } from "node:os";
 
 import { afterEach, expect, test } from "vitest";
 
@@ -17,7 +19,9 @@ afterEach(async () => {
 
 test("a CRIU session can be ended while its container is frozen, and everything else in it stays frozen", async () => {
   cgroup.createFreezer();
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-session-`);
   const options = {
+    plan: { imagesDir: folder.path, entries: [{ kind: "dump", text: "/" }] } as const,
     criuPath: findProgram("criu"),
     cgroupProcs: [`${cgroup.freezerPath}/cgroup.procs`],
     killedIn: tree.ownFreezerProcs,

@@ -1,47 +1,28 @@
 /** Starts CRIU processes and speaks their RPC protocol (`criu swrk`). */
 
 import { spawn, type ChildProcess } from "node:child_process";
-import { closeSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
 
 import { GodwitError } from "../../shared/error.ts";
 import { type Options, Request, RequestType, Response } from "../../proto/gen/criu/rpc.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
-import { environmentWithout, type Shortcut } from "./shortcuts.ts";
+import { beginPlan, type Plan } from "./plan.ts";
+import { toolsFolder } from "../native/own-tools.ts";
+import { forgetReport } from "./report.ts";
 
 /** Largest packet that is read from CRIU. Its answers are far smaller; the longest is an error message. */
 const MAX_PACKET_BYTES = 64 * 1024;
 
+/** The library built from agent/c/criu, which is preloaded into every CRIU. */
+export const CRIU_LIBRARY = `${toolsFolder()}/lib/libgodwit-criu.so`;
+export const NO_LIBRARY = `${CRIU_LIBRARY} is missing; run deploy/setup.sh`;
+
 export interface CriuSessionOptions {
   readonly criuPath: string;
-  readonly without?: readonly Shortcut[] | undefined;
+  readonly plan: Plan;
   /** Descriptors that CRIU inherits: the first becomes 4, the next 5, and so on (see `inheritedAs`). */
   readonly inherit?: readonly number[];
-  /**
-   * The library built from agent/c/criu/tracking.c. It is preloaded into CRIU before all others. When the
-   * agent has told CRIU that an address space has a parent dump, the library makes CRIU list only one page
-   * for each of its mappings.
-   */
-  readonly trackingLibrary?: string | undefined;
-  /** The library built from agent/c/criu/corrections.c, which is preloaded too. */
-  readonly correctionsLibrary?: string | undefined;
-  /** The library built from agent/c/crowd/library.c, which is preloaded too. */
-  readonly crowdLibrary?: string | undefined;
-  /** For a restore, that library needs the container's network namespace file, and the host uid of its root user. */
-  readonly place?: { readonly networkNamespace: string; readonly rootId: number };
-  /** The library built from agent/c/criu/namespaces.c, for the restore of a container with a sandbox. */
-  readonly namespacesLibrary?: string | undefined;
-  /**
-   * For a system container, that library needs the file of its user namespace, and the index of
-   * /dev/userfaultfd among the inherited descriptors.
-   */
-  readonly guest?: { readonly userNamespace: string; readonly faultDeviceIndex: number } | undefined;
-  /** Root of the dumped container, as in /proc/PID/root. The corrections look for terminals there. */
-  readonly containerRoot?: string;
-  /** File in which the corrections note the mappings that they show to CRIU as not executable (hidden-code.ts). */
-  readonly hiddenCodeFile?: string;
-  /** File that the corrections read when a restore begins, if it exists by then (restore-plan.ts). */
-  readonly planFile?: string;
   /** `cgroup.procs` files that the CRIU process is moved to before it does anything. */
   readonly cgroupProcs?: readonly string[];
   /**
@@ -78,6 +59,9 @@ export class CriuSession implements AsyncDisposable {
   }
 
   static async start(options: CriuSessionOptions): Promise<CriuSession> {
+    if (!existsSync(CRIU_LIBRARY)) throw new GodwitError("unavailable", NO_LIBRARY);
+    beginPlan(options.plan);
+    forgetReport(options.plan.imagesDir);
     const [ours, theirs] = openPacketPair();
     try {
       const child = spawn(options.criuPath, ["swrk", "3"], {
@@ -86,7 +70,7 @@ export class CriuSession implements AsyncDisposable {
         // With a group given, Node drops the supplementary ones. A restored process that had none would keep CRIU's,
         // and an agent that was started from a login has root's.
         gid: process.getgid?.(),
-        env: environmentOf(options),
+        env: environmentOf(options.plan),
       });
       const spawned = once(child, "spawn");
       try {
@@ -170,31 +154,14 @@ export class CriuSession implements AsyncDisposable {
   }
 }
 
-function environmentOf(options: CriuSessionOptions): NodeJS.ProcessEnv {
-  const { containerRoot, correctionsLibrary, planFile, trackingLibrary } = options;
-  const { crowdLibrary, guest, hiddenCodeFile, namespacesLibrary, place } = options;
-  const libraries = [trackingLibrary, crowdLibrary, correctionsLibrary, namespacesLibrary].filter(
-    (library) => library !== undefined,
-  );
-  return {
-    ...process.env,
-    // CRIU runs tar on each tmpfs that a container has mounted itself.
-    TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
-    ...environmentWithout(options.without),
-    ...(libraries.length === 0 ? {} : { LD_PRELOAD: libraries.join(":") }),
-    // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
-    ...(trackingLibrary === undefined ? {} : { CRIU_PMC_OFF: "1" }),
-    ...(containerRoot === undefined ? {} : { GODWIT_ROOT: containerRoot, GODWIT_SHORT_SMAPS: "1" }),
-    ...(guest === undefined
-      ? {}
-      : {
-          GODWIT_USERNS: guest.userNamespace,
-          GODWIT_FAULT_DEVICE: String(CriuSession.inheritedAs(guest.faultDeviceIndex)),
-        }),
-    ...(place === undefined
-      ? {}
-      : { GODWIT_NETNS: place.networkNamespace, GODWIT_ROOT_ID: String(place.rootId) }),
-    ...(hiddenCodeFile === undefined ? {} : { GODWIT_HIDDEN_CODE: hiddenCodeFile }),
-    ...(planFile === undefined ? {} : { GODWIT_PLAN: planFile }),
-  };
-}
+export const environmentOf = ({ imagesDir, without = [] }: Plan): NodeJS.ProcessEnv => ({
+  ...process.env,
+  LD_PRELOAD: CRIU_LIBRARY,
+  GODWIT_DUMP: imagesDir,
+  // CRIU runs tar on each tmpfs that a container has mounted itself.
+  TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
+  // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.
+  CRIU_PMC_OFF: "1",
+  // This is FI_NO_BREAKPOINTS, a switch of CRIU's own tests.
+  ...(without.includes("no-breakpoints") ? {} : { CRIU_FAULT: "130" }),
+});

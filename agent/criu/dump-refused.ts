@@ -6,7 +6,7 @@
 import { GodwitError } from "../../shared/error.ts";
 
 export class DumpRefused extends GodwitError {
-  constructor(message: string) {
-    super("refused", message);
+  constructor(message: string, cause?: Error) {
+    super("refused", message, { cause });
   }
 }

@@ -9,7 +9,7 @@ import { GodwitError } from "../../shared/error.ts";
  * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task can execute
  * its own code.
  *
- * Past the gate of agent/c/crowd/library.c (or past "post-restore", without that library), CRIU continues even when a
+ * Past the gate of agent/c/criu/corrections/gate.c, CRIU continues even when a
  * notification fails (criu/cr-restore.c). If a task has run in that case, CRIU has logged that it got no answer.
  */
 const MARK = "resumes";

@@ -6,12 +6,16 @@ import { tmpdir } from "node:os";
 
 import { expect, onTestFinished, test } from "vitest";
 
-import { findCriuLibrary, findProgram } from "../config.ts";
+import { findProgram } from "../config.ts";
 import { readText } from "../../shared/linux/proc.ts";
 import { ARCHIVE, beginArchive, dumpReader } from "./dump-files/archive.ts";
 import { edited } from "./dump-files/edited-message.ts";
 import { imageEntries } from "./dump-files/image-entries.ts";
-import { environmentWithout, type Shortcut, CRIU_SHORTCUTS } from "./shortcuts.ts";
+import { changesIn, type Shortcut, SHORTCUTS } from "./changes.ts";
+import { environmentOf } from "./criu-session.ts";
+import { beginPlan, type Plan } from "./plan.ts";
+
+const CRIU_SHORTCUTS = SHORTCUTS.filter((name) => name === "archive" || changesIn("dump").includes(name));
 
 /** These describe the run of CRIU, or have memory in which the kernel notes a thread's CPU. */
 const OF_THE_RUN = /\.log$|^(inventory|stats|timens|pages)\b/;
@@ -23,9 +27,14 @@ function dumpWithout(without: readonly Shortcut[], pid: number, folder: string):
   const options =
     "dump --leave-stopped --tcp-established --network-lock skip --manage-cgroups=ignore -o dump.log";
   const criu = [findProgram("criu"), ...options.split(" "), "-t", String(pid), "-D", folder];
-  const preload = `LD_PRELOAD=${findCriuLibrary("corrections")}`;
-  execFileSync("nsenter", [`--net=/proc/${pid}/ns/net`, "env", preload, ...criu], {
-    env: { ...process.env, ...environmentWithout(without), GODWIT_ROOT: "/", GODWIT_SHORT_SMAPS: "1" },
+  const plan: Plan = {
+    imagesDir: folder,
+    without: [...without, "tracking"],
+    entries: [{ kind: "dump", text: "/" }],
+  };
+  beginPlan(plan);
+  execFileSync("nsenter", [`--net=/proc/${pid}/ns/net`, ...criu], {
+    env: environmentOf(plan),
     timeout: 60_000,
   });
   const { archived, read } = dumpReader(folder);

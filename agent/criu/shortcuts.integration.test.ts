@@ -6,8 +6,9 @@ import { release, tmpdir } from "node:os";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { findCriuLibrary } from "../config.ts";
 import { testIf } from "../../test/ci/test-if.ts";
+import { environmentOf } from "./criu-session.ts";
+import { beginPlan, type Plan } from "./plan.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/godwit-shortcuts-`);
 const [major = 0, minor = 0] = release().split(".").map(Number);
@@ -15,13 +16,14 @@ const canListMappings = existsSync("/sys/kernel/btf/vmlinux") && major * 100 + m
 
 beforeAll(() => {
   const source = `${import.meta.dirname}/../c/criu/shortcuts/test/asks.c`;
-  execFileSync("gcc", ["-o", `${folder}/asks`, source], { timeout: 60_000 });
+  execFileSync("gcc", ["-rdynamic", "-o", `${folder}/asks`, source], { timeout: 60_000 });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function ask(what: string, isPreloaded = true): string {
-  const library = findCriuLibrary("corrections") ?? expect.unreachable("deploy/setup.sh has not run");
-  const env = isPreloaded ? { LD_PRELOAD: library, GODWIT_SHORT_SMAPS: "1" } : {};
+  const plan: Plan = { imagesDir: folder, entries: [{ kind: "dump", text: "/" }] };
+  beginPlan(plan);
+  const env = isPreloaded ? environmentOf(plan) : {};
   return execFileSync(`${folder}/asks`, [what], {
     env,
     encoding: "utf8",

@@ -2,7 +2,6 @@
 
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
-import type { CrowdTools } from "../config.ts";
 import type { WriteTracking } from "../memory/tracking/support.ts";
 import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
 import type { Blackouts } from "./blackouts.ts";
@@ -13,15 +12,13 @@ import type { LeaseKeeper } from "../fence/keeper.ts";
 export interface MigrationHost extends RuntimeHost {
   readonly criuPath: string;
   readonly criuVersion: string;
-  /** Path of the library built from agent/c/criu/corrections.c; undefined if it is not built. */
-  readonly criuCorrections: string | undefined;
-  /** Path of the library built from agent/c/criu/namespaces.c; undefined if it is not built. */
-  readonly criuNamespaces: string | undefined;
+  /** Why that CRIU cannot dump containers here, or an empty string. */
+  readonly criuFault: string;
   /** Path of the program built from agent/c/sockets/sockets.c; undefined if it is not built. */
   readonly socketsProgram: string | undefined;
   /** Path of the program built from agent/c/segments/segments.c; undefined if it is not built. */
   readonly segmentsProgram: string | undefined;
-  readonly crowdTools: CrowdTools | undefined;
+  readonly crowdProgram: string | undefined;
   readonly platform: Platform;
   /** How this host finds the memory that a container writes while it is copied. */
   readonly writeTracking: WriteTracking;

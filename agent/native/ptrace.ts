@@ -4,6 +4,8 @@
  * Tracing belongs to one thread. All calls here are synchronous and must be made on the same thread.
  */
 
+import { closeSync, openSync, readSync } from "node:fs";
+
 import koffi from "koffi";
 
 import { failed } from "../../shared/linux/errno.ts";
@@ -23,6 +25,7 @@ const PTRACE_SEIZE = 0x4206;
 const PTRACE_INTERRUPT = 0x4207;
 const PTRACE_GETSIGMASK = 0x420a;
 const PTRACE_SETSIGMASK = 0x420b;
+const PTRACE_GET_RSEQ_CONFIGURATION = 0x420f;
 const PTRACE_O_TRACESYSGOOD = 1;
 const PTRACE_O_SUSPEND_SECCOMP = 1 << 21;
 const EVENT_STOP = 128;
@@ -33,7 +36,17 @@ const SIGNAL_SET_BYTES = 8;
 /** Size of struct user_regs_struct, which has 27 words. */
 const REGISTERS_BYTES = 27 * 8;
 /** Index of some registers in that struct. */
-const Word = { rax: 10, rdi: 14, origRax: 15, rip: 16, cs: 17 } as const;
+const Word = { r10: 7, rax: 10, rdx: 12, rdi: 14, origRax: 15, rip: 16, cs: 17 } as const;
+const [EINTR, ERESTARTNOHAND] = [4n, 514n];
+/** These calls end with EINTR at any stop. Each has the test for having no timeout; agent/c/tasks/waits.c has the same. */
+const ENDLESS = new Map<bigint, (rdx: bigint, r10: bigint) => boolean>([
+  [65n, () => true], // semop
+  [128n, (rdx) => rdx === 0n], // rt_sigtimedwait
+  [220n, (_, r10) => r10 === 0n], // semtimedop
+  [232n, (_, r10) => BigInt.asIntN(32, r10) < 0n], // epoll_wait
+  [281n, (_, r10) => BigInt.asIntN(32, r10) < 0n], // epoll_pwait
+  [441n, (_, r10) => r10 === 0n], // epoll_pwait2
+]);
 const CODE_SEGMENT_64 = 0x33n;
 
 export type TraceStop =
@@ -102,6 +115,34 @@ export class TracedThread {
       ptraceBuffer(PTRACE_SETREGS, this.tid, 0, new Uint8Array(registers.words.buffer)),
       "ptrace(SETREGS)",
     );
+  }
+
+  /** Has the kernel repeat a wait without a timeout that this stop has ended. */
+  keepWaiting(): void {
+    const registers = this.registers();
+    const { [Word.origRax]: call = 0n, [Word.r10]: r10 = 0n, [Word.rdx]: rdx = 0n } = registers.words;
+    if (!registers.is64Bit || registers.result !== -EINTR || ENDLESS.get(call)?.(rdx, r10) !== true) return;
+    registers.words[Word.rax] = -ERESTARTNOHAND;
+    this.setRegisters(registers);
+  }
+
+  /** Aborts its restartable sequence (rseq), which the kernel would forget as soon as the thread runs anything else. */
+  abortSequence(): void {
+    const area = new BigUint64Array(3);
+    must(ptraceBuffer(PTRACE_GET_RSEQ_CONFIGURATION, this.tid, area.byteLength, area), "ptrace(GET_RSEQ)");
+    if (!area[0]) return;
+    using opened = new DisposableStack();
+    const memory = opened.adopt(openSync(`/proc/${this.tid}/mem`, "r"), closeSync);
+    const wordsAt = (address = 0n): BigUint64Array => {
+      const words = new BigUint64Array(4);
+      if (address !== 0n) readSync(memory, words, 0, words.byteLength, address);
+      return words;
+    };
+    const [, start = 0n, bytes = 0n, abort = 0n] = wordsAt(wordsAt(area[0])[1]);
+    const registers = this.registers();
+    if (BigInt.asUintN(64, (registers.words[Word.rip] ?? 0n) - start) >= bytes) return;
+    registers.words[Word.rip] = abort;
+    this.setRegisters(registers);
   }
 
   signalMask(): Buffer {

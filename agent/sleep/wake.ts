@@ -8,7 +8,6 @@ import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { readText } from "../../shared/linux/proc.ts";
 import { readSealedFile, type SealedFile } from "../checkpoints/sealed-file.ts";
 import type { AnonymousSegment } from "../criu/dump-files/anonymous-segments.ts";
-import { logMissed } from "../criu/shortcuts.ts";
 import type { Admission } from "../migration/admission/admission.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { MigrationProgress } from "../migration/progress.ts";
@@ -35,6 +34,7 @@ import type { SleepHost } from "./sleep-host.ts";
 import { decodeSlotIndex } from "./slot-index.ts";
 import { memoryRoomBytes } from "../runtime/container/host-reserve.ts";
 import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
+import { logMissed } from "../criu/report.ts";
 
 /** This is enough for some ten million runs of pages. */
 const MAX_INDEX_BYTES = 256 * 1024 * 1024;

@@ -52,7 +52,8 @@ function copyTools(root: string): string[] {
     cpSync(path, join(root, path), {
       recursive: true,
       verbatimSymlinks: true,
-      filter: (one) => !one.endsWith(".recipe"),
+      // Set-up leaves the libraries of earlier versions, because their agents may still run.
+      filter: (one) => !/\.recipe$|libgodwit-(corrections|crowd|guardian|namespaces|tracking)\.so$/.test(one),
     });
   for (const name of names) [realpathSync(`${TOOLS}/${name}`), `${TOOLS}/${name}`].forEach(copy);
   [`${TOOLS}/bin`, `${TOOLS}/lib`].forEach(copy);

@@ -11,9 +11,9 @@ export function addReflection(server: Server): void {
   let indexed: Service[] | undefined;
   for (const [at, [definition]] of servicesFor([]).entries())
     server.addService(definition, {
-      ServerReflectionInfo: (call: never) => {
+      ServerReflectionInfo: (call: unknown) => {
         indexed ??= servicesFor(fileDescriptors(readFileSync(DESCRIPTORS)));
-        (indexed[at]?.[1]["ServerReflectionInfo"] as (call: never) => void)(call);
+        (indexed[at]?.[1]["ServerReflectionInfo"] as (call: unknown) => void)(call);
       },
     });
 }

@@ -15,7 +15,7 @@ import { release } from "node:os";
 import { basename, dirname } from "node:path";
 
 import { findProgram, readAgentConfig } from "../../agent/config.ts";
-import { checkpointFault, criuVersion } from "../../agent/criu/criu.ts";
+import { criuVersion } from "../../agent/criu/criu.ts";
 import { runCommand } from "../../shared/programs/command.ts";
 import { parseCgroupMounts } from "../../agent/runtime/container/cgroup-layout.ts";
 import { Runc } from "../../agent/runtime/container/runc.ts";
@@ -32,6 +32,7 @@ import { failed, type Finding, ok, type Surroundings, type Verdict, warning } fr
 import { ask } from "./control-client.ts";
 import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
+import { checkpointFault } from "../../agent/criu/fitness.ts";
 
 const SLOW_SYNC_MS = 50;
 const LITTLE_BYTES = 5 * 2 ** 30;

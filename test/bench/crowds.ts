@@ -10,7 +10,7 @@ import { enterHostArgv } from "./bench-host.ts";
 import { postgres, type Subject, underRedisLoad } from "./database-subjects.ts";
 import { LineProcess } from "./line-process.ts";
 import type { Request } from "./requests.ts";
-import { printRows, type RowOptions } from "./rows.ts";
+import { printRows, type RowOptions, type Rows } from "./rows.ts";
 
 const importImage = (cluster: TestCluster, name: string): Promise<string> =>
   cluster.must("image", "import", name, `${PREFIX}/images/${name}.tar`);
@@ -58,20 +58,21 @@ async function debianServer(cluster: TestCluster): Promise<Subject> {
   };
 }
 
+export const crowdRows = (cluster: TestCluster): Rows => ({
+  "100 idle forked Python processes": () => python(cluster, "processes", 100),
+  "the same with 1 MB of their own each": () => python(cluster, "processes", 100, 1),
+  "1,000 threads": () => python(cluster, "threads", 1000),
+  "2,500 connections with both ends inside": () => python(cluster, "pairs", 2500),
+  "PostgreSQL with 100 connected clients, 8 at work": () => crowdedPostgres(cluster, 8),
+  "the same with all 100 at work": () => crowdedPostgres(cluster, 100),
+  "a Debian server": () => debianServer(cluster),
+});
+
 export async function printCrowds(
   options: Omit<RowOptions, "settleMs">,
   verifyMoves: boolean,
 ): Promise<void> {
   await using cluster = await TestCluster.start(3, { ...AS_IN_PRODUCTION, rehearsals: false, verifyMoves });
   await importImage(cluster, "python");
-  const rows = {
-    "100 idle forked Python processes": () => python(cluster, "processes", 100),
-    "the same with 1 MB of their own each": () => python(cluster, "processes", 100, 1),
-    "1,000 threads": () => python(cluster, "threads", 1000),
-    "2,500 connections with both ends inside": () => python(cluster, "pairs", 2500),
-    "PostgreSQL with 100 connected clients, 8 at work": () => crowdedPostgres(cluster, 8),
-    "the same with all 100 at work": () => crowdedPostgres(cluster, 100),
-    "a Debian server": () => debianServer(cluster),
-  };
-  await printRows(cluster, rows, { ...options, settleMs: 1_000 });
+  await printRows(cluster, crowdRows(cluster), { ...options, settleMs: 1_000 });
 }

@@ -1,26 +1,35 @@
-/** Builds the image of the random program. */
+/** Builds the images of the random programs. */
 
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, globSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 
 import { PREFIX } from "../e2e/cluster.ts";
 
 const FLAGS = ["-std=gnu2x", "-O2", "-g", "-static", "-pthread", "-Wall", "-Wextra", "-Werror"];
 
-/** Returns the path of an image that holds only /churn. The program is compiled again when its source changes. */
-export function churnImage(): string {
-  const sources = globSync(`${import.meta.dirname}/program/*.[ch]`).sort();
+export const HOLDER_FOLDERS = [
+  `${import.meta.dirname}/../../agent/c/holder`,
+  `${import.meta.dirname}/holder`,
+];
+
+export const churnImage = (): string => imageOf("churn", [`${import.meta.dirname}/program`]);
+export const holderImage = (): string => imageOf("holder", HOLDER_FOLDERS);
+
+/** Returns the path of an image with the program and a folder /work. The program is compiled again when its source changes. */
+function imageOf(name: string, folders: readonly string[]): string {
+  const sources = folders.flatMap((one) => globSync(`${one}/*.[ch]`).sort());
   const recipe = createHash("sha256").update(FLAGS.join(" "));
   for (const source of sources) recipe.update(readFileSync(source));
-  const image = `${PREFIX}/images/churn-${recipe.digest("hex").slice(0, 12)}.tar`;
+  const image = `${PREFIX}/images/${name}-${recipe.digest("hex").slice(0, 12)}.tar`;
   if (existsSync(image)) return image;
   const folder = mkdtempSync(`${PREFIX}/images/.churn-`);
   try {
     const limits = { timeout: 300_000 };
     const units = sources.filter((source) => source.endsWith(".c"));
-    execFileSync("gcc", [...FLAGS, "-o", `${folder}/churn`, ...units], limits);
-    execFileSync("tar", ["-C", folder, "-cf", `${folder}/image.tar`, "churn"], limits);
+    execFileSync("gcc", [...FLAGS, `-I${folders[0]}`, "-o", `${folder}/${name}`, ...units], limits);
+    mkdirSync(`${folder}/work`);
+    execFileSync("tar", ["-C", folder, "--mode=777", "-cf", `${folder}/image.tar`, name, "work"], limits);
     renameSync(`${folder}/image.tar`, image);
   } finally {
     rmSync(folder, { recursive: true });

@@ -5,19 +5,18 @@
  * Both must find a difference, and the same seeds must be right without a bug. Exits with 1 otherwise.
  */
 
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
 
 import { possibleTracking } from "../../agent/memory/tracking/support.ts";
-import { plant } from "../sim/plant.ts";
+import { agentWith } from "./fixture/planted-agent.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { runChurn, type RunOptions, type SeedResult } from "./run.ts";
 import { seedWords } from "./summary.ts";
 
 const MAX_MOVES = 40;
 const ORACLES = ["verification", "model"] as const;
-const AGENT = new URL("fixture/planted-agent.ts", import.meta.url).href;
 
 const { values } = parseArgs({
   options: { only: { type: "string" }, without: { type: "string" }, oracle: { type: "string" } },
@@ -38,12 +37,8 @@ async function run(
 }
 
 async function isFound(bug: (typeof PLANTED)[number], oracle: (typeof ORACLES)[number]): Promise<boolean> {
-  // An agent that cannot plant its bug would only fail to start, so this reports an outdated line first.
-  for (const { file } of bug.rewrites)
-    plant(bug, file, readFileSync(`${import.meta.dirname}/../../${file}`, "utf8"));
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-churn-`);
-  const agentMain = `${folder.path}/agent.mjs`;
-  writeFileSync(agentMain, `await (await import("${AGENT}")).runAgentWith("${bug.name}");\n`);
+  const agentMain = agentWith(bug, folder.path);
   const options = { tracking: bug.tracking, verify: oracle === "verification" };
   const { moves, failed } = await run({ ...options, moves: MAX_MOVES, agentMain });
   if (failed?.failure?.kind !== oracle) {

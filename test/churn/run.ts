@@ -2,7 +2,7 @@
 
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
 import { keepLogs } from "../faults/kept-logs.ts";
-import { Churner, type Counts, WrongContent } from "./churner.ts";
+import { type Counts, RandomProgram, WrongContent } from "./random-program.ts";
 import { churnImage } from "./image.ts";
 import { type Mode, type Plan, type PlannedMove, planOf } from "./plan.ts";
 import { type Tracking, trackingOf } from "./tracking.ts";
@@ -60,6 +60,8 @@ const EXPECTED_REFUSAL = "share much of their memory";
 /** A busy machine must not make a host lose its lease, which is not what these runs are about. */
 const LEASE_MS = 60_000;
 const BUDGET_S = 60;
+const PAUSE_US = 2_500;
+const AIO_PATIENCE_S = 15;
 
 export async function runChurn(options: RunOptions): Promise<RunResult> {
   const { agentMain, slowness, tracking } = options;
@@ -126,8 +128,20 @@ class Run {
   async #runSeed(plan: Plan, result: SeedResult): Promise<void> {
     let during = "the start";
     try {
-      await using churner = new Churner(this.#cluster, plan.seed, this.#options.slowness);
-      await churner.start(plan, "n1");
+      const { slowness } = this.#options;
+      await using churner = new RandomProgram(this.#cluster, `churn-${plan.seed}`, slowness);
+      await churner.start(
+        plan.readsPerSecond === 0 ? [] : ["--iops-read", `${plan.readsPerSecond}`],
+        "churn",
+        [
+          ...[
+            `--seed=${plan.seed}`,
+            `--ballast-pages=${plan.ballastPages}`,
+            `--without=${plan.without.join(",")}`,
+          ],
+          ...[`--pause-us=${PAUSE_US * slowness}`, `--patience-s=${AIO_PATIENCE_S * slowness}`],
+        ],
+      );
       for (const [index, planned] of plan.moves.entries()) {
         if (!this.#goesOn) break;
         during = `move ${index + 1} (${planned.mode})`;

@@ -51,7 +51,7 @@ export async function summaryTable(seeds: readonly SeedResult[]): Promise<string
 }
 
 /** Says how many operations were done, and which kinds were skipped or never done. */
-export function operationWords(seeds: readonly SeedResult[]): string {
+export function operationWords(seeds: readonly Pick<SeedResult, "counts">[]): string {
   const kinds = [
     ...Map.groupBy(
       seeds.flatMap(({ counts }) => [...counts]),

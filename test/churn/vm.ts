@@ -1,14 +1,14 @@
 /**
- * npm run test:long -- churn-vm [--kernel 6.1|6.12 FLAGS…]
+ * npm run test:long -- churn-vm [--state --kernel 6.1|6.12 FLAGS…]
  *
- * Runs main.ts in one emulated machine for each of Debian's kernels, side by side, with huge pages always on, cgroup v2
+ * Runs main.ts, or state/main.ts, in one emulated machine for each of Debian's kernels, side by side, with huge pages always on, cgroup v2
  * and swap. Other flags are passed on to main.ts.
  */
 
 import { tmpdir } from "node:os";
 
 import { bootWithCheckout, compileSources, fetchLogs, interruption, runNode } from "../vm/checkout.ts";
-import { churnImage } from "./image.ts";
+import { churnImage, holderImage } from "./image.ts";
 
 const KERNELS = [
   { version: "6.1", suite: "bookworm", tracking: "soft-dirty" },
@@ -30,7 +30,10 @@ async function runOn(kernel: (typeof KERNELS)[number], flags: readonly string[])
   tell("booted");
   // The driver polls, and would otherwise take half of the processor from the cluster.
   await machine.sh("systemctl set-property --runtime system.slice CPUWeight=10");
-  const words = ["test/churn/main.ts", ...DEFAULT_FLAGS, "--tracking", kernel.tracking, ...flags];
+  const words =
+    flags[0] === "--state"
+      ? ["test/churn/state/main.ts", "--freezes", "30", "--slowness", "2", ...flags.slice(1)]
+      : ["test/churn/main.ts", ...DEFAULT_FLAGS, "--tracking", kernel.tracking, ...flags];
   const onLine = (line: string): void =>
     tell(
       line.replace(
@@ -53,6 +56,7 @@ if (kernels.length === 0)
   throw new Error(`--kernel must be ${KERNELS.map((one) => one.version).join(" or ")}`);
 const stop = AbortSignal.any([interruption(), AbortSignal.timeout(RUN_TIMEOUT_MS)]);
 churnImage();
+holderImage();
 compileSources();
 for (const ended of await Promise.allSettled(kernels.map((kernel) => runOn(kernel, flags)))) {
   if (ended.status === "rejected") say(String(ended.reason));

@@ -11,7 +11,7 @@ import { ClusterUser, type MoveRow } from "./cluster-user.ts";
 import { keepLogs } from "../faults/kept-logs.ts";
 import { imagePath } from "./image-path.ts";
 import { newDataDir } from "./leftovers.ts";
-import { swollenIn } from "./memory-charge.ts";
+import { harmedIn } from "./logged-harm.ts";
 import { poolHasRoom, portraitOf, putIntoPool, takeFromPool, tidy } from "./pool.ts";
 import { until as poll } from "../support/until.ts";
 import { messageOf } from "../../shared/error.ts";
@@ -99,7 +99,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     const cluster = stack.use(
       waiting === undefined ? await TestCluster.start() : new TestCluster(DevCluster.open(waiting)),
     );
-    for (const line of swollenIn(cluster.dev, cluster.mayGrow)) cluster.#reported.add(line);
+    for (const line of harmedIn(cluster.dev, cluster.mayGrow)) cluster.#reported.add(line);
     await cluster.importImages("redis", ...images);
     cluster.#asBorrowed = await portraitOf(cluster);
     stack.move();
@@ -192,12 +192,11 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     return readdirSync(`${this.dev.node(node).dataDir}/volumes`);
   }
 
-  /** Throws if a move since the last call has left a container with more memory than it had. */
-  checkMemoryCharges(): void {
-    const swollen = swollenIn(this.dev, this.mayGrow).filter((line) => !this.#reported.has(line));
-    for (const line of swollen) this.#reported.add(line);
-    if (swollen.length > 0)
-      throw new Error(`a restore has added to a container's memory:\n${swollen.join("\n")}`);
+  /** Throws if a restore since the last call has left a container with more memory than it had, or in another state. */
+  checkRestores(): void {
+    const harmed = harmedIn(this.dev, this.mayGrow).filter((line) => !this.#reported.has(line));
+    for (const line of harmed) this.#reported.add(line);
+    if (harmed.length > 0) throw new Error(`a restore has harmed a container:\n${harmed.join("\n")}`);
   }
 
   async #makeFitForPool(): Promise<boolean> {
@@ -215,7 +214,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     let isFit = false;
     try {
       if (process.env["GODWIT_KEEP_LOGS"] === "1") keepLogs(this, basename(this.dev.dataDir));
-      this.checkMemoryCharges();
+      this.checkRestores();
       isFit = await this.#makeFitForPool();
     } finally {
       this.close();

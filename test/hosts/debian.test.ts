@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterEach(async () => {
   for (const { name } of await cluster.json<{ name: string }[]>("ps", "--all")) await godwit(`rm -f ${name}`);
-  cluster.checkMemoryCharges();
+  cluster.checkRestores();
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

@@ -15,9 +15,6 @@ works() { timeout 20 "$2" check >/dev/null 2>&1; }
 complete() {
   gcc -shared -fPIC -O2 -Wall -Werror -o "$2/lib/libgodwit-older.so" "$repo/test/programs/older-criu.c"
   patchelf --add-needed libgodwit-older.so "$2/criu"
-  # It gets the same workaround as Godwit's own CRIU, if that has needed one.
-  local library=$prefix/../tools/criu/lib/libgodwit-limits.so
-  [ ! -e "$library" ] || { cp "$library" "$2/lib/" && patchelf --add-needed "${library##*/}" "$2/criu"; }
 }
 # shellcheck source=deploy/private-tools.sh
 . "$repo/deploy/private-tools.sh"

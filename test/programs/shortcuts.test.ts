@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
-import { type Shortcut, SHORTCUTS } from "../../agent/criu/shortcuts.ts";
+import { type Shortcut, SHORTCUTS } from "../../agent/criu/changes.ts";
 import { SHARING_STEP } from "../../agent/migration/steps.ts";
 import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
 import { type MoveRow, PREFIX, TestCluster, until } from "../e2e/cluster.ts";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { SHORTCUTS } from "../../agent/criu/shortcuts.ts";
+import { SHORTCUTS } from "../../agent/criu/changes.ts";
 import { API_KEYS } from "../../services/api/config.ts";
 import { code, table } from "./markdown.ts";
 

@@ -4,6 +4,7 @@ import { commandsPage } from "./commands.ts";
 import { configurationPage } from "./configuration.ts";
 import { eventsPage } from "./events.ts";
 import { metricsPage } from "./metrics.ts";
+import { changesPage, criuPage, systemCallsPage } from "./state.ts";
 import { yamlPage } from "./yaml.ts";
 
 const NOTICE =
@@ -20,4 +21,7 @@ export const REFERENCE = [
   page("configuration.md", configurationPage),
   page("events.md", eventsPage),
   page("metrics.md", metricsPage),
+  page("what-changes.md", changesPage),
+  page("system-calls.md", systemCallsPage),
+  page("criu.md", criuPage),
 ];

@@ -29,11 +29,6 @@ mkdir "$top"/{app,cache,images}
 (cd "$repo" && git ls-files -z --cached --others --exclude-standard |
   tar --ignore-failed-read --exclude='*.d.ts' --exclude='*.map' --null -cf - -T - node_modules VERSION) | tar -xf - -C "$top/app"
 cp -a "$prefix/tools" "$top/"
-# A virtual machine has CAP_SYS_RESOURCE, so CRIU must work there without the library for hosts that lack it.
-if patchelf --print-needed "$top/tools/criu/criu" | grep -qx libgodwit-limits.so; then
-  patchelf --remove-needed libgodwit-limits.so "$top/tools/criu/criu"
-  rm "$top/tools/criu/lib/libgodwit-limits.so"
-fi
 # Node's compiled code is of use where the checkout is mounted at the path that it has on this machine.
 # Files with a dot in their names are still being written.
 (cd "$prefix" && find cache/node -type f ! -name '*.*' -print0 | xargs -0 cp --parents -t "$top")

@@ -14,6 +14,8 @@
 #include <sys/time.h>
 #include <sys/user.h>
 
+#include "../tasks/rseq-place.h"
+
 #define CROWD_FILE "godwit-crowd.img"
 #define PAGE 4096UL
 
@@ -66,11 +68,6 @@ struct thread_settings {
 	uint64_t cleared_id, robust_list, robust_bytes;
 	stack_t signal_stack;
 	char name[16];
-};
-
-struct rseq_place {
-	uint64_t address;
-	uint32_t bytes, signature, flags, unused;
 };
 
 /* The extended registers follow; see registers.h. */

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../criu/intercept.h"
+#include "../criu/next.h"
 #include "../criu/proc-folder.h"
 #include "hidden.h"
 #include "library.h"
@@ -21,7 +21,7 @@ int is_hidden_task(pid_t tid)
 {
 	static int is_read;
 	/* CRIU works in the folder of the dump, and begins by asking whether it traces a task already. */
-	if (!is_read && getenv("GODWIT_ROOT") != NULL)
+	if (!is_read)
 		hidden = read_hidden(HIDDEN_FILE);
 	is_read = 1;
 	return find_hidden(&hidden, HIDDEN_TASK, (uint64_t)tid, 0) != NULL;
@@ -33,7 +33,7 @@ static struct {
 	pid_t pid;
 } listed = { -1, 0 };
 
-struct dirent64 *readdir64(DIR *folder)
+struct dirent64 *next_without_crowd(DIR *folder)
 {
 	for (;;) {
 		struct dirent64 *entry = NEXT(readdir64)(folder);
@@ -124,13 +124,8 @@ static int is_of_container(int opened)
 	return stat("/proc/self", &own) == 0 && fstat(opened, &found) == 0 && own.st_dev != found.st_dev;
 }
 
-int openat64(int folder, const char *path, int flags, ...)
+int without_crowd(int folder, const char *path, int opened)
 {
-	va_list arguments;
-	va_start(arguments, flags);
-	int mode = va_arg(arguments, int);
-	va_end(arguments);
-	const int opened = NEXT(openat64)(folder, path, flags, mode);
 	if (opened < 0 || hidden.count == 0)
 		return opened;
 	const int has_threads = strcmp(path, "task") == 0;

@@ -4,11 +4,10 @@
 #include <sys/ptrace.h>
 #include <sys/uio.h>
 
+#include "../tasks/tracee.h"
 #include "registers.h"
 
 #define FIXED_BYTES 576
-/* The offset of XSTATE_BV, the bitmap of the components in use. */
-#define IN_USE_AT 512
 #define MAX_BYTES 16384
 enum { FIRST_COMPONENT = 2, FIRST_TILE = 17, LAST_TILE = 18, COMPONENTS = 20 };
 
@@ -26,23 +25,16 @@ void learn_registers(void)
 		__cpuid_count(0xd, at, components[at].bytes, components[at].offset, unused, unused);
 }
 
-static uint64_t in_use(const char *area)
-{
-	uint64_t bits;
-	memcpy(&bits, area + IN_USE_AT, sizeof(bits));
-	return bits;
-}
-
 int pack_registers(pid_t tid, struct bytes *packed)
 {
 	char area[MAX_BYTES];
 	struct iovec into = { area, sizeof(area) };
-	if (ptrace(PTRACE_GETREGSET, tid, NT_X86_XSTATE, &into) != 0 || in_use(area) >> COMPONENTS != 0 ||
-	    (in_use(area) & (1 << FIRST_TILE | 1 << LAST_TILE)) != 0)
+	if (ptrace(PTRACE_GETREGSET, tid, NT_X86_XSTATE, &into) != 0 || components_in_use(area) >> COMPONENTS != 0 ||
+	    (components_in_use(area) & (1 << FIRST_TILE | 1 << LAST_TILE)) != 0)
 		return 0;
 	append(packed, area, FIXED_BYTES);
 	for (int at = FIRST_COMPONENT; at < COMPONENTS; at += 1)
-		if (in_use(area) >> at & 1)
+		if (components_in_use(area) >> at & 1)
 			append(packed, area + components[at].offset, components[at].bytes);
 	return 1;
 }
@@ -56,7 +48,7 @@ int unpack_registers(pid_t tid, const char *packed, size_t bytes)
 	memset(area, 0, all_bytes);
 	memcpy(area, packed, used);
 	for (int at = FIRST_COMPONENT; at < COMPONENTS; at += 1) {
-		if ((in_use(area) >> at & 1) == 0)
+		if ((components_in_use(area) >> at & 1) == 0)
 			continue;
 		if (used + components[at].bytes > bytes || components[at].offset + components[at].bytes > all_bytes)
 			return 0;

@@ -5,9 +5,8 @@
 #pragma once
 #include <sys/types.h>
 
-#include "bytes.h"
+#include "steps.h"
 
-#pragma GCC visibility push(hidden)
 
 /* Call this once, before any of the others. */
 void learn_registers(void);
@@ -15,4 +14,3 @@ void learn_registers(void);
 int pack_registers(pid_t tid, struct bytes *packed);
 int unpack_registers(pid_t tid, const char *packed, size_t bytes);
 
-#pragma GCC visibility pop

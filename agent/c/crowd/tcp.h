@@ -1,8 +1,7 @@
 /* Reads and makes established TCP connections, with the kernel's repair mode. */
 #pragma once
-#include "bytes.h"
+#include "steps.h"
 
-#pragma GCC visibility push(hidden)
 
 /* Notes the options of new sockets. Call it once in the container's network namespace, before reading connections. */
 void learn_usual_options(void);
@@ -25,4 +24,3 @@ int make_connection(const struct connection *connection);
 /* Call this when CRIU has bound its own sockets, and the other ends exist. Returns 0 if it fails. */
 int open_connection(int socket, const struct connection *connection);
 
-#pragma GCC visibility pop

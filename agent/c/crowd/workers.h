@@ -2,9 +2,7 @@
 #pragma once
 #include <stddef.h>
 
-#pragma GCC visibility push(hidden)
 
 /* Calls `work` for each index below `count`. An index always goes to the same thread, as ptrace requires. */
 void for_each(size_t count, void (*work)(size_t at));
 
-#pragma GCC visibility pop

@@ -137,9 +137,9 @@ static const struct btf_type *member_of(const struct btf_type *type, const char 
 
 /* --- the program --- */
 
-/* A BPF stack has 512 bytes. */
-#define MAX_WORDS 60
-#define MAX_STEPS 2048
+/* A BPF stack has 512 bytes, so a longer row is written in parts. */
+#define PART_WORDS 60
+#define MAX_STEPS 8192
 /* These registers point to the iterator's arguments and to the listed object. */
 enum { ARGUMENTS = 6, OBJECT = 7, STACK = 10 };
 
@@ -234,14 +234,8 @@ static int add_word(struct program *program, const struct btf_type *type, const 
 	return 1;
 }
 
-static int write_program(struct program *program, enum listed listed, const char *const *paths, int words)
+static int add_part(struct program *program, const struct btf_type *type, const char *const *paths, int words)
 {
-	const struct btf_type *type = plain(id_of(BTF_KIND_STRUCT, of[listed].type));
-	COPY(ARGUMENTS, 1);
-	LOAD(OBJECT, ARGUMENTS, of[listed].argument);
-	/* The iterator's last call has a NULL object. */
-	const int jump = program->count;
-	add(program, BPF_JMP | BPF_JEQ | BPF_K, OBJECT, 0, 0, 0);
 	for (int at = 0; at < words; at += 1)
 		if (!add_word(program, type, paths[at], 8 * (at - words)))
 			return 0;
@@ -252,6 +246,20 @@ static int write_program(struct program *program, enum listed listed, const char
 	INCREASE(2, -8 * words);
 	SET(3, 8 * words);
 	CALL(BPF_FUNC_seq_write);
+	return 1;
+}
+
+static int write_program(struct program *program, enum listed listed, const char *const *paths, int words)
+{
+	const struct btf_type *type = plain(id_of(BTF_KIND_STRUCT, of[listed].type));
+	COPY(ARGUMENTS, 1);
+	LOAD(OBJECT, ARGUMENTS, of[listed].argument);
+	/* The iterator's last call has a NULL object. */
+	const int jump = program->count;
+	add(program, BPF_JMP | BPF_JEQ | BPF_K, OBJECT, 0, 0, 0);
+	for (int first = 0; first < words; first += PART_WORDS)
+		if (!add_part(program, type, paths + first, words - first < PART_WORDS ? words - first : PART_WORDS))
+			return 0;
 	program->steps[jump].off = (int16_t)(program->count - jump - 1);
 	SET(0, 0);
 	add(program, BPF_JMP | BPF_EXIT, 0, 0, 0, 0);
@@ -265,7 +273,7 @@ int load_listing(struct listing *listing, enum listed listed, const char *const 
 	*listing = (struct listing){ listed, -1, words };
 	if (types.description == NULL)
 		read_types();
-	if (words > MAX_WORDS || !write_program(&program, listed, paths, (int)words))
+	if (!write_program(&program, listed, paths, (int)words))
 		return 0;
 	memset(&request, 0, sizeof(request));
 	request.prog_type = BPF_PROG_TYPE_TRACING;

@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+
 #pragma GCC visibility push(hidden)
 
 enum listed { LIST_THREADS, LIST_FILES, LIST_MAPPINGS };
@@ -30,6 +31,7 @@ void forget_types(void);
 
 /* Returns the rows, which the caller frees, or NULL. */
 void *list(const struct listing *listing, pid_t pid, size_t *rows);
+
 
 #pragma GCC visibility pop
 

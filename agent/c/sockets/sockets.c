@@ -1,5 +1,5 @@
 /*
- * Saves the socket options that programs have set and CRIU leaves out, and sets them again at the target.
+ * Saves what CRIU leaves out of sockets and other open files, above all options, and sets it again at the target.
  *
  *   godwit-sockets save FILE      while the container runs, and once more when it is frozen
  *   godwit-sockets restore FILE   when it is restored and has not run yet
@@ -26,6 +26,7 @@
  *   F                               descriptors are on their way to this unix socket
  *   P INODE UID GID UID GID         the user that a unix socket reports for its peer, and that of its holder; the agent reads this
  *   T PID FD OUTPUT INPUT           the master of a terminal whose other end is closed, with its unread data: "x", then hexadecimal
+ *   U, W, E                         see files.h
  *
  * `save` ends with code 3 and a reason on standard error if CRIU would lose something that is not saved here.
  */
@@ -53,159 +54,15 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../criu/terminal-queues.h"
+#include "files.h"
+#include "options.h"
+#include "senders.h"
+#include "terminal-queues.h"
 #include "../crowd/hidden.h"
 
 enum { LONGEST_VALUE = 256, MAX_KINDS = 64, MAX_GROUPS = 4096, MAX_SOURCES = 64, MOST_IN_FREEZE = 128, TURN_MS = 10 };
-enum { LEVEL_SOCKET = 1, LEVEL_TCP = 6, LEVEL_UDP = 17, LEVEL_IPV6 = 41, LEVEL_PACKET = 263, LEVEL_NETLINK = 270 };
 enum { STATE_CONNECTED = 1, TCP_STATE_CLOSE = 7, TCP_STATE_LISTEN = 10, TCP_INFO_OPTION = 11, TCP_REPAIR_OPTION = 19 };
 enum { REFUSED = 3, QUEUE_BYTES = 32768, MAX_PASSED = 253 };
-
-/*
- * Socket options by their numbers in Linux's own headers, because those of the C library lack the newest. A
- * kernel without an option reports that. They are set in this order. All other options are restored by CRIU
- * itself (criu/sockets.c, sk-inet.c, sk-tcp.c, sk-packet.c), cannot be read from the kernel, or are a state
- * and not a setting.
- */
-enum when {
-  ALWAYS,
-  UNCONNECTED, /* not read from a connected TCP socket, whose value is the connection's own */
-  LISTENING,   /* read only from listening TCP sockets: others keep the connection's value when it has ended */
-  LOCAL,       /* CRIU restores it for sockets of the IP family */
-};
-static const struct option {
-  int level, name;
-  /* 0: the kernel tells the length; an option without a value has 0 bytes */
-  int size;
-  enum when when;
-} options[] = {
-    /* SOL_IP. Sockets of IPv6 have these options too, for IPv4. */
-    {0, 1, 4, ALWAYS},  /* TOS */
-    {0, 2, 4, ALWAYS},  /* TTL */
-    {0, 4, 0, ALWAYS},  /* OPTIONS */
-    {0, 6, 4, ALWAYS},  /* RECVOPTS */
-    {0, 7, 4, ALWAYS},  /* RETOPTS */
-    {0, 8, 4, ALWAYS},  /* PKTINFO */
-    {0, 10, 4, ALWAYS}, /* MTU_DISCOVER */
-    {0, 11, 4, ALWAYS}, /* RECVERR */
-    {0, 12, 4, ALWAYS}, /* RECVTTL */
-    {0, 13, 4, ALWAYS}, /* RECVTOS */
-    {0, 18, 4, ALWAYS}, /* PASSSEC */
-    {0, 19, 4, ALWAYS}, /* TRANSPARENT */
-    {0, 20, 4, ALWAYS}, /* RECVORIGDSTADDR */
-    {0, 21, 4, ALWAYS}, /* MINTTL */
-    {0, 23, 4, ALWAYS}, /* CHECKSUM */
-    {0, 24, 4, ALWAYS}, /* BIND_ADDRESS_NO_PORT */
-    {0, 25, 4, ALWAYS}, /* RECVFRAGSIZE */
-    {0, 26, 4, ALWAYS}, /* RECVERR_RFC4884 */
-    {0, 32, 4, ALWAYS}, /* MULTICAST_IF, as an address; an interface set by number alone cannot be read */
-    {0, 33, 4, UNCONNECTED}, /* MULTICAST_TTL */
-    {0, 34, 4, ALWAYS}, /* MULTICAST_LOOP */
-    {0, 49, 4, ALWAYS}, /* MULTICAST_ALL */
-    {0, 50, 4, ALWAYS}, /* UNICAST_IF */
-    {0, 51, 4, ALWAYS}, /* LOCAL_PORT_RANGE */
-    {LEVEL_IPV6, 2, 4, ALWAYS},  /* 2292PKTINFO */
-    {LEVEL_IPV6, 3, 4, ALWAYS},  /* 2292HOPOPTS */
-    {LEVEL_IPV6, 4, 4, ALWAYS},  /* 2292DSTOPTS */
-    {LEVEL_IPV6, 5, 4, ALWAYS},  /* 2292RTHDR */
-    {LEVEL_IPV6, 7, 4, ALWAYS},  /* CHECKSUM */
-    {LEVEL_IPV6, 8, 4, ALWAYS},  /* 2292HOPLIMIT */
-    {LEVEL_IPV6, 11, 4, ALWAYS}, /* FLOWINFO */
-    {LEVEL_IPV6, 16, 4, ALWAYS}, /* UNICAST_HOPS */
-    {LEVEL_IPV6, 17, 4, UNCONNECTED}, /* MULTICAST_IF */
-    {LEVEL_IPV6, 18, 4, UNCONNECTED}, /* MULTICAST_HOPS */
-    {LEVEL_IPV6, 19, 4, ALWAYS}, /* MULTICAST_LOOP */
-    {LEVEL_IPV6, 23, 4, ALWAYS}, /* MTU_DISCOVER */
-    {LEVEL_IPV6, 25, 4, ALWAYS}, /* RECVERR */
-    {LEVEL_IPV6, 29, 4, ALWAYS}, /* MULTICAST_ALL */
-    {LEVEL_IPV6, 30, 4, ALWAYS}, /* ROUTER_ALERT_ISOLATE */
-    {LEVEL_IPV6, 31, 4, ALWAYS}, /* RECVERR_RFC4884 */
-    {LEVEL_IPV6, 33, 4, ALWAYS}, /* FLOWINFO_SEND */
-    {LEVEL_IPV6, 51, 4, ALWAYS}, /* RECVHOPLIMIT */
-    {LEVEL_IPV6, 53, 4, ALWAYS}, /* RECVHOPOPTS */
-    {LEVEL_IPV6, 54, 0, ALWAYS}, /* HOPOPTS */
-    {LEVEL_IPV6, 55, 0, ALWAYS}, /* RTHDRDSTOPTS */
-    {LEVEL_IPV6, 56, 4, ALWAYS}, /* RECVRTHDR */
-    {LEVEL_IPV6, 57, 0, ALWAYS}, /* RTHDR */
-    {LEVEL_IPV6, 58, 4, ALWAYS}, /* RECVDSTOPTS */
-    {LEVEL_IPV6, 59, 0, ALWAYS}, /* DSTOPTS */
-    {LEVEL_IPV6, 60, 4, ALWAYS}, /* RECVPATHMTU */
-    {LEVEL_IPV6, 62, 4, ALWAYS}, /* DONTFRAG */
-    {LEVEL_IPV6, 66, 4, ALWAYS}, /* RECVTCLASS */
-    {LEVEL_IPV6, 67, 4, ALWAYS}, /* TCLASS */
-    {LEVEL_IPV6, 70, 4, ALWAYS}, /* AUTOFLOWLABEL */
-    {LEVEL_IPV6, 72, 4, ALWAYS}, /* ADDR_PREFERENCES */
-    {LEVEL_IPV6, 73, 4, ALWAYS}, /* MINHOPCOUNT */
-    {LEVEL_IPV6, 74, 4, ALWAYS}, /* RECVORIGDSTADDR */
-    {LEVEL_IPV6, 75, 4, ALWAYS}, /* TRANSPARENT */
-    {LEVEL_IPV6, 76, 4, ALWAYS}, /* UNICAST_IF */
-    {LEVEL_IPV6, 77, 4, ALWAYS}, /* RECVFRAGSIZE */
-    {LEVEL_TCP, 2, 4, LISTENING},  /* MAXSEG */
-    {LEVEL_TCP, 7, 4, ALWAYS},   /* SYNCNT */
-    {LEVEL_TCP, 8, 4, ALWAYS},   /* LINGER2 */
-    {LEVEL_TCP, 9, 4, ALWAYS},   /* DEFER_ACCEPT */
-    {LEVEL_TCP, 10, 4, UNCONNECTED},  /* WINDOW_CLAMP */
-    {LEVEL_TCP, 13, 16, ALWAYS}, /* CONGESTION */
-    {LEVEL_TCP, 16, 4, ALWAYS},  /* THIN_LINEAR_TIMEOUTS */
-    {LEVEL_TCP, 18, 4, ALWAYS},  /* USER_TIMEOUT */
-    {LEVEL_TCP, 23, 4, ALWAYS},  /* FASTOPEN */
-    {LEVEL_TCP, 25, 4, ALWAYS},  /* NOTSENT_LOWAT */
-    {LEVEL_TCP, 27, 4, ALWAYS},  /* SAVE_SYN */
-    {LEVEL_TCP, 30, 4, UNCONNECTED},  /* FASTOPEN_CONNECT */
-    {LEVEL_TCP, 34, 4, ALWAYS},  /* FASTOPEN_NO_COOKIE */
-    {LEVEL_TCP, 36, 4, ALWAYS},  /* INQ */
-    {LEVEL_TCP, 37, 4, ALWAYS},  /* TX_DELAY */
-    {LEVEL_TCP, 44, 4, ALWAYS},  /* RTO_MAX_MS */
-    {LEVEL_TCP, 45, 4, ALWAYS},  /* RTO_MIN_US */
-    {LEVEL_TCP, 46, 4, ALWAYS},  /* DELACK_MAX_US */
-    {LEVEL_UDP, 100, 4, ALWAYS}, /* ENCAP */
-    {LEVEL_UDP, 101, 4, ALWAYS}, /* NO_CHECK6_TX */
-    {LEVEL_UDP, 102, 4, ALWAYS}, /* NO_CHECK6_RX */
-    {LEVEL_UDP, 103, 4, ALWAYS}, /* SEGMENT */
-    {LEVEL_UDP, 104, 4, ALWAYS}, /* GRO */
-    {LEVEL_PACKET, 16, 4, ALWAYS},  /* TX_TIMESTAMP */
-    {LEVEL_PACKET, 19, 4, ALWAYS},  /* TX_HAS_OFF */
-    {LEVEL_PACKET, 20, 4, ALWAYS},  /* QDISC_BYPASS */
-    {LEVEL_PACKET, 23, 4, ALWAYS},  /* IGNORE_OUTGOING */
-    {LEVEL_NETLINK, 3, 4, ALWAYS},  /* PKTINFO */
-    {LEVEL_NETLINK, 4, 4, ALWAYS},  /* BROADCAST_ERROR */
-    {LEVEL_NETLINK, 5, 4, ALWAYS},  /* NO_ENOBUFS */
-    {LEVEL_NETLINK, 8, 4, ALWAYS},  /* LISTEN_ALL_NSID */
-    {LEVEL_NETLINK, 10, 4, ALWAYS}, /* CAP_ACK */
-    {LEVEL_NETLINK, 11, 4, ALWAYS}, /* EXT_ACK */
-    {LEVEL_NETLINK, 12, 4, ALWAYS}, /* GET_STRICT_CHK */
-    /* SOL_SOCKET. The priority comes after the type of service, which changes it. */
-    {LEVEL_SOCKET, 2, 4, LOCAL},   /* REUSEADDR */
-    {LEVEL_SOCKET, 15, 4, LOCAL},  /* REUSEPORT */
-    {LEVEL_SOCKET, 1, 4, ALWAYS},  /* DEBUG */
-    {LEVEL_SOCKET, 12, 4, ALWAYS}, /* PRIORITY */
-    {LEVEL_SOCKET, 29, 4, ALWAYS}, /* TIMESTAMP; of these options, a later one replaces an earlier one */
-    {LEVEL_SOCKET, 35, 4, ALWAYS}, /* TIMESTAMPNS */
-    {LEVEL_SOCKET, 37, 4, ALWAYS}, /* TIMESTAMPING */
-    {LEVEL_SOCKET, 63, 4, ALWAYS}, /* TIMESTAMP_NEW */
-    {LEVEL_SOCKET, 64, 4, ALWAYS}, /* TIMESTAMPNS_NEW */
-    {LEVEL_SOCKET, 65, 4, ALWAYS}, /* TIMESTAMPING_NEW */
-    {LEVEL_SOCKET, 40, 4, ALWAYS}, /* RXQ_OVFL */
-    {LEVEL_SOCKET, 41, 4, ALWAYS}, /* WIFI_STATUS */
-    {LEVEL_SOCKET, 42, 4, ALWAYS}, /* PEEK_OFF */
-    {LEVEL_SOCKET, 43, 4, ALWAYS}, /* NOFCS */
-    {LEVEL_SOCKET, 44, 4, ALWAYS}, /* LOCK_FILTER */
-    {LEVEL_SOCKET, 45, 4, ALWAYS}, /* SELECT_ERR_QUEUE */
-    {LEVEL_SOCKET, 46, 4, ALWAYS}, /* BUSY_POLL */
-    {LEVEL_SOCKET, 47, 8, ALWAYS}, /* MAX_PACING_RATE */
-    {LEVEL_SOCKET, 60, 4, ALWAYS}, /* ZEROCOPY */
-    {LEVEL_SOCKET, 61, 8, ALWAYS}, /* TXTIME */
-    {LEVEL_SOCKET, 69, 4, ALWAYS}, /* PREFER_BUSY_POLL */
-    {LEVEL_SOCKET, 70, 4, ALWAYS}, /* BUSY_POLL_BUDGET */
-    {LEVEL_SOCKET, 73, 4, ALWAYS}, /* RESERVE_MEM */
-    {LEVEL_SOCKET, 74, 4, ALWAYS}, /* TXREHASH */
-    {LEVEL_SOCKET, 75, 4, ALWAYS}, /* RCVMARK */
-    {LEVEL_SOCKET, 76, 4, ALWAYS}, /* PASSPIDFD */
-    {LEVEL_SOCKET, 82, 4, ALWAYS}, /* RCVPRIORITY */
-    {LEVEL_SOCKET, 83, 4, ALWAYS}, /* PASSRIGHTS */
-    {LEVEL_SOCKET, 84, 4, ALWAYS}, /* INQ */
-};
-enum { OPTIONS = sizeof options / sizeof *options };
 
 struct value {
   int length; /* -1: there is no such option */
@@ -300,6 +157,7 @@ struct known {
   ino_t inode;
   int look; /* the last look that found it */
   int is_local; /* a unix socket */
+  struct owner owner;
   char *settings; /* lines for FILE */
   size_t length; /* of the lines; 0: the socket has only usual settings */
 };
@@ -508,9 +366,9 @@ static void write_terminal(FILE *file, int master, int inner, const char *descri
   fprintf(file, "T %d %s", inner, descriptor);
   for (int at = 0; at < 2; at++) {
     size_t length = 0;
-    for (ssize_t more; length < sizeof data && (more = read_queue(ends[at], data + length, sizeof data - length)) > 0;) length += (size_t)more;
+    for (ssize_t more; length < sizeof data && (more = read_queue("", ends[at], data + length, sizeof data - length)) > 0;) length += (size_t)more;
     /* Put the data back, because the container resumes here if the move is aborted. */
-    if (length > 0) write_queue(ends[1 - at], data, length);
+    if (length > 0) write_queue("", ends[1 - at], data, length);
     fputs(" x", file);
     write_digits(file, data, length);
   }
@@ -552,18 +410,33 @@ static void save_socket(FILE *file, int look, struct holder *holder, const char 
   if (file == NULL && left_out++ < MOST_IN_FREEZE) return;
   if (file == NULL) await_turn();
   const int is_new = known->settings == NULL;
-  if (!is_new && !known->is_local && known->length == 0 && in_freeze >= MOST_IN_FREEZE) return;
-  const int socket = take(holder->process, atoi(descriptor));
+  const int is_done = !is_new && !known->is_local && known->length == 0 && in_freeze >= MOST_IN_FREEZE;
+  const int socket = is_done ? -1 : take(holder->process, atoi(descriptor));
   const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
   if (kind != NULL) {
     if (file == NULL || in_freeze++ < MOST_IN_FREEZE || is_new) look_at(known, socket, kind);
     known->is_local = kind->domain == AF_UNIX;
+    known->owner = owner_of(socket);
+    if (file != NULL && known->is_local && kind->type == SOCK_DGRAM) note_senders(socket);
     const int is_passed_to = file != NULL && known->is_local && look_at_queue(socket, kind, holder->pid, descriptor);
     if (file != NULL && (known->length > 0 || is_passed_to))
       fprintf(file, "S %d %s %d %d %d\n%s%s", inner_pid_of(holder), descriptor, kind->domain, kind->type, kind->protocol, known->settings, is_passed_to ? "F\n" : "");
     if (file != NULL && known->is_local && kind->type != SOCK_DGRAM) write_users(file, socket, inode, holder);
   }
   if (socket >= 0) close(socket);
+  if (file != NULL && is_unusual_owner(known->owner)) write_owner(file, inner_pid_of(holder), descriptor, known->owner);
+}
+
+static void save_other(FILE *file, struct holder *holder, int folder, const char *descriptor, const struct stat *what) {
+  char link[32] = "";
+  const struct owner owner = {what->st_uid, what->st_gid, what->st_mode};
+  if (is_pipe(what) && is_unusual_owner(owner) && place_of((ino_t)what->st_dev << 32 | what->st_ino)->look++ == 0)
+    write_owner(file, inner_pid_of(holder), descriptor, owner);
+  const int is_timer = is_anonymous(what) && readlinkat(folder, descriptor, link, sizeof link - 1) > 0 && strcmp(link, "anon_inode:[timerfd]") == 0;
+  const int taken = is_timer || S_ISDIR(what->st_mode) ? take(holder->process, atoi(descriptor)) : -1;
+  if (taken < 0) return;
+  (is_timer ? write_timer : write_folder)(file, inner_pid_of(holder), descriptor, taken);
+  close(taken);
 }
 
 /* The crowd's descriptors, whose inodes need no lookup in /proc. A sibling's other sockets are also its model's. */
@@ -579,6 +452,7 @@ static void save_folder(FILE *file, int look, struct holder *holder) {
         fstatat(dirfd(folder), entry->d_name, &what, 0) != 0) continue;
     if (file != NULL && S_ISCHR(what.st_mode) && what.st_rdev == makedev(5, 2)) save_terminal(file, holder->process, inner_pid_of(holder), entry->d_name, what.st_dev);
     if (S_ISSOCK(what.st_mode)) save_socket(file, look, holder, entry->d_name, what.st_ino);
+    else if (file != NULL) save_other(file, holder, dirfd(folder), entry->d_name, &what);
   }
   if (folder != NULL) closedir(folder);
 }
@@ -678,7 +552,7 @@ static int restore_terminal(int master, const char *text) {
   int result = 0;
   for (int at = 0; at < 2 && (text = strchr(text, 'x')) != NULL; at++) {
     const int length = bytes_of(++text, data, sizeof data);
-    if (length > 0 && write_queue(ends[at], data, (size_t)length) != length) result = -1;
+    if (length > 0 && write_queue("", ends[at], data, (size_t)length) != length) result = -1;
   }
   close(slave);
   return result;
@@ -688,11 +562,13 @@ static int restore_terminal(int master, const char *text) {
 static int take_inside(const int *pids, int count, int pid, int descriptor) {
   static int process = -1, of = -1;
   if (pid != of) {
+    static int *inner;
+    if (inner == NULL && (inner = calloc((size_t)count, sizeof *inner)) == NULL) exit(1);
     const ino_t inside = namespace_of(pids[0], "pid");
     if (process >= 0) close(process);
     process = -1;
     for (int one = 0; one < count && process < 0; one++)
-      if (pid_as_seen_inside(pids[one]) == pid && namespace_of(pids[one], "pid") == inside) process = open_pid(pids[one]);
+      if ((inner[one] != 0 ? inner[one] : (inner[one] = pid_as_seen_inside(pids[one]))) == pid && namespace_of(pids[one], "pid") == inside) process = open_pid(pids[one]);
     of = pid;
   }
   return process < 0 ? -1 : take(process, descriptor);
@@ -722,6 +598,13 @@ static void restore(FILE *file, const int *pids, int count) {
         fprintf(stderr, "process %d, descriptor %d: multicast group: %s\n", pid, descriptor, strerror(errno));
     } else if (socket >= 0 && strcmp(line, "F\n") == 0 && number_of(socket, SO_DOMAIN) == AF_UNIX) {
       end_repair_of_passed(socket);
+    } else if (sscanf(line, "%*1[UWE] %d %d%n", &pid, &descriptor, &at) == 2) {
+      const int taken = take_inside(pids, count, pid, descriptor);
+      if (!restore_file(taken, line[0], line + at)) {
+        fprintf(stderr, "process %d, descriptor %d: %s\n", pid, descriptor, strerror(errno));
+        exit(1);
+      }
+      close(taken);
     } else if (sscanf(line, "T %d %d%n", &pid, &descriptor, &at) == 2) {
       const int master = take_inside(pids, count, pid, descriptor);
       if (restore_terminal(master, line + at) != 0) fprintf(stderr, "process %d, descriptor %d: terminal: %s\n", pid, descriptor, strerror(errno));
@@ -762,6 +645,7 @@ int main(int argc, char **argv) {
   snprintf(path, sizeof path, "/proc/%d/ns/net", pids[0]);
   const int network = open(path, O_RDONLY | O_CLOEXEC);
   if (network < 0 || setns(network, CLONE_NEWNET) != 0) return failed(path);
+  learn_container(pids[0]);
   const int is_saving = argv[1][0] == 's';
   if (is_saving) {
     save(NULL, 1, pids, count);
@@ -776,5 +660,9 @@ int main(int argc, char **argv) {
   if (file == NULL) return failed(argv[2]);
   if (is_saving) save(file, 2, pids, count);
   else restore(file, pids, count);
+  if (would_change_senders()) {
+    fputs("a unix socket has unread datagrams, which would lose the addresses of their senders; try again\n", stderr);
+    return REFUSED;
+  }
   return fclose(file) == 0 ? 0 : failed(argv[2]);
 }

@@ -42,7 +42,7 @@ struct __attribute__((packed)) time {
 };
 
 #define ARGUMENTS(...) ((const struct argument[]){__VA_ARGS__, {0}})
-#define NUMBER(key, value) {key, sizeof(uint64_t), &(uint64_t){value}}
+#define NUMBER(key, value) {key, sizeof(uint64_t), (uint64_t[]){value}}
 #define TEXT(key, text) {key, strlen(text), text}
 
 /* ---- stream.c ---- */

@@ -36,4 +36,27 @@ export function edited(
   return writer.finish();
 }
 
+/** Returns a copy in which each message at the end of the path is changed. */
+export function editedEach(
+  message: Uint8Array,
+  [field, ...rest]: readonly number[],
+  change: (part: Uint8Array) => Uint8Array,
+): Uint8Array {
+  if (field === undefined) return change(message);
+  const writer = new BinaryWriter();
+  for (const cursor = cursorIn(message); cursor.at < cursor.end;) {
+    const [start, tag] = [cursor.at, cursor.varint()];
+    if (tag >>> 3 === field) writer.tag(field, 2).bytes(editedEach(cursor.part(), rest, change));
+    else {
+      cursor.skip(tag % 8);
+      writer.raw(message.subarray(start, cursor.at));
+    }
+  }
+  return writer.finish();
+}
+
+/** Gives the field a value unless it has one. */
+export const withDefault = (message: Uint8Array, field: number, value: number): Uint8Array =>
+  edited(message, [field], []).length < message.length ? message : edited(message, [field], value);
+
 const isList = (value: FieldValue): value is readonly number[] => Array.isArray(value);

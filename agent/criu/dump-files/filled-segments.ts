@@ -1,4 +1,4 @@
-/** Renames the segments that the agent has filled, so that agent/c/criu/filled-segments.c finds them. Pure. */
+/** Renames the segments that the agent has filled, so that agent/c/criu/corrections/filled-segments.c finds them. Pure. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import { edited } from "./edited-message.ts";

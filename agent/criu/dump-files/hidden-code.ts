@@ -1,13 +1,13 @@
-/** Makes the mappings of a dump executable again that agent/c/criu/guarded-code.c has shown to CRIU as plain data. */
+/** Makes the mappings of a dump executable again that agent/c/criu/corrections/mappings.c has shown to CRIU as plain data. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 
-import { innerId, readText } from "../../../shared/linux/proc.ts";
 import { edited } from "./edited-message.ts";
 import { fieldsOf, imageEntries, imageOf } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";
+import { reported } from "../report.ts";
 
 /** Field numbers of CRIU's mm_entry and vma_entry. */
 const MAPPINGS = 14;
@@ -15,15 +15,11 @@ const Mapping = { start: 1, access: 5, status: 7 } as const;
 const PROT_EXEC = 4;
 const REGULAR = 1;
 
-/** The file has a line "PID START" for each mapping. Like CRIU's logs, it is not part of the dump. */
-export const hiddenCodeFile = (imagesDir: string): string => `${imagesDir}/hidden-code.log`;
-
-/** The dumped processes must still exist. */
 export function restoreHiddenCode(imagesDir: string): void {
-  const lines = readText(hiddenCodeFile(imagesDir)).split("\n").filter(Boolean);
+  const lines = reported(imagesDir, "hidden");
   for (const [pid, ofProcess] of Map.groupBy(lines, (line) => parseInt(line, 10))) {
     const starts = new Set(ofProcess.map((line) => Number(line.split(" ")[1])));
-    const path = `${imagesDir}/mm-${innerId(pid, pid)}.img`;
+    const path = `${imagesDir}/mm-${pid}.img`;
     const entries = imageEntries(readFileSync(path), MM_MAGIC).map((entry) => withCodeAt(entry, starts));
     writeFileSync(path, imageOf(MM_MAGIC, entries));
   }

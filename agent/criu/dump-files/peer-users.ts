@@ -1,6 +1,6 @@
 /**
  * Marks the unix sockets of a dump whose peers saw another user or group than root's (SO_PEERCRED).
- * agent/c/criu/unix-sockets.c reads the marks, and makes each such socket as that user. Pure.
+ * agent/c/criu/corrections/unix-sockets.c reads the marks, and makes each such socket as that user. Pure.
  */
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -14,6 +14,7 @@ import {
   numberAt,
   readMessages,
 } from "./image-entries.ts";
+import type { Entry } from "../plan.ts";
 
 /** A mark is a number in the upper bits of a socket's type. */
 const MARK_SHIFT = 20;
@@ -35,18 +36,18 @@ interface Users {
 
 /**
  * @param saved text that agent/c/sockets/sockets.c has written on the source
- * @returns the list of files with its marks, and the lines of the plan that explain them
+ * @returns the list of files with its marks, and the entries of the plan that explain them
  */
-export function markPeerUsers(files: Uint8Array, saved: string): { files: Uint8Array; lines: string[] } {
+export function markPeerUsers(files: Uint8Array, saved: string): { files: Uint8Array; marks: Entry[] } {
   const known = new Map<number, Users>();
   for (const [, inode, seen = ROOT, holder = ROOT] of saved.matchAll(/^P (\d+) (\d+ \d+) (\d+ \d+)$/gm))
     known.set(Number(inode), { seen, holder });
   if (known.values().every(({ holder, seen }) => seen === ROOT && holder === ROOT))
-    return { files, lines: [] };
+    return { files, marks: [] };
   return readMessages(() => withMarks(files, known));
 }
 
-function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { files: Buffer; lines: string[] } {
+function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { files: Buffer; marks: Entry[] } {
   const entries = Array.from(imageEntries(files, FILES_MAGIC), (entry) => {
     const isSocket = isOfType(entry, FileType.unixSocket);
     const read = (field: number): number => (isSocket ? (numberAt(entry, [UNIX_SOCKET, field]) ?? 0) : 0);
@@ -76,6 +77,9 @@ function withMarks(files: Uint8Array, known: ReadonlyMap<number, Users>): { file
     throw new GodwitError("refused", `its unix sockets connect more than ${MAX_MARKS - 1} pairs of users`);
   return {
     files: imageOf(FILES_MAGIC, marked),
-    lines: Array.from(marks, ([users, mark]) => `users ${mark} ${users}\n`),
+    marks: Array.from(marks, ([users, mark]) => {
+      const [shownUid = 0, shownGid = 0, seenUid = 0, seenGid = 0] = users.split(" ").map(Number);
+      return { kind: "users", mark, shownUid, shownGid, seenUid, seenGid };
+    }),
   };
 }

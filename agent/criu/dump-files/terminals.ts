@@ -1,5 +1,5 @@
 /**
- * Prepares the terminals of a dump for their restore. agent/c/criu/corrections.c needs to know which session has
+ * Prepares the terminals of a dump for their restore. agent/c/criu/corrections/terminals.c needs to know which session has
  * which controlling terminal, and explains why CRIU cannot restore that alone.
  */
 

@@ -68,12 +68,3 @@ export function maskOf(list: string): string {
     for (let cpu = first; cpu <= last; cpu += 1) bytes[cpu >> 3] = (bytes[cpu >> 3] ?? 0) | (1 << (cpu & 7));
   return Buffer.from(bytes).toString("hex");
 }
-
-/** Lists exit codes of ended processes, which CRIU would truncate. */
-export const exitCodesOf = (processes: readonly ProcessSettings[]): (readonly [number, number])[] =>
-  processes.flatMap(({ exitCode, pid }) => (exitCode === undefined ? [] : [[pid, exitCode] as const]));
-
-export const personalitiesOf = (processes: readonly ProcessSettings[]): (readonly [number, number])[] =>
-  processes.flatMap(({ pid, personality }) =>
-    personality === undefined ? [] : [[pid, personality] as const],
-  );

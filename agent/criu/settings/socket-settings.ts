@@ -121,7 +121,7 @@ export class SocketSetter implements AsyncDisposable {
 
   /** Returns what this host refuses, one line each, such as a congestion control that its kernel lacks. */
   async set(processes: Processes): Promise<string[]> {
-    if (!/^[ST] /m.test(savedSockets(this.#imagesDir))) return [];
+    if (!/^[ESTUW] /m.test(savedSockets(this.#imagesDir))) return [];
     const run = this.begin();
     if ((await run.finish(processes)) !== 0)
       throw new GodwitError(

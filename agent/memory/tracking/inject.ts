@@ -58,6 +58,7 @@ export function makeUserfaultfdIn(pid: number, whileStopped?: (userfaultfd: numb
         if (stop.kind === "gone") throw refused("has ended");
         stopped.add(thread);
         if (stop.kind === "stopped") throw refused("is stopped (SIGSTOP)");
+        thread.keepWaiting();
       }
     }
     const leader = threads.get(pid);
@@ -116,6 +117,7 @@ function callsIn<T>(
   instruction: bigint,
   body: (call: (number: number, first: number) => number) => T,
 ): T {
+  thread.abortSequence();
   const registers = thread.registers();
   if (!registers.is64Bit) throw new GodwitError("refused", `process ${thread.tid} is not a 64-bit process`);
   const mask = thread.signalMask();

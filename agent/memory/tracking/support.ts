@@ -21,8 +21,6 @@ export interface WriteTracking {
   readonly kind: "write-protect" | "soft-dirty" | "compare";
   /** Why `kind` is "compare". */
   readonly reason?: string;
-  /** The library built from agent/c/criu/tracking.c. Without it CRIU reads all memory too, in vain. */
-  readonly criuLibrary?: string;
 }
 
 const libc = koffi.load(null);
@@ -33,22 +31,20 @@ const munmap = libc.func("int munmap(uintptr_t address, size_t length)");
 const memset = libc.func("void *memset(uintptr_t address, int value, size_t length)");
 
 /**
- * @param criuLibrary The library built from agent/c/criu/tracking.c on this host; it may be missing.
  * @param wanted The operator's choice; undefined means the best way that works.
  * @throws GodwitError `invalid` when the kernel lacks the chosen way.
  */
-export function detectWriteTracking(criuLibrary: string, wanted?: WriteTracking["kind"]): WriteTracking {
-  const library = existsSync(criuLibrary) ? { criuLibrary } : undefined;
-  let reason = library ? "the configuration says so" : `${criuLibrary} is missing; run deploy/setup.sh`;
-  for (const [kind, whyNot] of library ? WAYS : []) {
+export function detectWriteTracking(wanted?: WriteTracking["kind"]): WriteTracking {
+  let reason = "the configuration says so";
+  for (const [kind, whyNot] of WAYS) {
     if (kind !== (wanted ?? kind)) continue;
     const lack = whyNot();
-    if (lack === undefined) return { kind, ...library };
+    if (lack === undefined) return { kind };
     reason = lack;
   }
   if (wanted !== undefined && wanted !== "compare")
     throw new GodwitError("invalid", `"writeTracking" cannot be ${wanted}: ${reason}`);
-  return { kind: "compare", reason, ...library };
+  return { kind: "compare", reason };
 }
 
 const WAYS = [

@@ -234,7 +234,7 @@ test("tracking falls back to comparing pages, with a reason, if the process has 
   using memory = open(pid);
   const lines: string[] = [];
   const logger = pino({}, { write: (line) => void lines.push(line) });
-  using tracker = new WriteTracker({ kind: "write-protect", criuLibrary: "" }, logger);
+  using tracker = new WriteTracker({ kind: "write-protect" }, logger);
   child?.kill("SIGKILL");
   await once(child as ChildProcess, "exit");
   expect((await tracker.track(memory)).knowsWrites).toBe(false);

@@ -233,7 +233,7 @@ export const Terminal = message({ type: uint32(2) }, [1, ...upTo(16).slice(2)]);
 export const FileDescriptor = plain(5);
 export const Folders = plain(3);
 export const HostName = plain(2);
-/** These are never applied: see agent/c/criu/namespaces.c. */
+/** These are never applied: see agent/c/criu/corrections/namespaces.c. */
 export const IdMaps = plain(2);
 export const Clocks = plain(2);
 export const IpcSettings = plain(17);

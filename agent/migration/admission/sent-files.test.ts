@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { belongsToImage } from "./sent-files.ts";
 
-// CRIU writes them only on kernels with soft-dirty tracking: elsewhere agent/c/criu/tracking.c keeps it from that.
+// CRIU writes them only on kernels with soft-dirty tracking: elsewhere agent/c/criu/corrections/tracking.c keeps it from that.
 test.each(["netns-ct-10.img", "netns-exp-10.img"])(
   "CRIU's %s is left out, and does not refuse the move",
   (name) => {

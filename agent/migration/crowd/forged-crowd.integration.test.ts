@@ -1,4 +1,4 @@
-/** Gives agent/c/crowd/restore/plan.c the files that a dishonest source could send. */
+/** Gives agent/c/crowd/restore/steps.c the files that a dishonest source could send. */
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

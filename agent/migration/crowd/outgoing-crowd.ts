@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
+import { CROWD_KINDS } from "../../criu/changes.ts";
 import type { Pages } from "../../memory/page-runs.ts";
 import { MIN_CROWD } from "../../model/crowd-size.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -17,6 +17,8 @@ import type { KnownWriters } from "../../runtime/layer/writers.ts";
 import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
 import type { Copy } from "../source/copy-job.ts";
 import type { RseqArea } from "./crowd-note.ts";
+import { logMissed } from "../../criu/report.ts";
+import { WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";
 
 /** A process that the target makes by forking its model, another child of the same parent. */
 export interface Sibling {
@@ -41,11 +43,9 @@ export interface Crowd extends KnownWriters {
   readonly rows: readonly (AddressRange & { readonly pid: number })[];
 }
 
-/** A post-copy's pager works by CRIU's mappings. Merged stacks need a parent dump: CRIU cannot read guard pages. */
-const isPossible = (kind: (typeof CROWD_KINDS)[number], { order, waitingDump }: Copy): boolean =>
-  kind === "threads" ||
-  kind === "connections" ||
-  (order.mode !== MigrationMode.POSTCOPY && (kind === "siblings" || waitingDump.hasParent));
+/** A post-copy's pager works by CRIU's mappings. */
+const isPossible = (kind: (typeof CROWD_KINDS)[number], { order }: Copy): boolean =>
+  kind === "threads" || kind === "connections" || order.mode !== MigrationMode.POSTCOPY;
 
 export class OutgoingCrowd implements AsyncDisposable {
   readonly #copy: Copy;
@@ -77,7 +77,7 @@ export class OutgoingCrowd implements AsyncDisposable {
     const { host, purpose, runtime, sender } = copy;
     const { takesAllCrowds = false, withoutShortcuts = [] } = host.config;
     const kinds = CROWD_KINDS.filter((kind) => !withoutShortcuts.includes(kind) && isPossible(kind, copy));
-    if (purpose.kind !== "move" || host.crowdTools === undefined || kinds.length === 0) return undefined;
+    if (purpose.kind !== "move" || host.crowdProgram === undefined || kinds.length === 0) return undefined;
     const pids = runtime.cgroup.processes();
     const { connections, threads } = contentsOf(pids, 0);
     if (
@@ -96,7 +96,7 @@ export class OutgoingCrowd implements AsyncDisposable {
     }
     await using started = new AsyncDisposableStack();
     const words = [...kinds, host.writeTracking.kind, ...(takesAllCrowds ? ["all"] : [])];
-    const crowd = started.use(new OutgoingCrowd(copy, host.crowdTools.program, words));
+    const crowd = started.use(new OutgoingCrowd(copy, host.crowdProgram, words));
     const { isWorthIt, missed } = await crowd.#ask<{ isWorthIt: boolean }>(crowd.#pidsLine());
     if (!isWorthIt) {
       if (missed !== "") logMissed(host.logger, "crowd", missed);
@@ -142,9 +142,13 @@ export class OutgoingCrowd implements AsyncDisposable {
     if (answer.done !== true && answer.value.endsWith('"}'))
       return JSON.parse(answer.value) as T & { missed: string };
     await this.#exited;
+    if (this.#copy.purpose.kind === "move") this.#copy.purpose.crowd.wasTaken = true;
     const why =
       this.#complaint || `the program has ended with ${this.#child.signalCode ?? this.#child.exitCode}`;
-    throw new GodwitError("internal", `cannot dump its threads, processes or connections: ${why}`);
+    throw new GodwitError(
+      "internal",
+      `${WITH_CROWD}: cannot dump its threads, processes or connections: ${why}`,
+    );
   }
 
   /** Lets go of the crowd. The program is not killed, because a task may be running its code. */

@@ -3,7 +3,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 
-import { OTHER_NAMES } from "../../criu/dump-files/other-names.ts";
 import { WATCHED_FILES } from "../../criu/dump-files/watched-files.ts";
 import { mount, MountFlag } from "../../../shared/linux/process.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
@@ -29,9 +28,6 @@ export async function makeDumpFolder(folder: string): Promise<void> {
 /** Lists the files of a dump, without CRIU's logs and the earlier dumps that it builds upon. */
 export const listDumpFiles = (folder: string): string[] =>
   readdirSync(folder, { withFileTypes: true })
-    .filter(
-      (entry) =>
-        entry.isFile() && !entry.name.endsWith(".log") && ![WATCHED_FILES, OTHER_NAMES].includes(entry.name),
-    )
+    .filter((entry) => entry.isFile() && !entry.name.endsWith(".log") && entry.name !== WATCHED_FILES)
     .map(({ name }) => name)
     .sort();

@@ -7,7 +7,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { receiveInto, sendPacket } from "../../native/sockets.ts";
 import { BUFFER_BYTES, PageBuffer } from "./page-copier.ts";
 
-/** Answers that tell CRIU which content of an address space to leave out. They match agent/c/criu/tracking.c. */
+/** Answers that tell CRIU which content of an address space to leave out. They match agent/c/criu/corrections/tracking.c. */
 const LeftOut = { nothing: 0, privatePages: 1, segment: 2 } as const;
 
 export interface DumpListener {

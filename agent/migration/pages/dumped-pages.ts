@@ -32,7 +32,7 @@ export interface DumpedPages {
 
 /**
  * CRIU decides which mappings are dumped: it leaves out its own, and those that the kernel may drop. It lists only one
- * page of each (agent/c/criu/tracking.c). Within a mapping the agent's own scan decides, because CRIU treats the huge
+ * page of each (agent/c/criu/corrections/tracking.c). Within a mapping the agent's own scan decides, because CRIU treats the huge
  * zero page as content. The vDSO and AIO rings are outside the mappings that the agent scans.
  *
  * @param mappings the private mappings of the frozen process

@@ -38,7 +38,6 @@ async function serve(owned: DisposableStack, seized = Promise.resolve()) {
   const served = new LastRound(new PageCopier(senderInto(pieces), undefined), tracker).serve({
     descriptor,
     header: pageServerHeader("4.2.1"),
-    hasParent: true,
     pids: [pid],
     seized,
     inTurn: (work) => work(),

@@ -29,8 +29,6 @@ import type { Freeze, InTurn } from "../source/freeze.ts";
 import { PageWriter } from "./page-writer.ts";
 
 export interface DumpToServe extends DumpSocket {
-  /** CRIU may be told that a process has a parent dump, and then sends none of its content. */
-  readonly hasParent: boolean;
   readonly pids: Iterable<number>;
   readonly crowd?: Pick<Crowd, "rows" | "siblings"> | undefined;
   /** See Freeze. The socket is served even before this resolves: a CRIU that fails early waits for an answer there. */
@@ -81,7 +79,7 @@ export class LastRound {
 
   /** Serves CRIU's page-server protocol until CRIU closes the socket. */
   async serve(dump: DumpToServe): Promise<RoundFigures> {
-    const { descriptor, hasParent, inTurn, pids, seized, signal } = dump;
+    const { descriptor, inTurn, pids, seized, signal } = dump;
     const startedAt = performance.now();
     const { sender } = this.#copier;
     using opened = new DisposableStack();
@@ -115,7 +113,7 @@ export class LastRound {
       opened: (space) => {
         openProcesses();
         this.#named.set(space, []);
-        return hasParent && this.#processes.has(space);
+        return this.#processes.has(space);
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
       flush: async (buffer) => {

@@ -42,7 +42,7 @@ export class PostcopyRound {
 
   /** Serves CRIU's page-server protocol until CRIU has finished. */
   async serve(dump: DumpToServe): Promise<RoundFigures> {
-    const { descriptor, hasParent, inTurn, pids, seized, signal } = dump;
+    const { descriptor, inTurn, pids, seized, signal } = dump;
     const startedAt = performance.now();
     using opened = new DisposableStack();
     for (const pid of new Set(pids)) {
@@ -58,7 +58,7 @@ export class PostcopyRound {
     const heard = hearDump(dump, this.#buffers, {
       opened: (space) => {
         this.#named.set(space, []);
-        return hasParent && this.#spaces.has(space);
+        return this.#spaces.has(space);
       },
       take: (segment, buffer) => this.#take(segment, buffer, writer),
       flush: async (buffer) => {

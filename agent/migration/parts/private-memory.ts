@@ -2,7 +2,6 @@
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { pageServerHeader } from "../../criu/page-server.ts";
-import { logMissed } from "../../criu/shortcuts.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
@@ -13,6 +12,7 @@ import type { RoundFigures } from "../pages/round-figures.ts";
 import { baseOf, type Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
 import type { Described, Part, Subject } from "./part.ts";
+import { logMissed } from "../../criu/report.ts";
 
 export class PrivateMemory implements Part {
   readonly rounds: MemoryRounds;
@@ -67,7 +67,7 @@ export class PrivateMemory implements Part {
 
   async finish(freeze: Freeze): Promise<Described> {
     const { host, runtime, signal, waitingDump } = this.#copy;
-    const { hasParent, pageSocket: descriptor } = waitingDump;
+    const { pageSocket: descriptor } = waitingDump;
     const { crowd, inTurn, pids, seized } = freeze;
     // These are looked up on each call, because other parts set them only after this one has started.
     const processesDone: Freeze["processesDone"] = (done) => freeze.processesDone(done);
@@ -76,7 +76,6 @@ export class PrivateMemory implements Part {
     const dump = {
       descriptor,
       header,
-      hasParent,
       inTurn,
       isSentAhead,
       processesDone,

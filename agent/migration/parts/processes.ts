@@ -4,11 +4,10 @@ import { existsSync } from "node:fs";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
-import { hiddenCodeFile } from "../../criu/dump-files/hidden-code.ts";
 import { filesOfProcess } from "../../criu/dump-files/process-files.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import { keepSettings } from "../../criu/settings/read-settings.ts";
-import { CROWD_KINDS, logMissed } from "../../criu/shortcuts.ts";
+import { CROWD_KINDS } from "../../criu/changes.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { isGuest } from "../../model/guest.ts";
@@ -23,6 +22,12 @@ import { endExecSessions } from "../source/exec-sessions.ts";
 import type { Freeze } from "../source/freeze.ts";
 import { ONE_CORE_FROM_PROCESSES, shareOneCore } from "../source/one-core.ts";
 import type { Described, Part, Subject } from "./part.ts";
+import { reported, logMissed } from "../../criu/report.ts";
+import { hiddenState } from "../preflight/hidden-state.ts";
+import { halfReadFolder } from "../preflight/folders.ts";
+import { awaitPassing, PASSES_WITHIN_MS, firstObstacle } from "../source/passing.ts";
+import { prepareAdjustments, noteSystemV } from "../../criu/system-v.ts";
+import { DumpRefused } from "../../criu/dump-refused.ts";
 
 export class Processes implements Part {
   /** Undefined if CRIU dumps all of the container. */
@@ -41,12 +46,20 @@ export class Processes implements Part {
     const pids = runtime.cgroup.processes();
     const { descriptors, threads } = contentsOf(pids, runtime.watchedPaths.count);
     const isOff = CROWD_KINDS.some((kind) => host.config.withoutShortcuts?.includes(kind));
-    const crowd = host.crowdTools === undefined || isOff ? {} : { siblings: siblingsAmong(pids) };
+    const crowd = host.crowdProgram === undefined || isOff ? {} : { siblings: siblingsAmong(pids) };
     return { processes: sample.processes, threads, descriptors, ...crowd };
   }
 
   static open(copy: Copy): Processes {
     return new Processes(copy);
+  }
+
+  /** Waits, while the container runs, until none of its processes is in a state that cannot move. */
+  async awaitMovable(): Promise<void> {
+    const { record, running, runtime, signal } = this.#copy;
+    const find = (pid: number) => hiddenState(pid) ?? halfReadFolder(pid, record.spec.volumes);
+    await awaitPassing(() => runtime.cgroup.processes(), find, performance.now() + PASSES_WITHIN_MS, signal);
+    prepareAdjustments(running.init.pid, runtime.cgroup.processes());
   }
 
   async settle(): Promise<void> {
@@ -86,6 +99,9 @@ export class Processes implements Part {
         if (crowd === undefined && pids.length >= ONE_CORE_FROM_PROCESSES) shareOneCore(this.#copy, settings);
       }),
     ]);
+    const hidden = firstObstacle(pids, hiddenState);
+    if (hidden !== undefined) throw new DumpRefused(hidden.blocker.reason);
+    const ofSystemV = noteSystemV(running.init.pid, pids);
     if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     await dumped;
     await this.crowd?.complete();
@@ -98,6 +114,7 @@ export class Processes implements Part {
       watchedFiles: runtime.watchedPaths.count,
       restarts: record.restarts,
       rememberedFiles,
+      taskNotes: [...reported(runtime.paths.images, "note"), ...ofSystemV],
     };
   }
 
@@ -106,7 +123,7 @@ export class Processes implements Part {
     const { host, runtime, writer } = this.#copy;
     const { images } = runtime.paths;
     // Such a process's mappings are corrected after the dump.
-    if (existsSync(hiddenCodeFile(images)))
+    if (reported(images, "hidden").length > 0)
       return logMissed(host.logger, "early-files", "a process has guard pages in its code");
     const names = new Set(pids.flatMap((pid) => filesOfProcess(images, pid))).difference(this.sentEarly);
     for (const name of names) this.sentEarly.add(name);

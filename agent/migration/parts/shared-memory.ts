@@ -45,8 +45,7 @@ export class SharedMemory implements Part {
   static open(copy: Copy): SharedMemory {
     const { afterwards, host, order, runtime, sender, signal, tracker, writer } = copy;
     const { logger, segmentsProgram: path } = host;
-    const canLeaveOut =
-      host.writeTracking.criuLibrary !== undefined && order.mode !== MigrationMode.CHECKPOINT;
+    const canLeaveOut = order.mode !== MigrationMode.CHECKPOINT;
     if (path === undefined || !canLeaveOut || !sender.takesSegments) return new SharedMemory(undefined);
     const watch =
       canWatch(host, copy.record.spec) && tracker.tracer

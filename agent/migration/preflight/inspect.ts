@@ -41,6 +41,8 @@ import {
   tlsBlocker,
   reservationBlocker,
 } from "./unsupported.ts";
+import { hiddenState, semaphoresOf } from "./hidden-state.ts";
+import { halfReadFolder } from "./folders.ts";
 
 /** A running container. */
 export interface Subject {
@@ -93,6 +95,8 @@ export async function inspect(
   for (const pid of members.slice(0, MAX_PROCESSES)) {
     if (look.isFull) break;
     for (const _ of look.process(pid)) await turn();
+    for (const found of [hiddenState(pid), halfReadFolder(pid, volumes)])
+      if (found !== undefined) look.ifLasting.set(found.key, found.blocker);
   }
   look.add(nestedMountBlocker(initPid, volumes));
   look.mounts();
@@ -171,6 +175,7 @@ class Look {
   readonly #namespaces: readonly string[];
   readonly #devices: ReadonlySet<number>;
   readonly #inside: ReadonlySet<number>;
+  #semaphores: { readonly pid: number; readonly descriptors: ReadonlySet<number> } | undefined;
   /** Pipes from which a process can read. */
   readonly #pipes = new Set<string>();
   readonly #isGuest: boolean;
@@ -326,11 +331,18 @@ class Look {
     this.add(blocker("traced", `${who} is being debugged by ${by}`, "end the debugger first", true));
   }
 
+  #isSemaphore(info: string, pid: number, descriptor: number): boolean {
+    const shown = /^eventfd-semaphore:\s*(\d)$/m.exec(info)?.[1];
+    if (shown !== undefined) return shown === "1";
+    if (this.#semaphores?.pid !== pid) this.#semaphores = { pid, descriptors: semaphoresOf(pid) };
+    return this.#semaphores.descriptors.has(descriptor);
+  }
+
   /** Checks descriptors of kinds that CRIU supports, but not with all of their settings. */
-  #closer(who: string, target: string, fdinfo: string): void {
+  #closer(who: string, target: string, pid: number, descriptor: number): void {
     const kind = /^anon_inode:\[?(inotify|fanotify|eventfd|pidfd)\]?$/.exec(target)?.[1];
     if (kind === undefined) return;
-    const info = readText(fdinfo);
+    const info = readText(`/proc/${pid}/fdinfo/${descriptor}`);
     if (kind === "inotify") {
       const watches = parseWatches(info);
       this.watches.push(...watches);
@@ -338,7 +350,7 @@ class Look {
         const what = `${who} watches files with inotify, each for one event only (IN_ONESHOT)`;
         this.add(blocker("inotify-oneshot", what, "CRIU would restore that as a lasting watch"));
       }
-    } else if (kind === "eventfd" && /^eventfd-semaphore:\s*1$/m.test(info)) {
+    } else if (kind === "eventfd" && this.#isSemaphore(info, pid, descriptor)) {
       const what = `${who} holds an eventfd semaphore (EFD_SEMAPHORE)`;
       this.add(blocker("eventfd-semaphore", what, "CRIU would restore it as a plain counter"));
     } else if (kind === "pidfd" && (flagsOf(info) & O_EXCL) !== 0) {
@@ -360,7 +372,7 @@ class Look {
     const path = `/proc/${pid}/fd/${descriptor}`;
     if (target.startsWith("anon_inode:")) {
       this.add(anonymousBlocker(who, target));
-      this.#closer(who, target, `/proc/${pid}/fdinfo/${descriptor}`);
+      this.#closer(who, target, pid, Number(descriptor));
     } else if (target.startsWith("/dev/")) {
       const file = statOf(path);
       if (!isDevice(file)) return;

@@ -15,16 +15,12 @@ import { listFolder, readLink } from "../../../shared/linux/proc.ts";
  * and deleted files.
  */
 export async function expectedBlackoutMs(
-  { costs, writeTracking }: Pick<MigrationHost, "costs" | "writeTracking">,
+  { costs }: Pick<MigrationHost, "costs">,
   { cgroup, watchedPaths }: Pick<ContainerRuntime, "cgroup" | "watchedPaths">,
   signal: AbortSignal,
 ): Promise<number> {
   const pids = cgroup.processes();
-  const memoryBytes =
-    writeTracking.criuLibrary === undefined
-      ? (cgroup.ownMemoryBytes() ?? cgroup.memoryBytes())
-      : cgroup.sharedMemoryBytes();
-  const copiedBytes = memoryBytes + (await deletedBytes(pids, signal));
+  const copiedBytes = cgroup.sharedMemoryBytes() + (await deletedBytes(pids, signal));
   const size = { memoryBytes: 0, processes: pids.length, ...contentsOf(pids, watchedPaths.count) };
   return departureMs(costs.costs, size, copiedBytes, Infinity);
 }

@@ -29,6 +29,7 @@ import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { watchesOf } from "../../criu/watches.ts";
 import { processOf } from "../../model/address-space.ts";
+import { dropPages } from "./drop-pages.ts";
 
 /**
  * How long connections and processes may take to settle. The container keeps running meanwhile, except for moments.
@@ -94,7 +95,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     frozenAtMs = performance.now();
     // A CPU limit would also slow down the code that CRIU runs inside the container. The thaw sets the limit again.
     runtime.cgroup.limitCpu(0);
-    const { exitCodes } = await freezeAtRest(runtime, init.pid, { plug, stragglers }, signal);
+    const { exitCodes } = await freezeAtRest(runtime, init.pid, { plug, stragglers }, undefined, signal);
     deadline.set(inputs.limitMs, `the dump took longer than ${Math.round(inputs.limitMs)} ms`);
     // The target also checks the settings that travel with the dump.
     const frozen = runtime.cgroup.processes();
@@ -162,8 +163,8 @@ async function dumpWithoutMemory(
   { host, runtime }: RehearsalInputs,
   { freeze, initPid, link, signal, spec, waitingDump }: DumpOptions,
 ): Promise<void> {
-  const { hasParent, pageSocket, session } = waitingDump;
-  const pages = dropPages(pageSocket, host.criuVersion, hasParent);
+  const { pageSocket, session } = waitingDump;
+  const pages = dropPages(pageSocket, host.criuVersion);
   pages.catch(() => shutdownSocket(pageSocket)); // this makes the dump fail
   // Without its page socket CRIU cannot go on. It then reverts its changes and releases the processes.
   const giveUp = (): void => shutdownSocket(pageSocket);
@@ -174,7 +175,6 @@ async function dumpWithoutMemory(
       ...dumpOptionsOf(runtime, spec, initPid),
       session,
       pageSocketIndex: 0,
-      tracked: hasParent,
       onBegun: async () => {
         await freeze();
         runFirst(session.pid);
@@ -194,19 +194,6 @@ async function dumpWithoutMemory(
     shutdownSocket(pageSocket);
     await pages.catch(() => undefined);
   }
-}
-
-/**
- * Tells CRIU that the private memory of each process has been sent before. Whatever CRIU still sends, mainly
- * shared memory, is discarded.
- */
-function dropPages(descriptor: number, criuVersion: string, hasParent: boolean): Promise<void> {
-  const buffers = [new PageBuffer(), new PageBuffer()] as const;
-  return hearDump({ descriptor, header: pageServerHeader(criuVersion), isSentAhead: () => false }, buffers, {
-    opened: (space) => hasParent && processOf(space) !== undefined,
-    take: () => undefined,
-    flush: () => Promise.resolve(),
-  });
 }
 
 /**

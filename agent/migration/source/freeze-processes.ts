@@ -11,6 +11,9 @@ import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { LOST_SENDERS, lostSenders } from "../preflight/sockets.ts";
 import { finishAsyncIo } from "./finish-io.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { halfReadFolder } from "../preflight/folders.ts";
+import { firstObstacle, awaitPassing } from "./passing.ts";
 
 const TRIES = 40;
 /**
@@ -18,6 +21,8 @@ const TRIES = 40;
  * some programs wait for a core most of the time, so few attempts succeed. The container runs between attempts.
  */
 const VFORK_MS = 10_000;
+/** New connections wait meanwhile, so this is shorter than the wait for such a folder before the freeze. */
+const FOLDER_MS = 5_000;
 const PATIENCE_MS = 15;
 /** How long a process gets to read its datagrams. Doubles with each attempt, as it may have to wait for a core. */
 const READ_MS = 1;
@@ -88,17 +93,22 @@ export interface AtRest {
  * Freezes the container when no connection waits to be accepted, no process is between a vfork and its exec, and no
  * exit code or datagram would be lost. Each of these clears when the processes run a little longer, so the container is
  * thawed between attempts ("looks"). New connections must have been held off before (settleConnections).
+ *
+ * @param folders With these, it also waits until no folder is half read. A dump that is never restored need not.
  */
 export async function freezeAtRest(
   runtime: ContainerRuntime,
   initPid: number,
   { plug, stragglers }: { readonly plug: NetworkPlug; readonly stragglers: Stragglers },
+  folders: Pick<ContainerSpec, "volumes"> | undefined,
   signal: AbortSignal,
 ): Promise<AtRest> {
   const looks = new Map<string, number>();
   const isFresh = (pid: string): boolean => (looks.get(pid) ?? 0) < EXIT_CODE_LOOKS;
   const datagrams = new UnreadDatagrams(plug);
   const beganMs = performance.now();
+  const halfRead = (pid: number) => folders && halfReadFolder(pid, folders.volumes);
+  const pids = (): number[] => runtime.cgroup.processes();
   for (let tries = 1; ; tries += 1) {
     await runtime.cgroup.freeze(signal);
     // Packets that arrive from now on are kept, so this is the moment to count the unread ones.
@@ -116,8 +126,11 @@ export async function freezeAtRest(
     for (const pid of exitCodes.keys()) looks.set(pid, (looks.get(pid) ?? 0) + 1);
     const fresh = [...exitCodes.keys()].some(isFresh);
     const isAtRest = !arriving && !ending && !fresh && !unread;
+    const reader = firstObstacle(pids(), halfRead);
+    if (reader !== undefined && performance.now() - beganMs > FOLDER_MS)
+      throw new DumpRefused(reader.blocker.reason);
     // After this many tries the container stays frozen as it is, and CRIU may still refuse it.
-    if (!vfork && (isAtRest || tries >= TRIES)) {
+    if (!vfork && reader === undefined && (isAtRest || tries >= TRIES)) {
       await finishAsyncIo(runtime.cgroup, signal);
       return { exitCodes, cutOff: await lastBytesSent(plug, signal) };
     }
@@ -127,7 +140,8 @@ export async function freezeAtRest(
       );
     stragglers.containerThawed();
     runtime.cgroup.thaw();
-    if (vfork) await until(({ vfork }) => !vfork, PROGRAM_MS, initPid, signal);
+    if (reader !== undefined) await awaitPassing(pids, halfRead, beganMs + FOLDER_MS, signal);
+    else if (vfork) await until(({ vfork }) => !vfork, PROGRAM_MS, initPid, signal);
     else if (fresh)
       await until(({ exitCodes }) => ![...exitCodes.keys()].some(isFresh), PATIENCE_MS, initPid, signal);
     else await delay(arriving || ending ? PATIENCE_MS : datagrams.readMs, undefined, { signal });

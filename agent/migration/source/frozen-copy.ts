@@ -9,7 +9,6 @@ import { beginArchive } from "../../criu/dump-files/archive.ts";
 import { correctFiles } from "../../criu/dump-files/correct-files.ts";
 import { restoreHiddenCode } from "../../criu/dump-files/hidden-code.ts";
 import { Paused } from "../../criu/paused.ts";
-import { logMissed, logMissedIn } from "../../criu/shortcuts.ts";
 import { isGuest } from "../../model/guest.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
 import { runFirst } from "../../native/scheduling.ts";
@@ -21,12 +20,14 @@ import { PART_NAMES, type PartName, type Parts } from "../parts/all.ts";
 import type { Described } from "../parts/part.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
-import { droppedPages, takeDigests } from "../verify/verification.ts";
+import { droppedPages, takeDigests, takePortrait } from "../verify/verification.ts";
 import { type Copy, recordFrozen } from "./copy-job.ts";
 import { dumpOptionsOf } from "./dump-options.ts";
 import { finishStream } from "./finish-stream.ts";
 import { type AtRest, freezeAtRest, unplug } from "./freeze-processes.ts";
 import { Freeze } from "./freeze.ts";
+import { logMissed, logMissedIn } from "../../criu/report.ts";
+import type { Portrait } from "../verify/state/facts.ts";
 
 const LAST_QUESTION_MS = 5;
 
@@ -41,9 +42,11 @@ export class FrozenCopy implements AsyncDisposable {
   #freeze: Freeze | undefined;
   /** These are times by performance.now(). */
   readonly #at = { freezeBegan: 0, frozen: 0, dumped: 0 };
-  #verifyMs = 0;
+  #digestsMs = 0;
+  #portraitMs = 0;
   /** Only for a verification; see droppedPages. */
   #droppedPages = 0;
+  #state: Portrait = {};
 
   constructor(copy: Copy, parts: Parts) {
     const { record, running, runtime, waitingDump } = copy;
@@ -55,7 +58,6 @@ export class FrozenCopy implements AsyncDisposable {
         ...options,
         session: waitingDump.session,
         pageSocketIndex: 0,
-        tracked: waitingDump.hasParent,
         onBegun: () => pause("begun"),
         onNetworkLock: () => pause("seized"),
         onLastQuestion: () => this.#freeze?.announce("seized"),
@@ -91,12 +93,12 @@ export class FrozenCopy implements AsyncDisposable {
   }
 
   async freeze(): Promise<void> {
-    const { pilot, progress, purpose, running, runtime, sender, signal, writer } = this.#copy;
+    const { pilot, progress, purpose, record, running, runtime, sender, signal, writer } = this.#copy;
     const { sockets } = this.#parts;
     pilot.freezes();
     this.#at.freezeBegan = performance.now();
     progress.beginTrace(this.#at.freezeBegan);
-    this.#atRest = await freezeAtRest(runtime, running.init.pid, sockets, signal);
+    this.#atRest = await freezeAtRest(runtime, running.init.pid, sockets, record.spec, signal);
     if (!runtime.isRunning(running.init))
       throw new GodwitError("refused", "the container ended before it was frozen");
     progress.enter(MigrationPhase.FROZEN);
@@ -135,6 +137,15 @@ export class FrozenCopy implements AsyncDisposable {
   async unplug(): Promise<void> {
     await this.#freeze?.held();
     if (this.#crowd === undefined) unplug(this.#parts.sockets);
+    if (this.#copy.order.verify) await this.#portray();
+  }
+
+  /** This comes before CRIU touches the tasks, which changes some of their state. */
+  async #portray(): Promise<void> {
+    const { record, running, runtime, signal } = this.#copy;
+    const beganAt = performance.now();
+    this.#state = await takePortrait({ spec: record.spec, paths: runtime.paths, signal }, running.init.pid);
+    this.#portraitMs = performance.now() - beganAt;
   }
 
   async dump(): Promise<void> {
@@ -168,7 +179,7 @@ export class FrozenCopy implements AsyncDisposable {
       memoryBytes: this.memoryBytes,
       rounds: this.#parts["private memory"].rounds.rounds + (isPostcopy ? 1 : 0),
       freezeMs: this.#at.frozen - this.#at.freezeBegan,
-      dumpMs: this.#at.dumped - this.#at.frozen,
+      dumpMs: this.#at.dumped - this.#at.frozen - this.#portraitMs,
     });
     correctFiles(images, { isGuest: isGuest(record.spec) });
     restoreHiddenCode(images);
@@ -189,8 +200,10 @@ export class FrozenCopy implements AsyncDisposable {
     const beganAt = performance.now();
     const container = { spec: record.spec, paths: runtime.paths, signal };
     const digests = await takeDigests(container, runtime.cgroup.processes(), this.#droppedPages);
-    await writer.writePieces(RecordKind.DIGESTS, [Digests.encode(digests).finish()]);
-    this.#verifyMs = performance.now() - beganAt;
+    await writer.writePieces(RecordKind.DIGESTS, [
+      Digests.encode({ ...digests, state: this.#state }).finish(),
+    ]);
+    this.#digestsMs = performance.now() - beganAt;
   }
 
   /** Resolves when the other end has everything. */
@@ -207,7 +220,7 @@ export class FrozenCopy implements AsyncDisposable {
   /** Reports the figures, updates the learned costs, and lets CRIU finish. */
   async end(figures: Partial<MigrationFigures>): Promise<void> {
     const { pilot, progress } = this.#copy;
-    const [sentAt, verifyMs] = [progress.tracedUntil, this.#verifyMs];
+    const [sentAt, verifyMs] = [progress.tracedUntil, this.#portraitMs + this.#digestsMs];
     const blackoutMs = sentAt - this.#at.freezeBegan;
     const changedPages =
       (this.#parts["private memory"].last?.changedPages ?? 0) + this.#parts["shared memory"].lastPages;
@@ -215,7 +228,12 @@ export class FrozenCopy implements AsyncDisposable {
       { changedPages, hashedPages: this.#parts["shared memory"].segments?.hashedPages ?? 0 },
       blackoutMs - verifyMs,
     );
-    progress.figures({ ...figures, transferMs: sentAt - this.#at.dumped - verifyMs, verifyMs, blackoutMs });
+    progress.figures({
+      ...figures,
+      transferMs: sentAt - this.#at.dumped - this.#digestsMs,
+      verifyMs,
+      blackoutMs,
+    });
     await this.#criu.end();
     logMissedIn(this.#copy.host.logger, this.#copy.runtime.paths.images);
   }

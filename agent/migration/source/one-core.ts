@@ -9,9 +9,9 @@ import { isLinuxFrom } from "../../../shared/linux/kernel-release.ts";
 import { fieldsOfStat, readText } from "../../../shared/linux/proc.ts";
 import { messageOf } from "../../../shared/error.ts";
 import { maskOf, type ProcessSettings } from "../../criu/settings/settings.ts";
-import { logMissed } from "../../criu/shortcuts.ts";
 import { setAffinityOf } from "../../native/scheduling.ts";
 import type { Copy } from "./copy-job.ts";
+import { logMissed } from "../../criu/report.ts";
 
 /** With fewer processes, this takes longer than it saves. */
 export const ONE_CORE_FROM_PROCESSES = 6;

@@ -52,6 +52,7 @@ export class RunningCopy {
 
   /** Files and volumes catch up with what was written while the memory was copied, and the memory then does the same. */
   async catchUp(): Promise<void> {
+    await this.#parts.processes.awaitMovable();
     await this.#parts.volumes.meet("copied");
     await this.copyFiles();
     await this.#roundIfDue();

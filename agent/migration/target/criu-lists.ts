@@ -104,7 +104,7 @@ const NO_PAGES = { folder: "no-round", pagesId: 2 ** 31 - 1, runs: [] };
 
 /**
  * Gives an empty parent to each process that has none. With a parent or a pager, CRIU fills a process's memory early,
- * while agent/c/criu/corrections.c has huge pages turned off. Otherwise it would turn them on first. Idempotent.
+ * while agent/c/criu/moments.c has huge pages turned off. Otherwise it would turn them on first. Idempotent.
  */
 export function addEmptyParents(folder: string): void {
   const parent = `${folder}/parent`;

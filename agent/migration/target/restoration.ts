@@ -9,10 +9,9 @@ import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
 import { markResumption } from "../../criu/resumption.ts";
-import { logMissedIn } from "../../criu/shortcuts.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
-import { type FilledSegments, writePlan } from "../../criu/restore-plan.ts";
+import { type FilledSegments, completePlan } from "../../criu/restore-plan.ts";
 import { hasDied } from "../../pager/lazy-pages.ts";
 import { keepBootId } from "../../runtime/container/boot-id.ts";
 import { type EnterCgroups, restoreCgroups } from "../../runtime/guest/cgroups.ts";
@@ -25,7 +24,6 @@ import type { InitProcess } from "../../model/record.ts";
 import { restoreFlows } from "../../runtime/network/moving-flows.ts";
 import type { Hold } from "../../runtime/network/packet-hold.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
-import { exitCodesOf, personalitiesOf } from "../../criu/settings/settings.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { addEmptyParents } from "./criu-lists.ts";
@@ -37,6 +35,7 @@ import { Paused } from "../../criu/paused.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { RestorePlace } from "./restore-place.ts";
 import type { TargetInputs } from "./target.ts";
+import { logMissedIn } from "../../criu/report.ts";
 
 export interface RestoreOptions {
   /** Closes TCP connections instead of restoring them. */
@@ -193,13 +192,11 @@ export class Restoration implements AsyncDisposable {
   /** The tasks create their crowd after CRIU has restored their credentials. */
   async makeCrowd(): Promise<void> {
     this.#hasCrowd = hasCrowd(this.#inputs.runtime.paths.images);
-    if (this.#hasCrowd && this.#inputs.host.crowdTools === undefined)
-      throw new GodwitError("refused", "agent/c/crowd is not built here; run deploy/setup.sh");
     const { check } = this.#options;
-    // Only the crowd library can pause CRIU again before the tasks run.
-    if (this.#inputs.host.crowdTools === undefined) return this.#takeOver();
     // A container that shares a volume must have its file locks back before any other of its group runs.
-    if (this.#hasCrowd || check !== undefined || hasSharedVolume(this.#inputs.record.spec))
+    // And this host may lack what a task has set, which must show before the switch.
+    const mayFail = this.#hasCrowd || this.#description.taskNotes.some((note) => !note.startsWith("call "));
+    if (mayFail || check !== undefined || hasSharedVolume(this.#inputs.record.spec))
       await this.#criu?.until("ready");
     else {
       // CRIU finishes its work beside the next steps. Those block this thread, so they wait until it has its answer.
@@ -213,12 +210,10 @@ export class Restoration implements AsyncDisposable {
   readonly #abort = (): void => void this.#place.session[Symbol.asyncDispose]();
 
   #writePlan(): void {
-    const { host, runtime } = this.#inputs;
-    const { images } = runtime.paths;
+    const { images } = this.#inputs.runtime.paths;
     const settings = (this.#settings = settingsIn(images));
     const segments = handOverSegments(images, this.#description, this.#options);
-    if (host.criuCorrections !== undefined)
-      writePlan(images, personalitiesOf(settings), exitCodesOf(settings), segments);
+    completePlan(images, settings, this.#description.taskNotes, segments);
   }
 
   #takeOver(): void {
@@ -253,6 +248,8 @@ export class Restoration implements AsyncDisposable {
         "could not restore some settings of the processes",
       );
     await restoreSockets(this.#inputs, this.#place, this.init);
+    const { check, closesConnections, isWake } = this.#options;
+    await check?.state(this.init.pid, isWake ? "sleep" : closesConnections ? "checkpoint" : "move");
   }
 
   async awaitDisk(): Promise<void> {
@@ -273,10 +270,10 @@ export class Restoration implements AsyncDisposable {
   }
 
   async resume(): Promise<void> {
-    const { host, migrationId, runtime, setStatus } = this.#inputs;
+    const { migrationId, runtime, setStatus } = this.#inputs;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
     await this.#cgroupsEntered;
-    if (host.crowdTools !== undefined) await this.#criu?.until("ready");
+    await this.#criu?.until("ready");
     await this.#criu?.until("resuming");
     // From here on CRIU completes the restore even if this process dies.
     markResumption(runtime.paths.images);

@@ -5,7 +5,6 @@ import { closeSync, openSync } from "node:fs";
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import { Admission } from "../admission/admission.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
-import { planFile } from "../../criu/restore-plan.ts";
 import { SocketSetter } from "../../criu/settings/socket-settings.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
@@ -80,20 +79,27 @@ export class RestorePlace implements AsyncDisposable {
     using lent = new DisposableStack();
     const lend = (path: string): number => lent.adopt(openSync(path, "r"), closeSync);
     const inherit = [lend(runtime.attachment.namespacePath), pipes.writeStdout, pipes.writeStderr];
-    const guest = isGuest(record.spec)
-      ? { userNamespace: runtime.paths.userNamespace, faultDeviceIndex: inherit.length }
-      : undefined;
-    if (guest !== undefined) inherit.push(lend("/dev/userfaultfd"));
+    const { images: imagesDir, userNamespace } = runtime.paths;
+    const restore = {
+      kind: "restore",
+      rootId: rootIdOf(record.spec),
+      text: runtime.attachment.namespacePath,
+    } as const;
+    const guest = {
+      kind: "guest",
+      text: userNamespace,
+      faultDevice: CriuSession.inheritedAs(inherit.length),
+    } as const;
+    if (isGuest(record.spec)) inherit.push(lend("/dev/userfaultfd"));
+    // Containers of version 0.1 have no sandbox, and no cgroup namespace.
+    const without = [
+      ...(host.config.withoutShortcuts ?? []),
+      ...(record.spec.sandbox ? [] : ["cgroup-namespace" as const]),
+    ];
     return await CriuSession.start({
       criuPath: host.criuPath,
-      without: host.config.withoutShortcuts,
+      plan: { imagesDir, without, entries: isGuest(record.spec) ? [restore, guest] : [restore] },
       inherit,
-      correctionsLibrary: host.criuCorrections,
-      crowdLibrary: host.crowdTools?.library,
-      place: { networkNamespace: runtime.attachment.namespacePath, rootId: rootIdOf(record.spec) },
-      namespacesLibrary: record.spec.sandbox === undefined ? undefined : host.criuNamespaces,
-      guest,
-      planFile: planFile(runtime.paths.images),
       cgroupProcs: runtime.cgroup.procsFiles,
       // When the lease ends, these processes are frozen too. By the time it is renewed, the cluster may
       // have gone on without this host, so they must be killed then.

@@ -10,7 +10,7 @@ import { hasRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
-import { CROWD_KINDS, readsArchives } from "../../criu/shortcuts.ts";
+import { CROWD_KINDS } from "../../criu/changes.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
 import { withCrowd } from "../../model/crowd-size.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
@@ -41,6 +41,8 @@ import { Restoration, type RestoreOptions } from "./restoration.ts";
 import { RestorePlace } from "./restore-place.ts";
 import { warmUpOnce } from "./warm-up.ts";
 import { type Received, receiveStream } from "./receive-stream.ts";
+import { RestoreFailed } from "../../criu/criu.ts";
+import { WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";
 
 export interface TargetInputs {
   readonly host: MigrationHost;
@@ -101,10 +103,8 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     takesInherited: host.config.withoutShortcuts?.includes("inherited") !== true,
     takesEarlyFiles: host.config.withoutShortcuts?.includes("early-files") !== true,
     takesSegments: segments !== undefined,
-    takesArchive: readsArchives(host.criuCorrections, host.config.withoutShortcuts),
-    takesCrowd:
-      host.crowdTools !== undefined &&
-      !CROWD_KINDS.every((kind) => host.config.withoutShortcuts?.includes(kind)),
+    takesArchive: host.config.withoutShortcuts?.includes("archive") !== true,
+    takesCrowd: !CROWD_KINDS.every((kind) => host.config.withoutShortcuts?.includes(kind)),
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
   // A root volume cannot be mounted early: its files are in place only when the stream has ended.
@@ -154,8 +154,8 @@ export function segmentsOf(
   { host, record, runtime, signal }: TargetInputs,
   place: RestorePlace,
 ): IncomingSegments | undefined {
-  const { criuCorrections, segmentsProgram: path } = host;
-  if (path === undefined || criuCorrections === undefined) return undefined;
+  const { segmentsProgram: path } = host;
+  if (path === undefined) return undefined;
   return new IncomingSegments({
     path,
     cgroupProcs: runtime.cgroup.procsFiles,
@@ -234,6 +234,7 @@ export async function restoreReceived(
       paths: runtime.paths,
       signal,
       digests,
+      logger: host.logger,
       progress,
       fill,
       verifiesFiles,
@@ -305,7 +306,10 @@ async function restoreDump(
     await step("CRIU resumes", () => dump.resume());
   } catch (error) {
     pagerDied?.throwIfAborted();
-    throw error;
+    const mayBeCrowd = error instanceof RestoreFailed && hasCrowd(inputs.runtime.paths.images);
+    throw mayBeCrowd
+      ? new GodwitError("internal", `${WITH_CROWD}: ${error.message}`, { cause: error })
+      : error;
   }
   return await dump.adopt();
 }

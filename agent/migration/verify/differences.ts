@@ -14,7 +14,10 @@ type Memory = Pick<Digests, "contents" | "processes">;
 
 const NOTHING: PageSums = { pages: [], sums: [] };
 
-export function memoryDifference(expected: Omit<Digests, "files">, found: Memory): string | undefined {
+export function memoryDifference(
+  expected: Omit<Digests, "files" | "state">,
+  found: Memory,
+): string | undefined {
   const comparison = new MemoryComparison(expected, found);
   const byPid = new Map(found.processes.map((process) => [process.pid, process]));
   for (const process of expected.processes) {
@@ -33,7 +36,7 @@ class MemoryComparison {
   /** How many more pages may be zeros on the source only; see Digests.dropped_pages. */
   #excused: number;
 
-  constructor(expected: Omit<Digests, "files">, found: Memory) {
+  constructor(expected: Omit<Digests, "files" | "state">, found: Memory) {
     this.#expected = expected.contents;
     this.#found = found.contents;
     this.#excused = expected.droppedPages;

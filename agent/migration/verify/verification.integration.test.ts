@@ -69,7 +69,7 @@ async function differenceAfter(
     const regions = all.regions.filter(({ start }) => start >= AREAS.start && start < AREAS.end);
     const processes = [{ ...all, pid: 7, regions }];
     return Digests.decode(
-      Digests.encode({ processes, contents: digester.contents, files: [], droppedPages }).finish(),
+      Digests.encode({ processes, contents: digester.contents, files: [], droppedPages, state: {} }).finish(),
     );
   };
   return memoryDifference(await digestAfter(first), await digestAfter(command));

@@ -22,6 +22,9 @@ import { fileDifference, memoryDifference } from "./differences.ts";
 import { digestFiles } from "./file-digests.ts";
 import { MemoryDigester } from "./memory-digests.ts";
 import type { ByteRange } from "./page-sums.ts";
+import type { Portrait } from "./state/facts.ts";
+import { portray } from "./state/portrait.ts";
+import { isOnStorage } from "../../volumes/shared-storage.ts";
 
 export interface Verified {
   readonly spec: ContainerSpec;
@@ -43,8 +46,21 @@ export async function takeDigests(
   droppedBefore: number,
 ): Promise<Digests> {
   const memory = await memoryOf(container, pids);
-  return { ...memory, droppedPages: droppedPages() - droppedBefore, files: await filesOf(container) };
+  return {
+    ...memory,
+    state: {},
+    droppedPages: droppedPages() - droppedBefore,
+    files: await filesOf(container),
+  };
 }
+
+/** The tasks must be stopped. */
+export const takePortrait = (
+  { signal, spec }: Verified,
+  initPid: number,
+  skipsConnections = false,
+): Promise<Portrait> =>
+  portray(initPid, { isForeign: (path) => isOnStorage(path, spec.volumes), skipsConnections }, signal);
 
 /** For the target, before the restore, which removes the names that CRIU has given to deleted files. */
 export async function verifyFiles(container: Verified, expected: Digests): Promise<void> {

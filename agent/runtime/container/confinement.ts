@@ -68,6 +68,7 @@ const FORBIDDEN = [
  */
 const ABSENT = ["clone3"];
 const IO_URING = ["io_uring_setup", "io_uring_enter", "io_uring_register"];
+export const DENIED_CALLS = [...FORBIDDEN, ...ABSENT, ...IO_URING];
 /**
  * System containers are also denied pidfds. systemd would identify processes by their pidfds' inode numbers, which
  * change in a move. It would then ignore its services' messages, and kill those that have a watchdog.

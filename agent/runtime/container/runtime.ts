@@ -62,6 +62,7 @@ import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
 import { syncFolder } from "../../../shared/files/replace-file.ts";
+import { disownMutexes } from "../../native/robust-list.ts";
 
 /** One container's presence on this host: its folders, mounts, network, cgroup and processes. */
 export class ContainerRuntime {
@@ -506,10 +507,16 @@ export class ContainerRuntime {
       );
   }
 
+  /** A container that is frozen beside its dump lives on elsewhere or later, and keeps its locks. */
+  async #killCopy(): Promise<void> {
+    if (existsSync(this.paths.images) && this.cgroup.isFrozen()) disownMutexes(this.cgroup.processes());
+    await this.cgroup.killAll();
+  }
+
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */
   async tearDown(): Promise<void> {
     // Nothing is taken away from processes that still live.
-    if (!this.#isAbandoned) await this.cgroup.killAll();
+    if (!this.#isAbandoned) await this.#killCopy();
     const releaseAll = (): Promise<void> =>
       attemptAll([
         // A shim that is late may still be about to open the spare readers by their numbers.
@@ -535,7 +542,7 @@ export class ContainerRuntime {
    */
   async abandon(): Promise<void> {
     if (this.#isAbandoned) return;
-    await this.cgroup.killAll().catch((error: unknown) => {
+    await this.#killCopy().catch((error: unknown) => {
       if (this.storage.silent === undefined) throw error;
       this.#host.logger.warn(
         { container: this.id, err: error },

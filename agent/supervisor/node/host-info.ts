@@ -13,7 +13,6 @@ import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findOwnProgram } from "../../config.ts";
-import { checkpointFault } from "../../criu/criu.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { memoryRoomBytes } from "../../runtime/container/host-reserve.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";
@@ -22,6 +21,7 @@ import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
 import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
 import { hasWireGuard } from "../../runtime/network/wireguard.ts";
+import { checkpointFault } from "../../criu/fitness.ts";
 
 const MAX_INTERFACES = 64;
 
@@ -44,7 +44,7 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
     keepsCopies: true,
     streamKey: Buffer.from(host.identity.publicKey),
     features: await featuresOf(host),
-    checkpointFault: await checkpointFault(host.criuPath),
+    checkpointFault: host.criuFault,
     diskBytes: config.diskBytes ?? diskBytes(config.dataDir),
     labels: sortedLabels(checkLabels(config.labels ?? {}).valid),
     ...(config.natsTls === undefined
@@ -57,12 +57,12 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
 
 /** Lists the features of this host that containers may rely on, and that other hosts may lack. */
 async function featuresOf(host: AgentContext): Promise<string[]> {
-  const { cgroups, config, criuCorrections, criuNamespaces, segmentsProgram } = host;
+  const { cgroups, config, segmentsProgram } = host;
   const limits = await supportedLimits(cgroups, config.dataDir);
   const has = {
     ipv6: HAS_IPV6,
     [Feature.lan6]: HAS_IPV6,
-    [Feature.sandbox]: criuNamespaces !== undefined,
+    [Feature.sandbox]: true,
     // Kernels that have /dev/userfaultfd also support idmapped mounts below an overlay.
     [Feature.system]: cgroups.mode !== "v1" && ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync),
     [Feature.lxcfs]: hasLxcfs(),
@@ -78,7 +78,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.loopbackPorts]: true,
     [Feature.bootId]: true,
     [Feature.olderDumps]: true,
-    [Feature.segments]: criuCorrections !== undefined && segmentsProgram !== undefined,
+    [Feature.segments]: segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
     [Feature.leaving]: true,
     [Feature.signals]: true,

@@ -4,14 +4,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { criuVersion } from "../../criu/criu.ts";
-import {
-  type AgentConfig,
-  CRIU_TRACKING_LIBRARY,
-  findCriuLibrary,
-  findCrowdTools,
-  findOwnProgram,
-  findProgram,
-} from "../../config.ts";
+import { type AgentConfig, findOwnProgram, findProgram } from "../../config.ts";
 import { CheckpointStore } from "../../checkpoints/store.ts";
 import { CgroupTree } from "../../runtime/container/cgroup.ts";
 import { reserveForHost } from "../../runtime/container/host-reserve.ts";
@@ -35,6 +28,9 @@ import { VolumeStore } from "../../volumes/volume-store.ts";
 import { detectWriteTracking } from "../../memory/tracking/support.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 import { SparePager } from "../../pager/spare-pager.ts";
+import { isKnownCriu } from "../../../proto/contract/criu-release.ts";
+import { SHORTCUTS } from "../../criu/changes.ts";
+import { checkpointFault } from "../../criu/fitness.ts";
 
 /**
  * Largest number of containers copied at once: each copy has up to 20 MB of buffers, and all share one event loop.
@@ -80,25 +76,22 @@ export async function openHost(
   const cgroups = CgroupTree.detect();
   reserveForHost(cgroups, config, logger);
   const blackouts = new Blackouts();
+  const version = await criuVersion(criuPath);
   return {
-    config,
+    config: isKnownCriu(version) ? config : { ...config, withoutShortcuts: SHORTCUTS },
     connection,
     streams,
     logger,
     runc,
     criuPath,
-    criuVersion: await criuVersion(criuPath),
-    criuCorrections: findCriuLibrary("corrections"),
-    criuNamespaces: findCriuLibrary("namespaces"),
+    criuVersion: version,
+    criuFault: await checkpointFault(criuPath, version),
     socketsProgram: findOwnProgram("sockets"),
     segmentsProgram: findOwnProgram("segments"),
-    crowdTools: findCrowdTools(),
+    crowdProgram: findOwnProgram("crowd"),
     bindProgram: findOwnProgram("bind"),
     platform: await measurePlatform(findOwnProgram("xsave")),
-    writeTracking: detectWriteTracking(
-      config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY,
-      config.writeTracking,
-    ),
+    writeTracking: detectWriteTracking(config.writeTracking),
     cgroups,
     fence,
     images: await openImageStore({
@@ -149,26 +142,15 @@ export async function openHost(
 }
 
 export function warnOfLacks(host: AgentContext): void {
-  const {
-    bindProgram,
-    cgroups,
-    criuCorrections,
-    crowdTools,
-    logger,
-    platform,
-    segmentsProgram,
-    socketsProgram,
-  } = host;
+  const { bindProgram, cgroups, criuFault, crowdProgram, logger, platform, segmentsProgram, socketsProgram } =
+    host;
   const need = (isBuilt: unknown, source: string, loss: string): void => {
     if (!isBuilt) logger.warn(`agent/c/${source} is not built here: run deploy/setup.sh, or ${loss}`);
   };
-  need(criuCorrections, "criu/corrections.c", "some programs cannot move");
+  if (criuFault !== "")
+    logger.error(`no container can be moved live, checkpointed or put to sleep: ${criuFault}`);
   need(segmentsProgram, "segments/segments.c", "shared memory is sent in the freeze");
-  need(
-    crowdTools,
-    "crowd",
-    "many threads, processes and connections move slowly, and locks on mapped files are lost",
-  );
+  need(crowdProgram, "crowd", "many threads, processes and connections move slowly");
   need(findOwnProgram("relay"), "relay", "no container that a client attaches to can run here");
   need(socketsProgram, "sockets/sockets.c", "sockets lose settings and multicast groups in moves");
   need(

@@ -4,7 +4,7 @@
  * version of Godwit does not know or that cannot restore a checkpoint.
  */
 
-import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
+import { isBeyondKnownCriu, isKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
@@ -49,20 +49,28 @@ const runcWarning = (nodes: Cluster["state"]["nodes"]): string[] => {
 };
 
 /**
- * Warns of a CRIU that is too new. Hosts check the dumps that other hosts send them, but these checks cover
+ * Warns of a CRIU that is not known. Hosts check the dumps that other hosts send them, but these checks cover
  * only what the CRIU versions known to Godwit can do.
  */
 const criuWarning = (nodes: Cluster["state"]["nodes"]): string[] => {
-  const hosts = Object.entries(nodes).flatMap(([name, { info, state }]) =>
-    state !== NodeState.LOST && isBeyondKnownCriu(info?.criuVersion ?? "")
-      ? [`${name} (${info?.criuVersion ?? ""})`]
-      : [],
-  );
-  return hosts.length === 0
-    ? []
-    : [
-        `the CRIU of ${someOf(hosts.toSorted())} is newer than this version of Godwit knows, so containers from other hosts are not fully checked: see "Containers from other hosts" in docs/security.md`,
-      ];
+  const about = (isMeant: (version: string) => boolean, words: string): string[] => {
+    const hosts = Object.entries(nodes).flatMap(([name, { info, state }]) =>
+      state !== NodeState.LOST && info?.criuVersion && isMeant(info.criuVersion)
+        ? `${name} (${info.criuVersion})`
+        : [],
+    );
+    return hosts.length === 0 ? [] : [`the CRIU of ${someOf(hosts.toSorted())} ${words}`];
+  };
+  return [
+    ...about(
+      isBeyondKnownCriu,
+      'is newer than this version of Godwit knows, so containers from other hosts are not fully checked: see "Containers from other hosts" in docs/security.md',
+    ),
+    ...about(
+      (version) => !isKnownCriu(version),
+      "is no release that Godwit knows, so it must pass a self-test, and moves pause for longer: see docs/criu.md",
+    ),
+  ];
 };
 
 /** Warns of checkpoints that none of their keepers can restore with the CRIU that it has now. */

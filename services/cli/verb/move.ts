@@ -10,7 +10,8 @@ import { patiently } from "../patience.ts";
 import { startProgress } from "../progress.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { copyWords, migrationRow, migrationSummary } from "../shape/migration.ts";
-import { say } from "../say.ts";
+import { remark, say } from "../say.ts";
+import { WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";
 
 export interface MoveOptions {
   readonly api?: string;
@@ -24,7 +25,12 @@ export interface MoveOptions {
   readonly detach: boolean;
 }
 
-export async function move(nameOrId: string, node: string, options: MoveOptions): Promise<void> {
+export async function move(
+  nameOrId: string,
+  node: string,
+  options: MoveOptions,
+  isRepeated = false,
+): Promise<void> {
   using api = await connectApi(options.api);
   const { mode, blackoutBudgetMs, bandwidthBytesPerSecond, dryRun, verify, stopped } = options;
   const started = await api.call("move", {
@@ -47,6 +53,10 @@ export async function move(nameOrId: string, node: string, options: MoveOptions)
     `the move continues in the background; check it with 'godwit migrations ${started.id}', cancel it with 'godwit migrations --cancel ${started.id}'`;
   const [info = started, ...along] =
     dryRun || options.detach ? [] : await waitInterruptibly(hint, (signal) => allEnded(api, started, signal));
+  if (info.state === "aborted" && info.error.includes(WITH_CROWD) && !isRepeated) {
+    remark(`${info.error}; trying again without a crowd`);
+    return await move(nameOrId, node, options, true);
+  }
   if (options.output === "json") printJson(migrationRow(info));
   if (info.state === "aborted")
     throw new ExitWith(

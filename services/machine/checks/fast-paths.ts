@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 
-import { type AgentConfig, CRIU_TRACKING_LIBRARY, findCrowdTools } from "../../../agent/config.ts";
+import { type AgentConfig, findOwnProgram } from "../../../agent/config.ts";
 import { aioStateOf } from "../../../agent/memory/io/aio.ts";
 import { detectWriteTracking, possibleTracking } from "../../../agent/memory/tracking/support.ts";
 import { Journal } from "../../../agent/runtime/layer/journal.ts";
@@ -17,7 +17,7 @@ import { type Finding, ok, warning } from "./verdict.ts";
 interface Host {
   /** The data folder, or the nearest one above it that exists. */
   readonly folder: string;
-  readonly config: Pick<AgentConfig, "criuTrackingLibrary" | "writeTracking">;
+  readonly config: Pick<AgentConfig, "writeTracking">;
 }
 
 interface FastPath {
@@ -29,19 +29,16 @@ interface FastPath {
 }
 
 function tracking({ config }: Host): string | undefined {
-  const { kind, reason } = detectWriteTracking(
-    config.criuTrackingLibrary ?? CRIU_TRACKING_LIBRARY,
-    config.writeTracking,
-  );
+  const { kind, reason } = detectWriteTracking(config.writeTracking);
   if (kind === "write-protect") return undefined;
   return kind === "soft-dirty" ? "only soft-dirty bits" : `none, not even for the freeze (${reason})`;
 }
 
 /** Has the program survey this process, as it surveys a container before a move. Its input ends before it takes anything. */
 async function crowds(): Promise<string | undefined> {
-  const tools = findCrowdTools();
-  if (tools === undefined) return "deploy/setup.sh has not built godwit-crowd";
-  const { stdout } = await mustRun(tools.program, ["/", "", "", "0"], { input: `${process.pid}\n` });
+  const program = findOwnProgram("crowd");
+  if (program === undefined) return "deploy/setup.sh has not built godwit-crowd";
+  const { stdout } = await mustRun(program, ["/", "", "", "0"], { input: `${process.pid}\n` });
   return (JSON.parse(stdout) as { missed: string }).missed || undefined;
 }
 
@@ -87,7 +84,7 @@ const FAST_PATHS: Record<string, FastPath> = {
   crowds: {
     probe: crowds,
     gain: "BPF lists threads, files and mappings",
-    cost: "CRIU moves each thread, child and connection itself, in a longer blackout",
+    cost: "CRIU moves each thread, child and connection itself, in a longer blackout; a move ends timed waits early, and loses Landlock and SEM_UNDO",
     cure: () => bpfCure() ?? "boot Linux 6.1 or later",
   },
   "file journal": {

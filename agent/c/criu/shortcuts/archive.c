@@ -13,12 +13,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "../intercept.h"
 #include "shortcuts.h"
 
 #define ARCHIVE "godwit-archive.img"
-/* CRIU's service descriptor IMG_FD_OFF, the dump's folder. */
-#define IMAGES 2
 
 enum kind { CORE = 1, TCP_STREAM };
 
@@ -70,11 +67,8 @@ static int begin_part(int folder, const char *name, struct head head, int flags,
 }
 
 /* If the head is not written, the kind stays 0, and the agent refuses the archive. */
-int close(int descriptor)
+void end_part(int descriptor)
 {
-	forget_fdinfo();
-	if (takes_back(descriptor))
-		return 0;
 	if (descriptor == first_thread)
 		first_thread = -1;
 	if (descriptor >= 0 && descriptor == part.descriptor) {
@@ -82,7 +76,6 @@ int close(int descriptor)
 		part.head.bytes = (uint64_t)(lseek(descriptor, 0, SEEK_CUR) - part.at) - sizeof(part.head);
 		syscall(SYS_pwrite64, descriptor, &part.head, sizeof(part.head), part.at);
 	}
-	return NEXT(close)(descriptor);
 }
 
 /* --- reading --- */
@@ -143,14 +136,6 @@ static int open_part(int folder, struct head head, int flags)
 	if (archive >= 0)
 		lseek(archive, found->at, SEEK_SET);
 	return archive;
-}
-
-int is_dump_folder(int folder)
-{
-	static int (*service_descriptor)(int);
-	if (service_descriptor == NULL)
-		service_descriptor = dlsym(RTLD_DEFAULT, "get_service_fd");
-	return service_descriptor != NULL && folder == service_descriptor(IMAGES);
 }
 
 int open_archived(int folder, const char *name, int flags, int mode)

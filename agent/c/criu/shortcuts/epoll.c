@@ -12,7 +12,6 @@
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 
-#include "../intercept.h"
 #include "shortcuts.h"
 
 struct watched {

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../intercept.h"
 #include "shortcuts.h"
 
 /* CRIU is reading this fdinfo. It is forgotten when CRIU reads or closes anything else, because fclose(3) goes unnoticed. */

@@ -10,7 +10,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "../intercept.h"
 #include "shortcuts.h"
 
 /* These are the processes of the dump, and the ids of their programs' files. */
@@ -49,9 +48,9 @@ void note_reserved(void *start, size_t bytes)
 }
 
 /* A process opens its pagemap file right after it has reserved the temporary area. */
-void note_pagemap_file(const char *name)
+void note_own_pagemap(void)
 {
-	if (count == 0 || last_reserved.bytes == 0 || strncmp(name, "pagemap-", 8) != 0 || atoi(name + 8) != getpid())
+	if (count == 0 || last_reserved.bytes == 0)
 		return;
 	provisional = last_reserved;
 	last_reserved.bytes = 0;
@@ -59,23 +58,18 @@ void note_pagemap_file(const char *name)
 }
 
 /* CRIU unmaps the unused end of the temporary area. */
-int munmap(void *start, size_t bytes)
+void note_unmapped(void *start)
 {
 	const size_t kept = (uintptr_t)start - (uintptr_t)provisional.start;
 	if (kept < provisional.bytes)
 		provisional.bytes = kept;
-	return NEXT(munmap)(start, bytes);
 }
 
 /* Skips freeing seccomp filters: it causes copy-on-write faults, and each process drops its whole heap later anyway. */
-void protobuf_c_message_free_unpacked(void *message, void *allocator)
+int is_cheaper_to_keep(const void *message)
 {
-	static const void *filters;
-	if (count > 0 && filters == NULL)
-		filters = dlsym(RTLD_DEFAULT, "seccomp_entry__descriptor");
 	/* A protobuf-c message begins with a pointer to its descriptor. */
-	if (message == NULL || *(const void **)message != filters || !is_on(FORKS))
-		NEXT(protobuf_c_message_free_unpacked)(message, allocator);
+	return is_on(FORKS) && message != NULL && *(const void *const *)message == criu.seccomp_entry__descriptor;
 }
 
 static int needs_nothing(const struct clone_args *child)

@@ -15,12 +15,8 @@
 #include <sys/mman.h>
 
 #include "../dump-file.h"
-#include "../intercept.h"
 #include "shortcuts.h"
 
-#define PAGE 4096
-/* These are bits of a mapping's status (criu/include/image.h). */
-enum { REGULAR = 1, FILE_PRIVATE = 1 << 6, FILE_SHARED = 1 << 7, NO_PROT_WRITE = 1 << 29 };
 /* These are fields of a pagemap's messages. */
 enum { RUN_ADDRESS = 1, RUN_PAGES = 2 };
 /* A process holds a descriptor for every in-place mapping's file at the same time. */
@@ -55,11 +51,9 @@ static int dump_folder;
 /* Every process has a wide gap that ends at or below this address. 0 while dumping. */
 static uint64_t gaps_end;
 
-void note_layout_file(int folder, const char *name)
+void note_layout_file(int folder, pid_t pid)
 {
-	if (strncmp(name, "mm-", 3) != 0 || getenv("GODWIT_PLAN") == NULL || !is_dump_folder(folder))
-		return;
-	coming = atoi(name + 3);
+	coming = is_on(IN_PLACE) || is_on(OWN_MAPS) || is_on(FORKS) ? pid : 0;
 	dump_folder = folder;
 }
 
@@ -81,7 +75,7 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 		if (spared++ < MAX_IN_PLACE)
 			STATUS(layout, at) = REGULAR | FILE_SHARED | NO_PROT_WRITE;
 		else
-			does_not_apply_in(dump_folder, IN_PLACE, "a process has very many mappings of files");
+			does_not_apply(IN_PLACE, "a process has very many mappings of files");
 	}
 	free(pagemap.data);
 }
@@ -95,17 +89,15 @@ static void note_gap(const struct layout *layout)
 	gaps_end = end > gaps_end ? end : gaps_end;
 	/* CRIU's program is its lowest mapping. */
 	if (is_on(OWN_MAPS) && gaps_end > getauxval(AT_PHDR))
-		does_not_apply_in(dump_folder, OWN_MAPS, "a process has no wide gap at low addresses");
+		does_not_apply(OWN_MAPS, "a process has no wide gap at low addresses");
 }
 
-void *protobuf_c_message_unpack(const void *kind, void *allocator, size_t bytes, const uint8_t *data)
+void *examine_layout(const void *kind, void *message)
 {
-	/* This function is also called for the nested messages. */
 	const pid_t pid = coming;
-	coming = 0;
-	void *message = NEXT(protobuf_c_message_unpack)(kind, allocator, bytes, data);
-	if (pid == 0 || message == NULL || kind != dlsym(RTLD_DEFAULT, "mm_entry__descriptor"))
+	if (pid == 0 || message == NULL || kind != criu.mm_entry__descriptor)
 		return message;
+	coming = 0;
 	const struct field *(*field_of)(const void *, const char *) = dlsym(RTLD_NEXT, "protobuf_c_message_descriptor_get_field_by_name");
 	const struct field *list = field_of(kind, "vmas");
 	const struct layout layout = { AT(message, list->value_at, void **), AT(message, list->length_at, size_t),

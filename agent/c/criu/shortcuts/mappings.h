@@ -17,4 +17,9 @@ struct mapping {
 };
 
 /* Returns the mapping if `folder` is the process's map_files, and otherwise NULL. */
-__attribute__((visibility("hidden"))) const struct mapping *mapping_named(int folder, const char *name);
+const struct mapping *mapping_named(int folder, const char *name);
+/* Returns the process's pid if it surely has no guard pages, and otherwise 0. */
+pid_t process_without_guards(void);
+/* Tells whether it has ever written to a mapping. Only ordinary private mappings are known. Ask in rising order. */
+enum use { UNKNOWN, UNWRITTEN, WRITTEN };
+enum use use_of_mapping(uint64_t start, uint64_t end);

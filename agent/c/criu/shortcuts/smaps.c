@@ -16,12 +16,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../intercept.h"
 #include "../proc-folder.h"
 #include "mappings.h"
 #include "shortcuts.h"
 
-#define PAGE 4096
 #define READABLE 0x01
 #define DROPPABLE 0x08
 /* These bits are a number, which smaps shows in another line. */
@@ -48,8 +46,9 @@ static struct mapping *mappings;
 static size_t mapping_count, asked, scanned;
 static int map_files = -1;
 /* Most of the low 32 flags have been stable for years. Any other is trusted only if the self-test has seen it. */
-static uint64_t trusted = UINT32_MAX & ~MAY_HAVE_GUARDS;
+static uint64_t trusted = (UINT32_MAX & ~MAY_HAVE_GUARDS) | PROTECTION_KEY;
 static pid_t unguarded;
+static int has_keys;
 
 static FILE *read_from(int descriptor)
 {
@@ -82,9 +81,11 @@ static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
 				   one.end == strtoull(after + 1, NULL, 16);
 		if (!is_right)
 			break;
-		one.flags &= ~PROTECTION_KEY;
 		*met |= one.flags;
 		fputs(line, to);
+		if ((one.flags & PROTECTION_KEY) != 0)
+			fprintf(to, "ProtectionKey: %llu\n", (one.flags & PROTECTION_KEY) >> 32);
+		one.flags &= ~PROTECTION_KEY;
 		fputs(FLAGS_LINE, to);
 		for (uint64_t left = one.flags; left != 0 && is_right; left &= left - 1) {
 			const char *name = names[__builtin_ctzll(left)];
@@ -126,6 +127,7 @@ int open_short_smaps(int folder)
 		return -1;
 	int lines = open_lines(folder, pid, &met);
 	unguarded = lines >= 0 && (trusted & ~met & MAY_HAVE_GUARDS) != 0 ? pid : 0;
+	has_keys = (met & PROTECTION_KEY) != 0;
 	if (lines >= 0 && (met & ~trusted) == 0)
 		return lines;
 	does_not_apply(SHORT_SMAPS, "a mapping has a flag that is not known");
@@ -134,9 +136,9 @@ int open_short_smaps(int folder)
 	return -1;
 }
 
-void note_map_files(int descriptor)
+int note_map_files(int descriptor)
 {
-	map_files = descriptor;
+	return map_files = descriptor;
 }
 
 /* CRIU goes through the mappings in their order. */
@@ -161,7 +163,7 @@ int has_no_file(int folder, const char *name)
 }
 
 /* CRIU reads only the mode of a link in map_files. */
-int fstatat64(int folder, const char *name, struct stat64 *found, int flags)
+int stat_mapped_file(int folder, const char *name, struct stat64 *found, int flags)
 {
 	const struct mapping *mapping = flags == AT_SYMLINK_NOFOLLOW ? mapping_named(folder, name) : NULL;
 	if (mapping == NULL)
@@ -184,6 +186,11 @@ enum use use_of_mapping(uint64_t start, uint64_t end)
 		return UNWRITTEN;
 	/* CRIU takes the content of unreadable mappings even if there is a parent, so it must find pages that really exist. */
 	return found->flags & READABLE ? WRITTEN : UNKNOWN;
+}
+
+int has_plain_mappings(void)
+{
+	return unguarded != 0 && !has_keys;
 }
 
 pid_t process_without_guards(void)
@@ -213,18 +220,15 @@ static int is_right_for_self(uint64_t *met)
 	return is_right;
 }
 
-/* This runs when a CRIU that is to dump starts, long before the container is frozen. */
-__attribute__((constructor)) static void prepare(void)
+void prepare_short_smaps(void)
 {
 	static const int advice[] = { MADV_SEQUENTIAL, MADV_RANDOM,   MADV_DONTFORK,   MADV_DONTDUMP,
 				      MADV_WIPEONFORK, MADV_HUGEPAGE, MADV_NOHUGEPAGE, MADV_MERGEABLE,
 				      INSTALL_GUARD };
 	const size_t count = sizeof(advice) / sizeof(*advice), bytes = (count + 2) * PAGE;
 	uint64_t met = 0;
-	if (getenv("GODWIT_SHORT_SMAPS") == NULL || !is_on(SHORT_SMAPS))
+	if (!is_on(SHORT_SMAPS))
 		return;
-	/* Programs that CRIU starts dump nothing. */
-	unsetenv("GODWIT_SHORT_SMAPS");
 	char *pages = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (pages == MAP_FAILED)
 		return;
@@ -237,7 +241,6 @@ __attribute__((constructor)) static void prepare(void)
 		close(listing.program);
 		listing.program = -1;
 	}
-	forget_types();
 	mapping_count = 0;
 	trusted |= met;
 	munmap(pages, bytes);

@@ -6,7 +6,6 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 
-#include "../intercept.h"
 #include "shortcuts.h"
 
 #define MAX_RESUMED 65536
@@ -22,7 +21,7 @@ void note_resumed(pid_t pid)
 		resumed[(first + count++) % MAX_RESUMED] = pid;
 }
 
-pid_t wait4(pid_t pid, int *status, int options, struct rusage *usage)
+pid_t wait_for_likeliest(pid_t pid, int *status, int options, struct rusage *usage)
 {
 	if (pid > 0 && count > 0 && resumed[(first + count - 1) % MAX_RESUMED] == pid)
 		count -= 1;

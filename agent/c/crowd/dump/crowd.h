@@ -2,7 +2,8 @@
 #pragma once
 #include "../../kernel/listing.h"
 #include "../hidden.h"
-#include "../tracee.h"
+#include "../../tasks/waits.h"
+#include "../lending.h"
 
 /* A "word" is a field of a kernel struct, read with BPF. Most are only compared between tasks, never interpreted. */
 
@@ -125,6 +126,7 @@ struct task {
 	/* This is a digest of its users, groups, capabilities, security label and seccomp filters. */
 	uint64_t rights;
 	struct thread_settings settings;
+	struct interrupted_call call;
 	/* A struct thread, and its extended registers. */
 	struct bytes state;
 };
@@ -149,6 +151,7 @@ struct process {
 	size_t lent_bytes;
 	struct process_probe *probe;
 	struct setting_words *settings;
+	struct hint_list hints;
 	/* Lists of steps: the ranges that CRIU sees as one mapping each, and the calls that split them again. */
 	struct bytes merged, row_steps;
 
@@ -219,6 +222,8 @@ int can_leave_its_place(const struct task *task);
 /* Returns a digest of the task's privileges, or 0 if they cannot be read. */
 uint64_t rights_of(const struct task *task);
 int has_children(const struct task *task);
+/* Tells whether the task has nothing that only the corrections in CRIU keep. */
+int needs_no_correction(const struct task *task);
 /* Stores the task's settings and registers in task->state. */
 int describe_task(struct task *task);
 

@@ -12,7 +12,6 @@
 #include "../workers.h"
 #include "crowd.h"
 
-#define CODE_64_BITS 0x33
 
 static int has_missed, has_thawed;
 

@@ -40,7 +40,7 @@ int can_fork(const struct process *process)
 	size_t scanned = 0;
 	EACH_MAPPING(mapping, process) {
 		const uint64_t flags = mapping->flags;
-		if ((flags & (FAULTS_REPORTED | MAY_HAVE_GUARDS | LOCKED | NOT_FORKED)) != 0 || (flags & (HUGETLB | MAY_SHARE)) == HUGETLB ||
+		if ((flags & (FAULTS_REPORTED | MAY_HAVE_GUARDS | LOCKED | NOT_FORKED | SEALED)) != 0 || (flags & (HUGETLB | MAY_SHARE)) == HUGETLB ||
 		    (flags & (WIPED_IN_FORK | DROPPABLE)) == WIPED_IN_FORK)
 			return leave_to_criu("a process has memory that a fork does not inherit as it is");
 		scanned += has_pages(mapping) ? pages_of(mapping) : 0;

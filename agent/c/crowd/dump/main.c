@@ -23,6 +23,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "../../criu/report-file.h"
 #include "../registers.h"
 #include "../tcp.h"
 #include "crowd.h"
@@ -132,6 +133,17 @@ static void write_hidden(void)
 	free(list.data);
 }
 
+/* The library in CRIU adds the same notes about the other tasks. */
+static void note_timed_waits(void)
+{
+	FILE *file = fopen(REPORT_FILE, "ae");
+	for (const struct task *task = crowd.tasks; file != NULL && task < crowd.tasks + crowd.task_count; task += 1)
+		if (task->is_hidden && task->call.code == RESTART_BLOCK && task->call.number != SYS_restart_syscall)
+			fprintf(file, CALL_NOTE "\n", task->settings.id, task->call.number, task->call.code, task->call.deadline_ns);
+	if (file == NULL || fclose(file) != 0)
+		fail("cannot write " REPORT_FILE ": %s", strerror(errno));
+}
+
 static int is_worth_it(const struct bytes *pids)
 {
 	char path[32];
@@ -206,6 +218,7 @@ int main(int argc, char **argv)
 	const int is_any = steps.used > 0;
 	if (is_any)
 		write_hidden();
+	note_timed_waits();
 	print_crowd();
 	end_answer();
 	add_connection_states(&steps);

@@ -8,6 +8,8 @@ enum {
 	WIPED_IN_FORK = 1 << 25, NOT_IN_CORE = 1 << 26, SOFT_DIRTY = 1 << 27, HUGE_PAGES = 1 << 29, NO_HUGE_PAGES = 1 << 30,
 };
 #define DROPPABLE (1ULL << 40)
+/* Linux has moved this flag. */
+#define SEALED (1ULL << 42 | 1ULL << 63)
 #define PROTECTION (READ | WRITE | EXECUTE)
 /* These say nothing about what a program can do with the mapping. */
 #define INCIDENTAL (WRITES_TRACKED | SOFT_DIRTY | ACCOUNTED)

@@ -10,8 +10,6 @@
 /* The lent memory has the code, a stack, and the job. */
 #define STACK_BYTES (16 * PAGE)
 #define PATHS_BYTES (256 * PAGE)
-/* This is the place of `rseq_cs` in a thread's rseq area. */
-#define CRITICAL_SECTION_AT 8
 
 static uint64_t job_of(const struct task *task)
 {
@@ -26,9 +24,13 @@ static size_t probe_bytes(const struct process *process)
 /* Running a job would make the kernel forget that the thread is in an rseq(2) critical section. */
 int can_leave_its_place(const struct task *task)
 {
-	uint64_t section = 0;
-	const uint64_t area = task->tracee.rseq.address;
-	return task->is_usable && (area == 0 || read_memory(task->tracee.pid, area + CRITICAL_SECTION_AT, &section, sizeof(section))) && section == 0;
+	return task->is_usable && open_sequence(&task->tracee) == 0;
+}
+
+int needs_no_correction(const struct task *task)
+{
+	const struct hints *hints = hints_of(&task->process->hints, task->tracee.tid);
+	return !is_unusual_thread(hints) && !(is_first(task) && is_unusual_process(hints)) && used_robust_list(task->tracee.tid) == 0;
 }
 
 /* This is FNV-1a. */
@@ -72,8 +74,10 @@ static void lend(size_t at)
 	struct process *process = task->process;
 	if (!is_first(task))
 		return;
+	if (process->may_be_sibling || process->gives_threads)
+		process->hints = list_hints(process->pid);
 	if (process->may_be_sibling)
-		process->may_be_sibling = !has_children(task) && list_mappings(process) && can_fork(process);
+		process->may_be_sibling = !has_children(task) && needs_no_correction(task) && list_mappings(process) && can_fork(process);
 	if ((!process->gives_threads && !process->gives_connections && !process->may_be_sibling) || !can_leave_its_place(task))
 		return;
 	if (process->gives_threads && crowd.merges_stacks && list_mappings(process))
@@ -104,6 +108,7 @@ static int end(struct task *task, void *job, size_t bytes)
 
 int describe_task(struct task *task)
 {
+	task->call = settle_call(&task->tracee, hints_of(&task->process->hints, task->tracee.tid));
 	append(&task->state, &(struct thread){ task->settings, task->tracee.rseq, task->tracee.blocked, task->tracee.registers }, sizeof(struct thread));
 	return task->is_described = pack_registers(task->tracee.tid, &task->state);
 }
@@ -134,12 +139,18 @@ static void end_probe(size_t at)
 		file->closes_at_exec = process->probe->descriptors[file - process->files];
 }
 
+/* The limit counts all tasks of its user on the target, which may be many more than these. */
+static int may_start_tasks(const struct process *process)
+{
+	return process->probe->settings.limits[RLIMIT_NPROC].rlim_cur >= 2 * crowd.task_count || leave_to_criu("a process has limited its number of tasks");
+}
+
 void probe_candidates(void)
 {
 	for_each(crowd.task_count, begin_probe);
 	for_each(crowd.task_count, end_probe);
 	EACH_PROCESS(process)
-		if (!process->tasks->is_described || !has_room_for_descriptors(process))
+		if (!process->tasks->is_described || !has_room_for_descriptors(process) || !may_start_tasks(process))
 			process->gives_threads = process->gives_connections = process->may_be_sibling = process->merged.used = process->row_steps.used = 0;
 }
 

@@ -27,7 +27,7 @@ static int has_failed;
 int load_listings(void)
 {
 	size_t rows = 0;
-	const int are_loaded = load_listing(&of_tasks, LIST_THREADS, PATHS(task_paths)) &&
+	const int are_loaded = load_hints() && load_listing(&of_tasks, LIST_THREADS, PATHS(task_paths)) &&
 			       load_listing(&of_settings, LIST_THREADS, PATHS(setting_paths)) &&
 			       load_listing(&of_files, LIST_FILES, PATHS(file_paths)) &&
 			       load_listing(&of_mappings, LIST_MAPPINGS, PATHS(mapping_paths));

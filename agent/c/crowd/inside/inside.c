@@ -70,6 +70,20 @@ static long probe_thread(struct thread_settings *own)
 	return SYS(sigaltstack, NULL, &own->signal_stack);
 }
 
+/* A sibling gets no pending signals. So a timer that has fired since the survey found none will fire again. */
+static long probe_timer(int which, struct itimerval *timer)
+{
+	const int signal = which == ITIMER_REAL ? SIGALRM : which == ITIMER_VIRTUAL ? SIGVTALRM : SIGPROF;
+	uint64_t pending = 0;
+	TRY(SYS(getitimer, which, timer));
+	TRY(SYS(rt_sigpending, &pending, sizeof(pending)));
+	if ((pending >> (signal - 1) & 1) != 0 || (!timerisset(&timer->it_value) && timerisset(&timer->it_interval) && which == ITIMER_REAL))
+		timer->it_value = (struct timeval){ 0, 1 };
+	return 0;
+}
+
+#define GET_REGISTER_PERMISSION 0x1022
+
 static long probe_process(struct process_probe *probe)
 {
 	struct process_settings *own = &probe->settings;
@@ -78,7 +92,8 @@ static long probe_process(struct process_probe *probe)
 	for (int limit = 0; limit < RLIM_NLIMITS; limit += 1)
 		TRY(SYS(getrlimit, limit, &own->limits[limit]));
 	for (int timer = 0; timer < 3; timer += 1)
-		TRY(SYS(getitimer, timer, &probe->timers[timer]));
+		TRY(probe_timer(timer, &probe->timers[timer]));
+	SYS(arch_prctl, GET_REGISTER_PERMISSION, &own->allowed_registers);
 	for (int at = 0; at < probe->count; at += 1)
 		probe->descriptors[at] = (int32_t)TRY(SYS(fcntl, probe->descriptors[at], F_GETFD));
 	own->is_dumpable = TRY(SYS(prctl, PR_GET_DUMPABLE));

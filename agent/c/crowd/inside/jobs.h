@@ -26,6 +26,7 @@ struct process_settings {
 	uint64_t signal_actions[64][4];
 	struct rlimit limits[RLIM_NLIMITS];
 	int64_t is_dumpable, has_no_huge_pages;
+	uint64_t allowed_registers;
 };
 
 struct process_probe {

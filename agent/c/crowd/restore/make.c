@@ -14,14 +14,13 @@
 
 #include "../library.h"
 #include "../registers.h"
-#include "../tracee.h"
+#include "../lending.h"
+#include "../../criu/tasks.h"
 
 #define STACK_BYTES (4 * PAGE)
 /* Programs rarely have anything at these addresses. */
 #define FIRST_PLACE (1ULL << 40)
 #define PLACES 64
-#define SYSCALL_STOP (SIGTRAP | 0x80)
-#define RESTART_BLOCK 516
 
 struct bytes made;
 
@@ -45,33 +44,6 @@ struct leaver {
 };
 
 #define EACH_STEP(one, maker) for (const struct step *one = (maker)->first; one < (maker)->end; one = after(one))
-
-static pid_t inner_id_of(pid_t pid)
-{
-	char path[32], line[256];
-	pid_t inner = 0;
-	snprintf(path, sizeof(path), "/proc/%d/status", pid);
-	FILE *status = fopen(path, "re");
-	while (status != NULL && inner == 0 && fgets(line, sizeof(line), status) != NULL)
-		if (strncmp(line, "NSpid:", 6) == 0)
-			inner = atoi(strrchr(line, '\t'));
-	if (status != NULL)
-		fclose(status);
-	return inner;
-}
-
-pid_t find_process(const struct bytes *pids, pid_t inner)
-{
-	static struct bytes known;
-	for (size_t at = 0; at < COUNT(*pids, pid_t); at += 1) {
-		const pid_t pid = ((const pid_t *)pids->data)[at];
-		if (at == COUNT(known, pid_t))
-			append(&known, &(pid_t){ inner_id_of(pid) }, sizeof(pid_t));
-		if (inner > 0 && ((const pid_t *)known.data)[at] == inner)
-			return pid;
-	}
-	give_up("the dump has no process %d", inner);
-}
 
 static int overlaps(const struct maker *maker, uint64_t place, uint64_t start, uint64_t length)
 {
@@ -122,11 +94,12 @@ static void give_registers(pid_t tid, const struct step *step)
 {
 	const struct thread *thread = (const void *)(step + 1);
 	struct tracee tracee = { .tid = tid, .registers = thread->registers, .blocked = thread->blocked };
-	/* Only the source's kernel knew this call's remaining timeout (restart block). Return EINTR, as CRIU does. */
-	if ((long)tracee.registers.orig_rax >= 0 && tracee.registers.rax == (uint64_t)-RESTART_BLOCK)
+	/* A timed wait ends as in CRIU's own tasks, unless ../../criu/corrections/interrupted.c has a note about it. */
+	if (restart_code(&tracee.registers) == RESTART_BLOCK)
 		tracee.registers.rax = (uint64_t)-EINTR;
 	if (!put_state_back(&tracee) || !unpack_registers(tid, (const char *)(thread + 1), step->bytes - sizeof(*step) - sizeof(*thread)))
 		give_up("task %d cannot be given its registers", thread->settings.id);
+	add_restored(tid, thread->settings.id);
 	append(&made, &tid, sizeof(tid));
 }
 
@@ -134,7 +107,7 @@ static void give_registers(pid_t tid, const struct step *step)
 static int has_finished(struct maker *maker, pid_t tid, const struct user_regs_struct *registers)
 {
 	if (registers->r8 != 0)
-		give_up("task %d has failed at a step of kind %llu: %s", inner_id_of(tid), registers->r8 >> 16, strerror(registers->r8 & 0xffff));
+		give_up("task %d has failed at a step of kind %llu: %s", ids_of(tid).inner, registers->r8 >> 16, strerror(registers->r8 & 0xffff));
 	if (tid == maker->tracee.tid)
 		return 1;
 	const struct step *step = (const void *)((const char *)maker->first + (registers->r9 - maker->job - sizeof(struct making)));
@@ -208,8 +181,6 @@ static void make(struct maker *maker)
 		threads += step->kind == STEP_THREAD;
 		siblings += step->kind == STEP_SIBLING;
 	}
-	if (!take_over(&maker->tracee))
-		give_up("process %d cannot be traced: %s", maker->first->number, strerror(errno));
 	lend(maker, threads);
 	begin_making(maker);
 	for (size_t left = 1 + threads + siblings; left > 0;)
@@ -221,14 +192,13 @@ static void make(struct maker *maker)
 	free(maker->resumed.data);
 }
 
-void make_crowd(const struct bytes *pids)
+void make_crowd(void)
 {
-	const struct step *step = (const void *)plan.steps.data, *end = (const void *)(plan.steps.data + plan.steps.used);
+	const struct step *step = (const void *)arrival.steps.data, *end = (const void *)(arrival.steps.data + arrival.steps.used);
 	learn_registers();
-	send_porter_inside(*(const pid_t *)pids->data);
+	send_porter_inside(run.init);
 	while (step < end) {
-		const pid_t pid = find_process(pids, step->number);
-		struct maker maker = { .tracee = { .pid = pid, .tid = pid }, .first = step };
+		struct maker maker = { .tracee = restored(step->number), .first = step };
 		do
 			step = after(step);
 		while (step < end && step->kind != STEP_PROCESS);

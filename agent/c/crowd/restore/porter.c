@@ -21,8 +21,8 @@
 #include "../tcp.h"
 #include "../workers.h"
 
-#define CONNECTIONS ((const struct connection **)plan.connections.data)
-#define CONNECTION_COUNT COUNT(plan.connections, void *)
+#define CONNECTIONS ((const struct connection **)arrival.connections.data)
+#define CONNECTION_COUNT COUNT(arrival.connections, void *)
 
 static pid_t porter;
 /* This process's end of the socket pair between CRIU and the porter. Each message is an int. */
@@ -81,11 +81,11 @@ static int answer(int channel, const struct request *request, int last_id)
 	int passed[2 * MAX_PASSED], count = 0, error = 0;
 	char id[16];
 	if (request->connections < 0 || request->connections > MAX_PASSED || (size_t)request->connections > CONNECTION_COUNT - connections ||
-	    (request->is_sibling && siblings == COUNT(plan.files, struct sibling_files)))
+	    (request->is_sibling && siblings == COUNT(arrival.files, struct sibling_files)))
 		return send_number(channel, EPROTO, NULL, 0);
 	while (count < request->connections)
 		passed[count++] = sockets[connections++];
-	const struct sibling_files *files = request->is_sibling ? (const struct sibling_files *)plan.files.data + siblings++ : NULL;
+	const struct sibling_files *files = request->is_sibling ? (const struct sibling_files *)arrival.files.data + siblings++ : NULL;
 	for (uint32_t at = 0; files != NULL && at < files->count; at += 1)
 		if ((passed[count++] = open(files->names[at], O_RDONLY)) < 0)
 			error = errno;
@@ -108,7 +108,7 @@ static void serve(void)
 
 static int is_wanted(pid_t id)
 {
-	EACH(const int32_t, wanted, plan.ids)
+	EACH(const int32_t, wanted, arrival.ids)
 		if (*wanted == id)
 			return 1;
 	return 0;
@@ -130,8 +130,8 @@ static long fork_inside(pid_t init)
 /* Sockets belong to the container's root, as those do that CRIU makes. */
 static int prepare_for_sockets(void)
 {
-	const int namespace = open(getenv("GODWIT_NETNS"), O_RDONLY);
-	const uid_t root = (uid_t)atol(getenv("GODWIT_ROOT_ID"));
+	const int namespace = open(ENTRY(restore)->text, O_RDONLY);
+	const uid_t root = (uid_t)ENTRY(restore)->root_id;
 	setfsuid(root);
 	setfsgid(root);
 	/* Once there are threads, the kernel takes milliseconds each time that it enlarges the table of descriptors. */

@@ -461,7 +461,11 @@ export interface CheckpointDescription {
     | string
     | undefined;
   /** Absent: the dump has all shared memory. */
-  segments?: SentSegments | undefined;
+  segments?:
+    | SentSegments
+    | undefined;
+  /** What CRIU would lose of single tasks, as entries for the plan of the restore (agent/criu/plan.ts). */
+  taskNotes: string[];
 }
 
 /** The segments whose content has come in SEGMENT_PAGES records, and is neither in the dump nor in its memory_bytes. */
@@ -494,6 +498,16 @@ export interface Digests {
    * (MADV_FREE). Such a page may hold zeros or its old content, so the target may still have that.
    */
   droppedPages: number;
+  /**
+   * The kernel's state of each task and descriptor (agent/migration/verify/state). Empty: the source is of an
+   * earlier version.
+   */
+  state: { [key: string]: string };
+}
+
+export interface Digests_StateEntry {
+  key: string;
+  value: string;
 }
 
 /** The CRC-32 of each page that is not all zeros. Pages are counted from the start of their region, and rise. */
@@ -1397,6 +1411,7 @@ function createBaseCheckpointDescription(): CheckpointDescription {
     platform: undefined,
     bootId: undefined,
     segments: undefined,
+    taskNotes: [],
   };
 }
 
@@ -1455,6 +1470,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     }
     if (message.segments !== undefined) {
       SentSegments.encode(message.segments, writer.uint32(2018).fork()).join();
+    }
+    for (const v of message.taskNotes) {
+      writer.uint32(2026).string(v!);
     }
     return writer;
   },
@@ -1616,6 +1634,14 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
             message.segments = SentSegments.decode(reader, reader.uint32());
             continue;
           }
+          case 253: {
+            if (tag !== 2026) {
+              break;
+            }
+
+            message.taskNotes.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1708,6 +1734,11 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         ? globalThis.String(object.boot_id)
         : undefined,
       segments: isSet(object.segments) ? SentSegments.fromJSON(object.segments) : undefined,
+      taskNotes: globalThis.Array.isArray(object?.taskNotes)
+        ? object.taskNotes.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.task_notes)
+        ? object.task_notes.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -1767,6 +1798,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     if (message.segments !== undefined) {
       obj.segments = SentSegments.toJSON(message.segments);
     }
+    if (message.taskNotes?.length) {
+      obj.taskNotes = message.taskNotes;
+    }
     return obj;
   },
 
@@ -1797,6 +1831,7 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     message.segments = (object.segments !== undefined && object.segments !== null)
       ? SentSegments.fromPartial(object.segments)
       : undefined;
+    message.taskNotes = object.taskNotes?.map((e) => e) || [];
     return message;
   },
 };
@@ -2046,7 +2081,7 @@ export const RememberedFile: MessageFns<RememberedFile> = {
 };
 
 function createBaseDigests(): Digests {
-  return { processes: [], contents: [], files: [], droppedPages: 0 };
+  return { processes: [], contents: [], files: [], droppedPages: 0, state: {} };
 }
 
 export const Digests: MessageFns<Digests> = {
@@ -2063,6 +2098,9 @@ export const Digests: MessageFns<Digests> = {
     if (message.droppedPages !== 0) {
       writer.uint32(32).uint64(message.droppedPages);
     }
+    globalThis.Object.entries(message.state).forEach(([key, value]: [string, string]) => {
+      Digests_StateEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
+    });
     return writer;
   },
 
@@ -2111,6 +2149,17 @@ export const Digests: MessageFns<Digests> = {
             message.droppedPages = longToNumber(reader.uint64());
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            const entry5 = Digests_StateEntry.decode(reader, reader.uint32());
+            if (entry5.value !== undefined) {
+              message.state[entry5.key] = entry5.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2135,6 +2184,20 @@ export const Digests: MessageFns<Digests> = {
         : isSet(object.dropped_pages)
         ? globalThis.Number(object.dropped_pages)
         : 0,
+      state: isObject(object.state)
+        ? (globalThis.Object.entries(object.state) as [string, any][]).reduce(
+          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: globalThis.String(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
     };
   },
 
@@ -2152,6 +2215,15 @@ export const Digests: MessageFns<Digests> = {
     if (message.droppedPages !== 0) {
       obj.droppedPages = Math.round(message.droppedPages);
     }
+    if (message.state) {
+      const entries = globalThis.Object.entries(message.state) as [string, string][];
+      if (entries.length > 0) {
+        obj.state = {};
+        entries.forEach(([k, v]) => {
+          obj.state[k] = v;
+        });
+      }
+    }
     return obj;
   },
 
@@ -2164,6 +2236,100 @@ export const Digests: MessageFns<Digests> = {
     message.contents = object.contents?.map((e) => PageSums.fromPartial(e)) || [];
     message.files = object.files?.map((e) => FileDigest.fromPartial(e)) || [];
     message.droppedPages = object.droppedPages ?? 0;
+    message.state = (globalThis.Object.entries(object.state ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    return message;
+  },
+};
+
+function createBaseDigests_StateEntry(): Digests_StateEntry {
+  return { key: "", value: "" };
+}
+
+export const Digests_StateEntry: MessageFns<Digests_StateEntry> = {
+  encode(message: Digests_StateEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Digests_StateEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDigests_StateEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Digests_StateEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? globalThis.String(object.value) : "",
+    };
+  },
+
+  toJSON(message: Digests_StateEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== "") {
+      obj.value = message.value;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Digests_StateEntry>): Digests_StateEntry {
+    return Digests_StateEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Digests_StateEntry>): Digests_StateEntry {
+    const message = createBaseDigests_StateEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };

@@ -18,6 +18,14 @@
 
 #define CHILDREN 200
 
+/* The library looks for these symbols of CRIU. */
+int fdstore_add, fdstore_get, inherit_fd_add, inherit_fd_lookup_id, __userns_call;
+
+int get_service_fd(void)
+{
+	return -1;
+}
+
 static pid_t sleeper(void)
 {
 	pid_t pid = fork();

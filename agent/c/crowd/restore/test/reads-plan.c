@@ -22,6 +22,7 @@ void give_up(const char *format, ...)
 	va_start(arguments, format);
 	fputs("refused: ", stdout);
 	vprintf(format, arguments);
+	va_end(arguments);
 	fflush(stdout);
 	_exit(0);
 }
@@ -35,14 +36,14 @@ static void touch(const void *data, size_t bytes)
 int main(void)
 {
 	size_t steps = 0;
-	read_plan();
-	for (const struct step *step = (void *)plan.steps.data; (size_t)((char *)step - plan.steps.data) < plan.steps.used; step = after(step), steps += 1)
+	read_crowd();
+	for (const struct step *step = (void *)arrival.steps.data; (size_t)((char *)step - arrival.steps.data) < arrival.steps.used; step = after(step), steps += 1)
 		touch(step, step->bytes);
-	EACH(const struct connection *const, it, plan.connections)
+	EACH(const struct connection *const, it, arrival.connections)
 		touch(*it, sizeof(**it) + (*it)->options * sizeof(struct set_option) + (*it)->unread_bytes + (*it)->unacknowledged_bytes);
-	EACH(const struct sibling_files, files, plan.files)
+	EACH(const struct sibling_files, files, arrival.files)
 		touch(files->names, files->count * sizeof(*files->names));
-	printf("%zu steps, %zu tasks, %zu connections", steps, COUNT(plan.ids, int32_t), COUNT(plan.connections, void *));
+	printf("%zu steps, %zu tasks, %zu connections", steps, COUNT(arrival.ids, int32_t), COUNT(arrival.connections, void *));
 	fflush(stdout);
 	_exit(0);
 }

@@ -1,0 +1,6 @@
+#pragma once
+
+/* CRIU has its request to restore, and opens the first file of the dump. */
+void begin_restore(void);
+/* CRIU is about to announce this moment on the socket `agent`. */
+void before_moment(const char *moment, int agent);
