@@ -192,10 +192,10 @@ static bool run_cipher(const uint8_t *key, uint8_t *message, size_t length, bool
 
 	memcpy(nonce + NONCE_BYTES - SEAL_HEAD_BYTES, message, SEAL_HEAD_BYTES);
 	bool is_done = context && EVP_CipherInit_ex(context, EVP_aes_256_gcm(), NULL, key, nonce, encrypts) > 0 &&
-		       EVP_CipherUpdate(context, content, &written, content, tag - content) > 0 &&
-		       (encrypts || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, tag) > 0) &&
-		       EVP_CipherFinal_ex(context, tag, &written) > 0 &&
-		       (!encrypts || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_GCM_GET_TAG, TAG_BYTES, tag) > 0);
+	               EVP_CipherUpdate(context, content, &written, content, tag - content) > 0 &&
+	               (encrypts || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_GCM_SET_TAG, TAG_BYTES, tag) > 0) &&
+	               EVP_CipherFinal_ex(context, tag, &written) > 0 &&
+	               (!encrypts || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_GCM_GET_TAG, TAG_BYTES, tag) > 0);
 	EVP_CIPHER_CTX_free(context);
 	return is_done;
 }
@@ -214,7 +214,7 @@ static uint8_t *put_field(uint8_t *at, enum tag tag, size_t value)
  * for a tag behind them. `fields` are those of the Chunk that do not depend on the encoding. Returns the message's length, or -1.
  */
 ssize_t godwit_seal_chunk(const uint8_t *key, uint64_t number, uint8_t *buffer, size_t offset, size_t length, const uint8_t *fields,
-			  size_t fields_length, struct job *job)
+                          size_t fields_length, struct job *job)
 {
 	uint8_t map[MAX_MAP_BYTES] = { 0 }, head[MAX_MAP_BYTES + 16], *end = head, *payload = buffer + offset;
 
@@ -267,7 +267,7 @@ static bool decompress(uint8_t *into, size_t length, const uint8_t *payload, siz
 	if (!space)
 		return false;
 	bool is_whole = (space->decompressor || (space->decompressor = ZSTD_createDCtx())) &&
-			ZSTD_decompressDCtx(space->decompressor, into, length, payload, size) == length;
+	                ZSTD_decompressDCtx(space->decompressor, into, length, payload, size) == length;
 	return_workspace(space);
 	return is_whole;
 }

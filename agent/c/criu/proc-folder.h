@@ -25,4 +25,3 @@ static inline int is_file_of_proc(int descriptor, const char *name)
 	return length > wanted && length < (ssize_t)sizeof(target) && strncmp(target, "/proc/", 6) == 0 &&
 	       memcmp(target + length - wanted, name, wanted) == 0;
 }
-

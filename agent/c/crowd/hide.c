@@ -44,7 +44,8 @@ struct dirent64 *next_without_crowd(DIR *folder)
 		if (entry == NULL || entry->d_name[0] == '.')
 			return entry;
 		const uint32_t number = (uint32_t)atoi(entry->d_name);
-		if (!(listed.pid == 0 ? is_hidden_task((pid_t)number) : find_hidden(&hidden, HIDDEN_DESCRIPTOR, (uint64_t)listed.pid, number) != NULL))
+		if (!(listed.pid == 0 ? is_hidden_task((pid_t)number)
+		                      : find_hidden(&hidden, HIDDEN_DESCRIPTOR, (uint64_t)listed.pid, number) != NULL))
 			return entry;
 	}
 }
@@ -66,7 +67,8 @@ static void show_inner_child(const char *word, FILE *to)
 
 static void show_watch(const char *line, FILE *to)
 {
-	const char *inode = strncmp(line, "tfd:", 4) == 0 ? strstr(line, "ino:") : NULL, *device = inode == NULL ? NULL : strstr(inode, "sdev:");
+	const char *inode = strncmp(line, "tfd:", 4) == 0 ? strstr(line, "ino:") : NULL,
+	           *device = inode == NULL ? NULL : strstr(inode, "sdev:");
 	if (device == NULL || find_hidden(&hidden, HIDDEN_WATCH, strtoul(device + 5, NULL, 16), strtoul(inode + 4, NULL, 16)) == NULL)
 		fputs(line, to);
 }

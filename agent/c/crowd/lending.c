@@ -8,9 +8,9 @@
 
 /* build.sh builds inside.bin from inside/inside.c. */
 __asm__(".section .rodata\n"
-	"inside_code: .incbin \"inside.bin\"\n"
-	"1: .balign 8; inside_bytes: .quad 1b - inside_code\n"
-	".previous");
+        "inside_code: .incbin \"inside.bin\"\n"
+        "1: .balign 8; inside_bytes: .quad 1b - inside_code\n"
+        ".previous");
 __attribute__((visibility("hidden"))) extern const char inside_code[];
 __attribute__((visibility("hidden"))) extern const size_t inside_bytes;
 

@@ -11,7 +11,6 @@ int take_memory_back(struct tracee *tracee, uint64_t code, size_t bytes);
 /* Only sets up the munmap. The caller resumes with PTRACE_SYSCALL twice; the second stop is the call's exit. */
 int prepare_taking_back(const struct tracee *tracee, uint64_t code, size_t bytes);
 
-
 /* Fills in the head of a job. */
 struct job job_for(const struct tracee *tracee, enum work work);
 int begin_job(const struct tracee *tracee, uint64_t code, uint64_t job, uint64_t stack_top);

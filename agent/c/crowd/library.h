@@ -7,7 +7,6 @@
 #include "../criu/report.h"
 #include "steps.h"
 
-
 /* hide.c */
 int is_hidden_task(pid_t tid);
 struct dirent64 *next_without_crowd(DIR *folder);
@@ -43,4 +42,3 @@ void make_crowd(void);
 /* These are the pids of the new tasks. */
 extern struct bytes made;
 void release_crowd(void);
-

@@ -7,10 +7,8 @@
 
 #include "steps.h"
 
-
 /* Call this once, before any of the others. */
 void learn_registers(void);
 /* Also returns 0 for a thread that uses AMX, for which a new process has no permission. */
 int pack_registers(pid_t tid, struct bytes *packed);
 int unpack_registers(pid_t tid, const char *packed, size_t bytes);
-

@@ -20,13 +20,11 @@ static const struct option {
 	uint32_t level, name;
 	socklen_t bytes;
 } options[] = {
-	{ SOL_IP, IP_FREEBIND, 4 },	 { SOL_IP, IP_TOS, 4 },		  { SOL_IP, IP_TTL, 4 },
-	{ SOL_IPV6, IPV6_V6ONLY, 4 },	 { SOL_IPV6, IPV6_RECVPKTINFO, 4 }, { SOL_TCP, TCP_NODELAY, 4 },
-	{ SOL_TCP, TCP_CORK, 4 },	 { SOL_TCP, TCP_KEEPIDLE, 4 },	  { SOL_TCP, TCP_KEEPINTVL, 4 },
-	{ SOL_TCP, TCP_KEEPCNT, 4 },	 { SOL_SOCKET, SO_REUSEPORT, 4 }, { SOL_SOCKET, SO_RCVLOWAT, 4 },
-	{ SOL_SOCKET, SO_SNDTIMEO, 16 }, { SOL_SOCKET, SO_RCVTIMEO, 16 }, { SOL_SOCKET, SO_DONTROUTE, 4 },
-	{ SOL_SOCKET, SO_NO_CHECK, 4 },	 { SOL_SOCKET, SO_BROADCAST, 4 }, { SOL_SOCKET, SO_KEEPALIVE, 4 },
-	{ SOL_SOCKET, SO_OOBINLINE, 4 }, { SOL_SOCKET, SO_LINGER, 8 },
+	{ SOL_IP, IP_FREEBIND, 4 },        { SOL_IP, IP_TOS, 4 },           { SOL_IP, IP_TTL, 4 },           { SOL_IPV6, IPV6_V6ONLY, 4 },
+	{ SOL_IPV6, IPV6_RECVPKTINFO, 4 }, { SOL_TCP, TCP_NODELAY, 4 },     { SOL_TCP, TCP_CORK, 4 },        { SOL_TCP, TCP_KEEPIDLE, 4 },
+	{ SOL_TCP, TCP_KEEPINTVL, 4 },     { SOL_TCP, TCP_KEEPCNT, 4 },     { SOL_SOCKET, SO_REUSEPORT, 4 }, { SOL_SOCKET, SO_RCVLOWAT, 4 },
+	{ SOL_SOCKET, SO_SNDTIMEO, 16 },   { SOL_SOCKET, SO_RCVTIMEO, 16 }, { SOL_SOCKET, SO_DONTROUTE, 4 }, { SOL_SOCKET, SO_NO_CHECK, 4 },
+	{ SOL_SOCKET, SO_BROADCAST, 4 },   { SOL_SOCKET, SO_KEEPALIVE, 4 }, { SOL_SOCKET, SO_OOBINLINE, 4 }, { SOL_SOCKET, SO_LINGER, 8 },
 };
 enum { OPTIONS = sizeof(options) / sizeof(*options) };
 
@@ -93,7 +91,8 @@ int read_traits(int socket, struct traits *traits)
 		if (memcmp(&found, &fresh[at], sizeof(found)) != 0)
 			append(&traits->options, &found, sizeof(found));
 	}
-	return get(socket, SOL_SOCKET, SO_REUSEADDR, &traits->reuses_address, 4) && get(socket, SOL_SOCKET, SO_BUF_LOCK, &traits->buffer_locks, 4);
+	return get(socket, SOL_SOCKET, SO_REUSEADDR, &traits->reuses_address, 4) &&
+	       get(socket, SOL_SOCKET, SO_BUF_LOCK, &traits->buffer_locks, 4);
 }
 
 static int read_sizes(int socket, struct connection *it)
@@ -132,8 +131,10 @@ static int end_repair(int socket, const struct connection *it, int how)
 
 int read_connection(int socket, const struct traits *traits, int is_blocking, struct bytes *steps)
 {
-	struct connection it = { .is_blocking = (uint32_t)is_blocking, traits->reuses_address, .buffer_locks = traits->buffer_locks,
-				 .options = COUNT(traits->options, struct set_option) };
+	struct connection it = { .is_blocking = (uint32_t)is_blocking,
+		                     traits->reuses_address,
+		                     .buffer_locks = traits->buffer_locks,
+		                     .options = COUNT(traits->options, struct set_option) };
 	struct tcp_info about;
 	socklen_t own_bytes = sizeof(it.own), peer_bytes = sizeof(it.peer);
 	const size_t step_at = steps->used, own_at = step_at + sizeof(struct step);
@@ -188,7 +189,8 @@ static int set_options(int socket, const struct connection *it)
 /* The kernel doubles the sizes that it is given. */
 static int set_buffers(int socket, uint32_t send_bytes, uint32_t receive_bytes)
 {
-	return set(socket, SOL_SOCKET, SO_SNDBUFFORCE, (int)(send_bytes / 2)) && set(socket, SOL_SOCKET, SO_RCVBUFFORCE, (int)(receive_bytes / 2));
+	return set(socket, SOL_SOCKET, SO_SNDBUFFORCE, (int)(send_bytes / 2)) &&
+	       set(socket, SOL_SOCKET, SO_RCVBUFFORCE, (int)(receive_bytes / 2));
 }
 
 static int set_own_buffers(int socket, const struct connection *it)
@@ -249,11 +251,11 @@ int make_connection(const struct connection *it)
 {
 	const int made = socket(it->own.any.sa_family, SOCK_STREAM | (it->is_blocking ? 0 : SOCK_NONBLOCK), IPPROTO_TCP);
 	const int is_made = made >= 0 && set_options(made, it) && set(made, SOL_TCP, TCP_REPAIR, 1) && set_own_buffers(made, it) &&
-			    begin_queue(made, TCP_RECV_QUEUE, it->next_received - it->unread_bytes) &&
-			    begin_queue(made, TCP_SEND_QUEUE, it->next_written - it->unacknowledged_bytes) &&
-			    bind(made, &it->own.any, sizeof(it->own)) == 0 && connect(made, &it->peer.any, sizeof(it->peer)) == 0 &&
-			    set_negotiated(made, it) && (!has_data(it) || fill_queues(made, it)) &&
-			    setsockopt(made, SOL_TCP, TCP_REPAIR_WINDOW, it->window, sizeof(it->window)) == 0;
+	                    begin_queue(made, TCP_RECV_QUEUE, it->next_received - it->unread_bytes) &&
+	                    begin_queue(made, TCP_SEND_QUEUE, it->next_written - it->unacknowledged_bytes) &&
+	                    bind(made, &it->own.any, sizeof(it->own)) == 0 && connect(made, &it->peer.any, sizeof(it->peer)) == 0 &&
+	                    set_negotiated(made, it) && (!has_data(it) || fill_queues(made, it)) &&
+	                    setsockopt(made, SOL_TCP, TCP_REPAIR_WINDOW, it->window, sizeof(it->window)) == 0;
 	return is_made ? made : -1;
 }
 

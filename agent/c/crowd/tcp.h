@@ -2,7 +2,6 @@
 #pragma once
 #include "steps.h"
 
-
 /* Notes the options of new sockets. Call it once in the container's network namespace, before reading connections. */
 void learn_usual_options(void);
 /* Socket settings that are the same for most connections of a process. */
@@ -23,4 +22,3 @@ int is_whole_connection(const struct step *step);
 int make_connection(const struct connection *connection);
 /* Call this when CRIU has bound its own sockets, and the other ends exist. Returns 0 if it fails. */
 int open_connection(int socket, const struct connection *connection);
-

@@ -214,7 +214,8 @@ static void choose_kinds(const char *only, const char *without)
 	const int all = kind_count;
 	kind_count = 0;
 	for (int at = 0; at < all; at += 1)
-		if ((only == NULL ? strncmp(kinds[at].name, "refused-", 8) != 0 : is_listed(kinds[at].name, only)) && !is_listed(kinds[at].name, without))
+		if ((only == NULL ? strncmp(kinds[at].name, "refused-", 8) != 0 : is_listed(kinds[at].name, only)) &&
+		    !is_listed(kinds[at].name, without))
 			kinds[kind_count++] = kinds[at];
 	if (kind_count == 0)
 		add_kind("nothing", hold);

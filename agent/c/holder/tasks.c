@@ -72,12 +72,12 @@ KIND(sequences)
 	MUST(prctl(PR_MCE_KILL, PR_MCE_KILL_SET, PR_MCE_KILL_LATE, 0, 0) == 0 && nice(19) >= 0);
 	for (int went_on = 0; goes_on(); MUST(!went_on))
 		__asm__ volatile("lea 1f(%%rip), %%rax; mov %%rax, 8(%2); movq $2f-1f, 16(%2); lea 3f(%%rip), %%rax\n"
-				 "mov %%rax, 24(%2); mov %2, 8(%1)\n"
-				 "1: pause; cmpq $0, 8(%1); jne 1b\n"
-				 "2: inc %0; jmp 3f; .long %c3; 3:"
-				 : "+&r"(went_on)
-				 : "r"(area), "r"(&sequence), "i"(RSEQ_SIG)
-				 : "rax", "memory");
+		                 "mov %%rax, 24(%2); mov %2, 8(%1)\n"
+		                 "1: pause; cmpq $0, 8(%1); jne 1b\n"
+		                 "2: inc %0; jmp 3f; .long %c3; 3:"
+		                 : "+&r"(went_on)
+		                 : "r"(area), "r"(&sequence), "i"(RSEQ_SIG)
+		                 : "rax", "memory");
 }
 
 struct attributes {
@@ -87,9 +87,12 @@ struct attributes {
 static struct attributes own_attributes(void)
 {
 	void *page = map_page(MAP_PRIVATE, -1);
-	struct attributes own = { prctl(GET_MDWE, 0, 0, 0, 0), prctl(GET_MEMORY_MERGE, 0, 0, 0, 0), prctl(PR_GET_SPECULATION_CTRL, PR_SPEC_STORE_BYPASS, 0, 0, 0),
-				  prctl(PR_GET_SPECULATION_CTRL, PR_SPEC_INDIRECT_BRANCH, 0, 0, 0), prctl(PR_MCE_KILL_GET, 0, 0, 0, 0),
-				  .locks_new_memory = madvise(page, PAGE, MADV_DONTNEED) };
+	struct attributes own = { prctl(GET_MDWE, 0, 0, 0, 0),
+		                      prctl(GET_MEMORY_MERGE, 0, 0, 0, 0),
+		                      prctl(PR_GET_SPECULATION_CTRL, PR_SPEC_STORE_BYPASS, 0, 0, 0),
+		                      prctl(PR_GET_SPECULATION_CTRL, PR_SPEC_INDIRECT_BRANCH, 0, 0, 0),
+		                      prctl(PR_MCE_KILL_GET, 0, 0, 0, 0),
+		                      .locks_new_memory = madvise(page, PAGE, MADV_DONTNEED) };
 	prctl(PR_GET_TSC, &own.counter);
 	syscall(SYS_arch_prctl, GET_REGISTERS, &own.registers);
 	return own;

@@ -35,9 +35,8 @@ static uint32_t parts_of(const struct btf_type *type)
 static long bytes_after(const struct btf_type *type)
 {
 	/* By kind: bytes for the type itself, and for each of its parts. */
-	static const uint8_t bytes[20][2] = { [1] = { 4, 0 },  [3] = { 12, 0 },  [4] = { 0, 12 }, [5] = { 0, 12 },
-					      [6] = { 0, 8 },  [13] = { 0, 8 },  [14] = { 4, 0 }, [15] = { 0, 12 },
-					      [17] = { 4, 0 }, [19] = { 0, 12 } };
+	static const uint8_t bytes[20][2] = { [1] = { 4, 0 },  [3] = { 12, 0 }, [4] = { 0, 12 },  [5] = { 0, 12 }, [6] = { 0, 8 },
+		                                  [13] = { 0, 8 }, [14] = { 4, 0 }, [15] = { 0, 12 }, [17] = { 4, 0 }, [19] = { 0, 12 } };
 	uint32_t kind = kind_of(type);
 	return kind < 20 ? bytes[kind][0] + (long)bytes[kind][1] * parts_of(type) : -1;
 }
@@ -147,8 +146,8 @@ static const struct {
 	const char *iterator, *type;
 	int16_t argument;
 } of[] = { [LIST_THREADS] = { "bpf_iter_task", "task_struct", 8 },
-	   [LIST_FILES] = { "bpf_iter_task_file", "file", 24 },
-	   [LIST_MAPPINGS] = { "bpf_iter_task_vma", "vm_area_struct", 16 } };
+	       [LIST_FILES] = { "bpf_iter_task_file", "file", 24 },
+	       [LIST_MAPPINGS] = { "bpf_iter_task_vma", "vm_area_struct", 16 } };
 #define DESCRIPTOR_ARGUMENT 16
 
 struct program {
@@ -282,7 +281,7 @@ int load_listing(struct listing *listing, enum listed listed, const char *const 
 	request.insns = (uintptr_t)program.steps;
 	request.insn_cnt = (uint32_t)program.count;
 	/* Only GPL-compatible programs may read kernel structs. This licence covers the BPF instructions above. */
-	request.license = (uintptr_t) "Dual MIT/GPL";
+	request.license = (uintptr_t)"Dual MIT/GPL";
 	listing->program = (int)syscall(SYS_bpf, BPF_PROG_LOAD, &request, sizeof(request));
 	return listing->program >= 0;
 }

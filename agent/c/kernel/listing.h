@@ -8,7 +8,6 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-
 #pragma GCC visibility push(hidden)
 
 enum listed { LIST_THREADS, LIST_FILES, LIST_MAPPINGS };
@@ -31,7 +30,6 @@ void forget_types(void);
 
 /* Returns the rows, which the caller frees, or NULL. */
 void *list(const struct listing *listing, pid_t pid, size_t *rows);
-
 
 #pragma GCC visibility pop
 

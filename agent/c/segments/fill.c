@@ -32,7 +32,7 @@ static void write_batch(int segment, const char *at, const char *end)
 		if (run.offset > size || length > size - run.offset || (run.kind != HOLE && length > (size_t)(end - at)))
 			errx(1, "a run of pages lies outside of its segment, or is cut short");
 		if (run.kind == HOLE ? fallocate(segment, PUNCH, run.offset, length) != 0
-				     : pwrite(segment, at, length, run.offset) != (ssize_t)length)
+		                     : pwrite(segment, at, length, run.offset) != (ssize_t)length)
 			err(1, "cannot write to a segment");
 		at += run.kind == HOLE ? 0 : length;
 	}
@@ -44,8 +44,7 @@ void fill_all(void)
 	for (struct order order; fread(&order, sizeof(order), 1, stdin) == 1;) {
 		int segment = parents(order.descriptor);
 		/* CRIU restores a partial last page itself, so clear any data that an earlier size has left there. */
-		if (order.length == 0 && (ftruncate(segment, order.size) != 0 ||
-					  fallocate(segment, PUNCH, order.size / PAGE * PAGE, PAGE) != 0))
+		if (order.length == 0 && (ftruncate(segment, order.size) != 0 || fallocate(segment, PUNCH, order.size / PAGE * PAGE, PAGE) != 0))
 			err(1, "cannot resize a segment");
 		if (order.length > BATCH_BYTES || fread(batch, 1, order.length, stdin) != order.length)
 			errx(1, "a batch of pages is too long, or cut short");

@@ -42,7 +42,10 @@ static int is_spoilt, events = -1;
 /* The listener's thread shares `processes` with the main one. */
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
-static void spoil(void) { __atomic_store_n(&is_spoilt, 1, __ATOMIC_SEQ_CST); }
+static void spoil(void)
+{
+	__atomic_store_n(&is_spoilt, 1, __ATOMIC_SEQ_CST);
+}
 
 /* Closing a userfaultfd removes its write protection, and wakes a process that waits for its event to be read. */
 static void release(struct process *process)
@@ -102,9 +105,14 @@ static int collect_mapping(const struct mapping *mapping, int resets)
 {
 	struct region regions[REGIONS];
 	uint64_t entry;
-	struct page_scan scan = { .size = sizeof(scan), .flags = MUST_BE_TRACKED | (resets ? PROTECT_MATCHING : 0),
-				  .start = mapping->start, .end = mapping->end, .vec = (uint64_t)regions, .vec_len = REGIONS,
-				  .category_mask = WRITTEN, .return_mask = WRITTEN };
+	struct page_scan scan = { .size = sizeof(scan),
+		                      .flags = MUST_BE_TRACKED | (resets ? PROTECT_MATCHING : 0),
+		                      .start = mapping->start,
+		                      .end = mapping->end,
+		                      .vec = (uint64_t)regions,
+		                      .vec_len = REGIONS,
+		                      .category_mask = WRITTEN,
+		                      .return_mask = WRITTEN };
 	while (scan.start < scan.end) {
 		int found = ioctl(mapping->pagemap, SCAN_PAGEMAP, &scan);
 		if (found < 0 || scan.walk_end <= scan.start)

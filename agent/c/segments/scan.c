@@ -60,9 +60,18 @@ struct batch {
 static uint64_t (*xxh3)(const void *, size_t);
 static __thread sigjmp_buf shrunk;
 
-static uint64_t chunks_of(uint64_t pages) { return (pages + CHUNK_PAGES - 1) / CHUNK_PAGES; }
-static uint64_t hash_of(const char *page) { return xxh3(page, PAGE) ?: 1; }
-static void on_bus_error(int number) { siglongjmp(shrunk, number); }
+static uint64_t chunks_of(uint64_t pages)
+{
+	return (pages + CHUNK_PAGES - 1) / CHUNK_PAGES;
+}
+static uint64_t hash_of(const char *page)
+{
+	return xxh3(page, PAGE) ?: 1;
+}
+static void on_bus_error(int number)
+{
+	siglongjmp(shrunk, number);
+}
 
 static void put(const void *bytes, size_t length)
 {

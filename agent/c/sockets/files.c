@@ -62,7 +62,8 @@ struct owner owner_of(int descriptor)
 int is_unusual_owner(struct owner owner)
 {
 	const unsigned int uid = owner.uid - first_id, gid = owner.gid - first_id;
-	return owner.mode != 0 && uid < ids && gid < ids && (uid != 0 || gid != 0 || (owner.mode & ALLPERMS) != (S_ISSOCK(owner.mode) ? 0777 : 0600));
+	return owner.mode != 0 && uid < ids && gid < ids &&
+	       (uid != 0 || gid != 0 || (owner.mode & ALLPERMS) != (S_ISSOCK(owner.mode) ? 0777 : 0600));
 }
 
 void write_owner(FILE *file, int pid, const char *number, struct owner owner)
@@ -103,8 +104,8 @@ static int read_timer(int descriptor, struct timer *timer)
 		return 0;
 	const char *own = fread(text, 1, sizeof(text) - 1, info) > 0 ? strstr(text, "clockid:") : NULL;
 	fclose(info);
-	return own != NULL && sscanf(own, "clockid: %d ticks: %lu settime flags: %o it_value: (%ld, %ld)", &timer->clock, &timer->ticks, &timer->flags,
-				     &timer->times.it_value.tv_sec, &timer->times.it_value.tv_nsec) == 5;
+	return own != NULL && sscanf(own, "clockid: %d ticks: %lu settime flags: %o it_value: (%ld, %ld)", &timer->clock, &timer->ticks,
+	                             &timer->flags, &timer->times.it_value.tv_sec, &timer->times.it_value.tv_nsec) == 5;
 }
 
 void write_timer(FILE *file, int pid, const char *number, int descriptor)
@@ -150,7 +151,9 @@ void write_folder(FILE *file, int pid, const char *number, int folder)
 	if (lseek(folder, 0, SEEK_CUR) <= 0 || fstatfs(folder, &system) != 0)
 		return;
 	const unsigned int kind = (unsigned int)system.f_type;
-	if ((kind == OVERLAYFS_SUPER_MAGIC || kind == TMPFS_MAGIC || kind == BTRFS_SUPER_MAGIC || kind == XFS_SUPER_MAGIC || kind == EXT4_SUPER_MAGIC) && getdents64(folder, &too_small, 1) == 0)
+	if ((kind == OVERLAYFS_SUPER_MAGIC || kind == TMPFS_MAGIC || kind == BTRFS_SUPER_MAGIC || kind == XFS_SUPER_MAGIC ||
+	     kind == EXT4_SUPER_MAGIC) &&
+	    getdents64(folder, &too_small, 1) == 0)
 		fprintf(file, "E %d %s\n", pid, number);
 }
 
@@ -160,7 +163,8 @@ static int read_to_end(int folder)
 	ssize_t bytes;
 	/* If the first read of a folder on ext4 is at its end, it reads as empty after a rewind. */
 	const off_t position = lseek(folder, 0, SEEK_CUR);
-	if (lseek(folder, 0, SEEK_SET) != 0 || getdents64(folder, entries, sizeof(struct dirent64)) < 0 || lseek(folder, position, SEEK_SET) < 0)
+	if (lseek(folder, 0, SEEK_SET) != 0 || getdents64(folder, entries, sizeof(struct dirent64)) < 0 ||
+	    lseek(folder, position, SEEK_SET) < 0)
 		return 0;
 	while ((bytes = getdents64(folder, entries, sizeof(entries))) > 0)
 		continue;

@@ -88,8 +88,7 @@ static int both_ways(const char *root, int descriptor)
 {
 	char path[128];
 	struct stat64 found, other;
-	if ((fcntl(descriptor, F_GETFL) & O_ACCMODE) == O_RDWR || is_master(descriptor) ||
-	    fstat64(descriptor, &found) != 0)
+	if ((fcntl(descriptor, F_GETFL) & O_ACCMODE) == O_RDWR || is_master(descriptor) || fstat64(descriptor, &found) != 0)
 		return descriptor;
 	/* A descriptor of /dev/tty cannot be opened again through /proc, so the terminal's own name is used. */
 	snprintf(path, sizeof(path), "%s/dev/pts/%d", root, pty_number(descriptor));
@@ -177,4 +176,3 @@ ssize_t write_queue(const char *root, int given, const void *data, size_t bytes)
 		close(descriptor);
 	return (ssize_t)done;
 }
-

@@ -67,7 +67,8 @@ int future_locking(const struct hints *hints)
 
 int is_unusual_thread(const struct hints *hints)
 {
-	return hints == NULL || (hints->flags & HAS_CHECK_POLICY) != 0 || (hints->atomic_flags & SPECULATION) != 0 || forbids_counter(hints) || hints->personality != hints->first_personality;
+	return hints == NULL || (hints->flags & HAS_CHECK_POLICY) != 0 || (hints->atomic_flags & SPECULATION) != 0 || forbids_counter(hints) ||
+	       hints->personality != hints->first_personality;
 }
 
 int is_unusual_process(const struct hints *hints)

@@ -7,4 +7,3 @@ struct rseq_place {
 	uint64_t address;
 	uint32_t bytes, signature, flags, unused;
 };
-

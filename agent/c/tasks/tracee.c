@@ -34,7 +34,7 @@ int take_over(struct tracee *tracee)
 int put_state_back(struct tracee *tracee)
 {
 	const int is_back = ptrace(PTRACE_SETREGS, tracee->tid, NULL, &tracee->registers) == 0 &&
-			    ptrace(PTRACE_SETSIGMASK, tracee->tid, sizeof(tracee->blocked), &tracee->blocked) == 0;
+	                    ptrace(PTRACE_SETSIGMASK, tracee->tid, sizeof(tracee->blocked), &tracee->blocked) == 0;
 	for (; tracee->held_for_thread != 0; tracee->held_for_thread &= tracee->held_for_thread - 1)
 		tgkill(tracee->pid, tracee->tid, __builtin_ctzll(tracee->held_for_thread) + 1);
 	for (; tracee->held_for_process != 0; tracee->held_for_process &= tracee->held_for_process - 1)
@@ -180,7 +180,8 @@ int prepare_call(const struct tracee *tracee, struct call call)
 static int step(struct tracee *tracee)
 {
 	int status;
-	while (ptrace(PTRACE_SYSCALL, tracee->tid, NULL, 0) == 0 && TEMP_FAILURE_RETRY(waitpid(tracee->tid, &status, __WALL)) > 0 && WIFSTOPPED(status))
+	while (ptrace(PTRACE_SYSCALL, tracee->tid, NULL, 0) == 0 && TEMP_FAILURE_RETRY(waitpid(tracee->tid, &status, __WALL)) > 0 &&
+	       WIFSTOPPED(status))
 		if (WSTOPSIG(status) == SYSCALL_STOP || !hold_signal(tracee, status))
 			return WSTOPSIG(status) == SYSCALL_STOP;
 	return 0;
@@ -189,8 +190,9 @@ static int step(struct tracee *tracee)
 static long call_plainly(struct tracee *tracee, struct call call)
 {
 	struct user_regs_struct after;
-	const int is_made = prepare_call(tracee, call) && step(tracee) && (!call.is_interrupted || ptrace(PTRACE_INTERRUPT, tracee->tid, NULL, 0) == 0) &&
-			    step(tracee) && ptrace(PTRACE_GETREGS, tracee->tid, NULL, &after) == 0;
+	const int is_made = prepare_call(tracee, call) && step(tracee) &&
+	                    (!call.is_interrupted || ptrace(PTRACE_INTERRUPT, tracee->tid, NULL, 0) == 0) && step(tracee) &&
+	                    ptrace(PTRACE_GETREGS, tracee->tid, NULL, &after) == 0;
 	return put_state_back(tracee) && is_made ? (long)after.rax : NOT_MADE;
 }
 

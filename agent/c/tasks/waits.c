@@ -53,7 +53,8 @@ static clockid_t clock_of(const struct user_regs_struct *registers)
 {
 	const uint64_t number = registers->orig_rax;
 	const clockid_t clock = number == SYS_clock_nanosleep ? (clockid_t)registers->rdi : CLOCK_MONOTONIC;
-	if (number != SYS_nanosleep && number != SYS_clock_nanosleep && number != SYS_poll && (number != SYS_futex || futex_command(registers) != FUTEX_WAIT))
+	if (number != SYS_nanosleep && number != SYS_clock_nanosleep && number != SYS_poll &&
+	    (number != SYS_futex || futex_command(registers) != FUTEX_WAIT))
 		return -1;
 	return clock == CLOCK_REALTIME ? CLOCK_MONOTONIC : clock == CLOCK_MONOTONIC || clock == CLOCK_BOOTTIME ? clock : -1;
 }
@@ -75,8 +76,8 @@ static struct interrupted_call timed_wait(const struct tracee *tracee, const str
 	const clockid_t clock = clock_of(&tracee->registers);
 	if (hints == NULL || clock < 0)
 		return (struct interrupted_call){ SYS_restart_syscall, RESTART_BLOCK, 0 };
-	const int64_t end = number == SYS_poll ? ns_of((struct timespec){ hints->poll_end_s, hints->poll_end_ns }) :
-						 (int64_t)(number == SYS_futex ? hints->futex_end : hints->sleep_end);
+	const int64_t end = number == SYS_poll ? ns_of((struct timespec){ hints->poll_end_s, hints->poll_end_ns })
+	                                       : (int64_t)(number == SYS_futex ? hints->futex_end : hints->sleep_end);
 	return (struct interrupted_call){ number, RESTART_BLOCK, later_by(end, offset_of(tracee->tid, clock, clock_offset_ns)) };
 }
 

@@ -69,7 +69,7 @@ static struct timespec time_argument(const struct argument *arguments, enum key 
 {
 	struct time time;
 	memcpy(&time, argument(arguments, key, sizeof time)->data, sizeof time);
-	return (struct timespec){time.seconds, time.nanoseconds};
+	return (struct timespec){ time.seconds, time.nanoseconds };
 }
 
 /* Returns -1 and sets errno if it fails. */
@@ -124,8 +124,8 @@ static int carry_out(enum command command, const char *path, const struct argume
 	case CHOWN:
 		return lchown(path, GIVEN(UID), GIVEN(GID));
 	case UTIMES:
-		return utimensat(AT_FDCWD, path, (struct timespec[]){time_argument(arguments, ATIME), time_argument(arguments, MTIME)},
-				 AT_SYMLINK_NOFOLLOW);
+		return utimensat(AT_FDCWD, path, (struct timespec[]){ time_argument(arguments, ATIME), time_argument(arguments, MTIME) },
+		                 AT_SYMLINK_NOFOLLOW);
 	case FILEATTR:
 		/* `btrfs receive` leaves these flags out, too. */
 		return 0;

@@ -52,8 +52,8 @@ static char path[PATH_MAX];
 /* Call this after a failure. It returns only if a running container may have caused it. */
 static void note_change(const char *step)
 {
-	bool is_race = errno == ENOENT || errno == ELOOP || errno == ENOTDIR || errno == ENXIO || errno == EINVAL ||
-		       errno == ENODATA || errno == EACCES;
+	bool is_race =
+	    errno == ENOENT || errno == ELOOP || errno == ENOTDIR || errno == ENXIO || errno == EINVAL || errno == ENODATA || errno == EACCES;
 	if (!is_race || !new_tree->is_live)
 		err(1, "cannot %s /%s", step, path);
 	is_steady = false;
@@ -70,7 +70,7 @@ static size_t enter(const char *name)
 
 static struct entry look_at(int folder, const char *name)
 {
-	struct entry entry = {.folder = folder, .name = name};
+	struct entry entry = { .folder = folder, .name = name };
 	if (fstatat(folder, name, &entry.status, AT_SYMLINK_NOFOLLOW) != 0) {
 		note_change("look at");
 		entry.status.st_mode = 0;
@@ -111,7 +111,7 @@ static int by_bytes(const struct dirent **one, const struct dirent **other)
 
 static struct listing list(const struct entry *entry)
 {
-	struct listing listing = {.folder = KIND(entry) == S_IFDIR ? open_entry(entry) : -1};
+	struct listing listing = { .folder = KIND(entry) == S_IFDIR ? open_entry(entry) : -1 };
 	if (listing.folder >= 0 && (listing.count = scandirat(listing.folder, ".", &listing.names, is_child, by_bytes)) < 0) {
 		note_change("list");
 		listing.count = 0;
@@ -181,7 +181,7 @@ struct attribute {
 static struct attributes attributes_of(const struct entry *entry)
 {
 	static char names[XATTR_LIST_MAX], value[XATTR_SIZE_MAX], place[PATH_MAX];
-	struct attributes all = {0};
+	struct attributes all = { 0 };
 	if (KIND(entry) == 0)
 		return all;
 	snprintf(place, sizeof place, "/proc/self/fd/%d/%s", entry->folder, entry->name);
@@ -236,7 +236,7 @@ static bool remove_attributes(const struct attributes *old, const struct attribu
 	bool differs = false;
 	struct attribute one;
 	for (size_t at = 0; next_attribute(old, &at, &one);)
-		if (!has_attribute(new, (struct attribute){.name = one.name})) {
+		if (!has_attribute(new, (struct attribute){ .name = one.name })) {
 			SAY(REMOVE_XATTR, TEXT(XATTR_NAME, one.name));
 			differs = true;
 		}
@@ -251,7 +251,7 @@ static void set_status(const struct stat *status, const struct attributes *attri
 	SAY(CHOWN, NUMBER(UID, status->st_uid), NUMBER(GID, status->st_gid));
 	struct attribute one;
 	for (size_t at = 0; next_attribute(attributes, &at, &one);)
-		SAY(SET_XATTR, TEXT(XATTR_NAME, one.name), {XATTR_DATA, one.bytes, one.value});
+		SAY(SET_XATTR, TEXT(XATTR_NAME, one.name), { XATTR_DATA, one.bytes, one.value });
 	if (!S_ISLNK(status->st_mode))
 		SAY(CHMOD, NUMBER(MODE, status->st_mode & 07777));
 	/* No receiver can set the ctime, but btrfs wants one. */
@@ -260,8 +260,8 @@ static void set_status(const struct stat *status, const struct attributes *attri
 
 static bool has_same_status(const struct stat *old, const struct stat *new)
 {
-	return old->st_mode == new->st_mode && old->st_uid == new->st_uid && old->st_gid == new->st_gid &&
-	       memcmp(&old->st_mtim, &new->st_mtim, sizeof old->st_mtim) == 0 &&
+	return old->st_mode == new->st_mode && old->st_uid == new->st_uid &&
+	       old->st_gid == new->st_gid &&memcmp(&old->st_mtim, &new->st_mtim, sizeof old->st_mtim) == 0 &&
 	       memcmp(&old->st_atim, &new->st_atim, sizeof old->st_atim) == 0;
 }
 
@@ -271,8 +271,8 @@ static bool has_same_status(const struct stat *old, const struct stat *new)
 static void touch(struct parent *parent, size_t parent_length)
 {
 	if (parent->has_default_acl)
-		changes->command(REMOVE_XATTR, ARGUMENTS({PATH, parent_length, path}, TEXT(XATTR_NAME, DEFAULT_ACL)));
-	*parent = (struct parent){.is_touched = true};
+		changes->command(REMOVE_XATTR, ARGUMENTS({ PATH, parent_length, path }, TEXT(XATTR_NAME, DEFAULT_ACL)));
+	*parent = (struct parent){ .is_touched = true };
 }
 
 static const char *target_of(const struct entry *link, char target[PATH_MAX])
@@ -304,8 +304,10 @@ static void make(const struct entry *new)
 	} else if (kind == S_IFREG || kind == S_IFDIR)
 		SAY(kind == S_IFREG ? MKFILE : MKDIR, NUMBER(INO, 0));
 	else
-		SAY(kind == S_IFIFO ? MKFIFO : kind == S_IFSOCK ? MKSOCK : MKNOD, NUMBER(INO, 0),
-		    NUMBER(RDEV, new->status.st_rdev), NUMBER(MODE, new->status.st_mode));
+		SAY(kind == S_IFIFO    ? MKFIFO
+		    : kind == S_IFSOCK ? MKSOCK
+		                       : MKNOD,
+		    NUMBER(INO, 0), NUMBER(RDEV, new->status.st_rdev), NUMBER(MODE, new->status.st_mode));
 }
 
 /* Returns whether it has changed anything. */
@@ -325,7 +327,7 @@ static bool compare_content(const struct entry *old, const struct entry *new)
 		return old_size > 0;
 	bool is_touched = changes->before_content != NULL && changes->before_content(path, source, &new->status);
 
-	struct extents before = {0}, after = extents_of(source, size);
+	struct extents before = { 0 }, after = extents_of(source, size);
 	if (kept_size > 0) {
 		int file = open_entry(old);
 		before = extents_of(file, kept_size);
@@ -346,15 +348,16 @@ static void compare_names(struct entry *old, const struct entry *new, struct par
 /* Returns whether it has made or deleted an entry. */
 static bool compare_children(const struct entry *old, const struct entry *new, bool has_default_acl)
 {
-	struct parent self = {.has_default_acl = has_default_acl};
+	struct parent self = { .has_default_acl = has_default_acl };
 	struct listing before = list(old), after = list(new);
 	for (int at_old = 0, at_new = 0; at_old < before.count || at_new < after.count;) {
-		int order = at_old == before.count ? 1 :
-			    at_new == after.count  ? -1 : strcmp(before.names[at_old]->d_name, after.names[at_new]->d_name);
+		int order = at_old == before.count  ? 1
+		            : at_new == after.count ? -1
+		                                    : strcmp(before.names[at_old]->d_name, after.names[at_new]->d_name);
 		const char *name = order <= 0 ? before.names[at_old]->d_name : after.names[at_new]->d_name;
 		size_t length = enter(name);
-		struct entry old_child = order <= 0 ? look_at(before.folder, name) : (struct entry){0};
-		struct entry new_child = order >= 0 ? look_at(after.folder, name) : (struct entry){0};
+		struct entry old_child = order <= 0 ? look_at(before.folder, name) : (struct entry){ 0 };
+		struct entry new_child = order >= 0 ? look_at(after.folder, name) : (struct entry){ 0 };
 		compare_names(&old_child, &new_child, &self, length);
 		path[length] = '\0';
 		at_old += order <= 0;
@@ -369,12 +372,12 @@ static bool compare_children(const struct entry *old, const struct entry *new, b
 static void compare_inodes(const struct entry *old, const struct entry *new)
 {
 	struct origin origin = origin_of(new_tree, &new->status);
-	struct origin old_origin = KIND(old) == 0 ? (struct origin){0} : origin_of(old_tree, &old->status);
+	struct origin old_origin = KIND(old) == 0 ? (struct origin){ 0 } : origin_of(old_tree, &old->status);
 	bool is_touched = false;
 	if (KIND(new) == S_IFDIR || origin.inode == 0 || memcmp(&origin, &old_origin, sizeof origin) != 0) {
 		struct attributes before = attributes_of(old), after = attributes_of(new);
 		is_touched = remove_attributes(&before, &after) || KIND(old) == 0 || !has_same_status(&old->status, &new->status);
-		struct attribute acl = {.name = DEFAULT_ACL};
+		struct attribute acl = { .name = DEFAULT_ACL };
 		if (KIND(new) == S_IFDIR)
 			is_touched |= compare_children(old, new, has_attribute(&before, acl) && has_attribute(&after, acl));
 		else if (KIND(new) == S_IFREG)
@@ -386,7 +389,7 @@ static void compare_inodes(const struct entry *old, const struct entry *new)
 	}
 	/* If the entry changed or vanished meanwhile, its copy is incomplete. */
 	if (!is_steady)
-		origin = (struct origin){0};
+		origin = (struct origin){ 0 };
 	if (changes->done != NULL)
 		changes->done(path, &new->status, origin, is_touched ? NULL : &old->status);
 }
@@ -401,7 +404,7 @@ static void compare_names(struct entry *old, const struct entry *new, struct par
 	if (!is_kept) {
 		touch(parent, parent_length);
 		visit_entry(old, delete_one);
-		*old = (struct entry){0};
+		*old = (struct entry){ 0 };
 	}
 	if (KIND(new) == 0)
 		return;
@@ -413,9 +416,9 @@ static void compare_names(struct entry *old, const struct entry *new, struct par
 	if (!is_kept)
 		make(new);
 	else if (KIND(old) != S_IFDIR && old->status.st_nlink > 1)
-		put_row(&kept, (struct row){.inode = old->status.st_ino});
+		put_row(&kept, (struct row){ .inode = old->status.st_ino });
 	if (has_links)
-		put_row(&linked, (struct row){new->status.st_ino, {(uintptr_t)checked(strdup(path)), old->status.st_ino}});
+		put_row(&linked, (struct row){ new->status.st_ino, { (uintptr_t)checked(strdup(path)), old->status.st_ino } });
 	bool was_steady = is_steady;
 	is_steady = true;
 	compare_inodes(old, new);
@@ -428,7 +431,7 @@ bool compare(const struct tree *old, const struct tree *new, const struct change
 	new_tree = new;
 	changes = given;
 	is_steady = true;
-	struct entry old_top = old->folder < 0 ? (struct entry){0} : look_at(old->folder, "."), new_top = look_at(new->folder, ".");
+	struct entry old_top = old->folder < 0 ? (struct entry){ 0 } : look_at(old->folder, "."), new_top = look_at(new->folder, ".");
 	compare_inodes(&old_top, &new_top);
 	return is_steady;
 }

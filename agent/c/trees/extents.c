@@ -27,7 +27,7 @@ struct extents extents_of(int file, uint64_t size)
 	static struct fiemap *map;
 	if (map == NULL)
 		map = checked(calloc(1, sizeof *map + EXTENTS_AT_A_TIME * sizeof(struct fiemap_extent)));
-	struct extents extents = {0};
+	struct extents extents = { 0 };
 	for (uint64_t from = 0; from < size;) {
 		*map = (struct fiemap){
 			.fm_start = from,
@@ -46,7 +46,7 @@ struct extents extents_of(int file, uint64_t size)
 				continue;
 			bool is_placed = !(found->fe_flags & FIEMAP_EXTENT_UNKNOWN);
 			uint64_t address = is_placed ? found->fe_physical + start - found->fe_logical : NOT_PLACED;
-			append(&extents, (struct extent){start, from - start, address});
+			append(&extents, (struct extent){ start, from - start, address });
 		}
 		if (map->fm_mapped_extents < EXTENTS_AT_A_TIME)
 			break;
@@ -60,17 +60,17 @@ static struct extent extent_at(const struct extents *extents, size_t *next, uint
 	while (*next < extents->count && extents->list[*next].offset + extents->list[*next].bytes <= offset)
 		++*next;
 	if (*next == extents->count)
-		return (struct extent){offset, UINT64_MAX - offset, HOLE};
+		return (struct extent){ offset, UINT64_MAX - offset, HOLE };
 	struct extent found = extents->list[*next];
 	if (found.offset > offset)
-		return (struct extent){offset, found.offset - offset, HOLE};
+		return (struct extent){ offset, found.offset - offset, HOLE };
 	uint64_t skipped = offset - found.offset;
-	return (struct extent){offset, found.bytes - skipped, found.address == NOT_PLACED ? NOT_PLACED : found.address + skipped};
+	return (struct extent){ offset, found.bytes - skipped, found.address == NOT_PLACED ? NOT_PLACED : found.address + skipped };
 }
 
 struct extents differences(const struct extents *old, const struct extents *new)
 {
-	struct extents parts = {0};
+	struct extents parts = { 0 };
 	size_t next_old = 0, next_new = 0;
 	for (uint64_t offset = 0; offset < UINT64_MAX;) {
 		struct extent before = extent_at(old, &next_old, offset), after = extent_at(new, &next_new, offset);

@@ -44,7 +44,7 @@ int main(int count, char **words)
 	/* A comparison has two descriptors open for each level of folders. */
 	struct rlimit descriptors;
 	if (getrlimit(RLIMIT_NOFILE, &descriptors) == 0)
-		setrlimit(RLIMIT_NOFILE, &(struct rlimit){descriptors.rlim_max, descriptors.rlim_max});
+		setrlimit(RLIMIT_NOFILE, &(struct rlimit){ descriptors.rlim_max, descriptors.rlim_max });
 
 	if (strcmp(job, "mirror") == 0 && count == 6)
 		mirror(words[2], words[4], words[5], strcmp(words[3], "live") == 0);

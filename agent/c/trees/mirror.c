@@ -31,7 +31,7 @@ static void share(const char *path, int source, const struct stat *status, uint6
 {
 	/* A length of 0 clones to the end of the file, which need not be block-aligned. */
 	bool is_last = offset + bytes >= (uint64_t)status->st_size;
-	struct file_clone_range range = {source, offset, is_last ? 0 : bytes, offset};
+	struct file_clone_range range = { source, offset, is_last ? 0 : bytes, offset };
 	if (ioctl(opened_for_writing(path), FICLONERANGE, &range) == 0)
 		return;
 	if (errno != EINVAL || !is_live)
@@ -64,7 +64,7 @@ static void note_copy(const char *path, const struct stat *status, struct origin
 {
 	struct stat copy;
 	if (is_resized)
-		origin = (struct origin){0};
+		origin = (struct origin){ 0 };
 	has_resized |= is_resized;
 	is_resized = false;
 	add_to_version(status);
@@ -84,7 +84,7 @@ void mirror(const char *notes, const char *from, const char *to, bool from_live)
 	forget_origins(notes, &old);
 	if (fchdir(old.folder) != 0)
 		err(1, "cannot enter %s", to);
-	bool is_steady = compare(&old, &new, &(struct changes){apply, share_parts, wait_for_io, note_copy});
+	bool is_steady = compare(&old, &new, &(struct changes){ apply, share_parts, wait_for_io, note_copy });
 	save_origins(notes, &old, &origins);
 	if (!is_steady || has_resized)
 		puts("changing");
@@ -101,7 +101,7 @@ static void count_entry(int folder, const char *name, const char *path, const st
 	if (!S_ISDIR(status->st_mode) && status->st_nlink > 1) {
 		if (find_row(&linked, status->st_ino) != NULL)
 			return;
-		put_row(&linked, (struct row){.inode = status->st_ino});
+		put_row(&linked, (struct row){ .inode = status->st_ino });
 	}
 	add_to_version(status);
 }

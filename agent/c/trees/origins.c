@@ -53,7 +53,7 @@ static const char *table_path(const char *notes, const struct tree *tree)
 
 struct tree open_tree(const char *notes, const char *path, bool is_live)
 {
-	struct tree tree = {.folder = open_folder(path), .is_live = is_live};
+	struct tree tree = { .folder = open_folder(path), .is_live = is_live };
 	const char *table = table_path(notes, &tree);
 	FILE *file = is_live ? NULL : fopen(table, "r");
 	if (file == NULL)
@@ -68,15 +68,15 @@ struct origin origin_of(const struct tree *tree, const struct stat *file)
 {
 	const struct row *row = find_row(&tree->origins, file->st_ino);
 	if (row != NULL && row->values[COPY_CHANGED_NS] == changed_ns(file))
-		return (struct origin){row->values[ORIGIN_INODE], row->values[ORIGIN_CHANGED_NS]};
+		return (struct origin){ row->values[ORIGIN_INODE], row->values[ORIGIN_CHANGED_NS] };
 	if (age_ms(file) < (tree->is_live ? LIVE_SETTLES_MS : TICKS_MS))
-		return (struct origin){0};
-	return (struct origin){file->st_ino, changed_ns(file)};
+		return (struct origin){ 0 };
+	return (struct origin){ file->st_ino, changed_ns(file) };
 }
 
 void note_origin(struct table *origins, const struct stat *copy, struct origin origin)
 {
-	put_row(origins, (struct row){copy->st_ino, {changed_ns(copy), origin.inode, origin.changed_ns}});
+	put_row(origins, (struct row){ copy->st_ino, { changed_ns(copy), origin.inode, origin.changed_ns } });
 }
 
 void forget_origins(const char *notes, const struct tree *tree)

@@ -17,7 +17,7 @@
 static void share(int tree, const struct argument *arguments)
 {
 	static char from[PATH_MAX], path[PATH_MAX];
-	struct open_how how = {.flags = O_RDONLY | O_NONBLOCK, .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS};
+	struct open_how how = { .flags = O_RDONLY | O_NONBLOCK, .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS };
 	int source = syscall(SYS_openat2, tree, path_argument(arguments, CLONE_PATH, from), &how, sizeof how);
 	if (source < 0)
 		err(1, "cannot open /%s to share its blocks", from);

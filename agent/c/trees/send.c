@@ -33,7 +33,7 @@ struct known {
 };
 
 static struct identity own, parents;
-static struct tree parent = {.folder = -1};
+static struct tree parent = { .folder = -1 };
 /* A tsearch(3) tree of extents that do not overlap. */
 static void *known_blocks;
 
@@ -52,7 +52,7 @@ static void remember(struct extent extent, const char *path, const struct identi
 	if (last_path == NULL || strcmp(path, last_path) != 0)
 		last_path = checked(strdup(path));
 	struct known *known = checked(malloc(sizeof *known));
-	*known = (struct known){extent, last_path, snapshot};
+	*known = (struct known){ extent, last_path, snapshot };
 	checked(tsearch(known, &known_blocks, by_address));
 }
 
@@ -77,7 +77,7 @@ static void send_bytes(const char *path, int source, struct extent part)
 		ssize_t bytes = pread(source, data, MIN(sizeof data, end - offset), offset);
 		if (bytes <= 0)
 			err(1, "cannot read /%s", path);
-		write_command(WRITE, ARGUMENTS(TEXT(PATH, path), NUMBER(FILE_OFFSET, offset), {DATA, bytes, data}));
+		write_command(WRITE, ARGUMENTS(TEXT(PATH, path), NUMBER(FILE_OFFSET, offset), { DATA, bytes, data }));
 		offset += bytes;
 	}
 	remember(part, path, &own);
@@ -85,7 +85,7 @@ static void send_bytes(const char *path, int source, struct extent part)
 
 static struct extent slice(struct extent extent, uint64_t from, uint64_t to)
 {
-	return (struct extent){extent.offset + from, to - from, extent.address + from};
+	return (struct extent){ extent.offset + from, to - from, extent.address + from };
 }
 
 static void send_data(const char *path, int source, struct extent part)
@@ -100,10 +100,10 @@ static void send_data(const char *path, int source, struct extent part)
 	uint64_t start = MAX(whole.address, known->extent.address);
 	uint64_t end = MIN(whole.address + whole.bytes, known->extent.address + known->extent.bytes);
 	send_data(path, source, slice(part, 0, start - part.address));
-	write_command(CLONE, ARGUMENTS(NUMBER(FILE_OFFSET, part.offset + start - part.address), NUMBER(CLONE_LEN, end - start),
-				       TEXT(PATH, path), {CLONE_UUID, UUID_BYTES, known->snapshot->uuid},
-				       NUMBER(CLONE_CTRANSID, known->snapshot->transaction), TEXT(CLONE_PATH, known->path),
-				       NUMBER(CLONE_OFFSET, known->extent.offset + start - known->extent.address)));
+	write_command(CLONE,
+	              ARGUMENTS(NUMBER(FILE_OFFSET, part.offset + start - part.address), NUMBER(CLONE_LEN, end - start), TEXT(PATH, path),
+	                        { CLONE_UUID, UUID_BYTES, known->snapshot->uuid }, NUMBER(CLONE_CTRANSID, known->snapshot->transaction),
+	                        TEXT(CLONE_PATH, known->path), NUMBER(CLONE_OFFSET, known->extent.offset + start - known->extent.address)));
 	send_data(path, source, slice(part, end - part.address, part.bytes));
 }
 
@@ -129,8 +129,8 @@ static void send_parts(const char *path, int source, const struct stat *status, 
 		if (part->address != HOLE)
 			send_data(path, source, *part);
 		else
-			write_command(FALLOCATE, ARGUMENTS(TEXT(PATH, path), {FALLOCATE_MODE, sizeof punch, &punch},
-							   NUMBER(FILE_OFFSET, part->offset), NUMBER(SIZE, roundup(part->bytes, BLOCK_BYTES))));
+			write_command(FALLOCATE, ARGUMENTS(TEXT(PATH, path), { FALLOCATE_MODE, sizeof punch, &punch },
+			                                   NUMBER(FILE_OFFSET, part->offset), NUMBER(SIZE, roundup(part->bytes, BLOCK_BYTES))));
 	}
 	/* The container's files have their own page cache, so nobody will read these pages again. */
 	posix_fadvise(source, 0, 0, POSIX_FADV_DONTNEED);
@@ -138,7 +138,7 @@ static void send_parts(const char *path, int source, const struct stat *status, 
 
 static struct identity identity_in(char **words)
 {
-	struct identity identity = {.transaction = strtoull(words[3], NULL, 10)};
+	struct identity identity = { .transaction = strtoull(words[3], NULL, 10) };
 	for (int at = 0; at < UUID_BYTES; at++)
 		if (strlen(words[2]) != 2 * UUID_BYTES || sscanf(words[2] + 2 * at, "%2hhx", &identity.uuid[at]) != 1)
 			errx(2, "invalid UUID");
@@ -149,15 +149,15 @@ void send_tree(const char *notes, char **words, char **parents_words)
 {
 	struct tree tree = open_tree(notes, words[0], false);
 	own = identity_in(words);
-	struct argument first[6] = {TEXT(PATH, words[1]), {UUID, UUID_BYTES, own.uuid}, NUMBER(CTRANSID, own.transaction)};
+	struct argument first[6] = { TEXT(PATH, words[1]), { UUID, UUID_BYTES, own.uuid }, NUMBER(CTRANSID, own.transaction) };
 	if (parents_words != NULL) {
 		parent = open_tree(notes, parents_words[0], false);
 		parents = identity_in(parents_words);
-		first[3] = (struct argument){CLONE_UUID, UUID_BYTES, parents.uuid};
-		first[4] = (struct argument){CLONE_CTRANSID, sizeof parents.transaction, &parents.transaction};
+		first[3] = (struct argument){ CLONE_UUID, UUID_BYTES, parents.uuid };
+		first[4] = (struct argument){ CLONE_CTRANSID, sizeof parents.transaction, &parents.transaction };
 	}
 	write_head();
 	write_command(parents_words == NULL ? SUBVOL : SNAPSHOT, first);
-	compare(&parent, &tree, &(struct changes){.command = write_command, .content = send_parts});
-	write_command(END, &(struct argument){0});
+	compare(&parent, &tree, &(struct changes){ .command = write_command, .content = send_parts });
+	write_command(END, &(struct argument){ 0 });
 }

@@ -63,7 +63,7 @@ static void put(const void *data, size_t bytes)
 void write_head(void)
 {
 	setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
-	put(&(struct head){MAGIC, 1}, sizeof(struct head));
+	put(&(struct head){ MAGIC, 1 }, sizeof(struct head));
 }
 
 void write_command(enum command command, const struct argument *arguments)
@@ -73,7 +73,7 @@ void write_command(enum command command, const struct argument *arguments)
 	for (; arguments->key != 0; arguments++) {
 		if (arguments->bytes > UINT16_MAX)
 			errx(1, "an extended attribute has more than %d bytes", UINT16_MAX);
-		uint16_t head[] = {arguments->key, arguments->bytes};
+		uint16_t head[] = { arguments->key, arguments->bytes };
 		memcpy(packet.body + packet.bytes, head, sizeof head);
 		memcpy(packet.body + packet.bytes + sizeof head, arguments->data, arguments->bytes);
 		packet.bytes += sizeof head + arguments->bytes;
@@ -130,10 +130,10 @@ enum command read_command(const struct argument **arguments)
 		}
 		if (key == 0 || bytes > packet.bytes - at)
 			damaged();
-		list[count] = (struct argument){key, bytes, packet.body + at};
+		list[count] = (struct argument){ key, bytes, packet.body + at };
 		at += bytes;
 	}
-	list[count] = (struct argument){0};
+	list[count] = (struct argument){ 0 };
 	*arguments = list;
 	return packet.command;
 }

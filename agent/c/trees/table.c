@@ -29,7 +29,7 @@ void put_row(struct table *table, struct row row)
 	if (row.inode == 0)
 		return;
 	if (2 * table->count >= table->room) {
-		struct table larger = {.room = table->room == 0 ? 1024 : 4 * table->room};
+		struct table larger = { .room = table->room == 0 ? 1024 : 4 * table->room };
 		larger.rows = checked(calloc(larger.room, sizeof row));
 		for (size_t at = 0; at < table->room; at++)
 			put_row(&larger, table->rows[at]);

@@ -72,7 +72,8 @@ KIND(folders)
 		int seen[FILES + 1] = { 0 };
 		MUST(lseek(folder, 0, SEEK_SET) == 0 && usleep(200000 * slowness) == 0);
 		for (ssize_t bytes; (bytes = getdents64(folder, entries, sizeof(entries))) > 0; usleep(5000))
-			for (struct dirent64 *entry = (void *)entries; (char *)entry < entries + bytes; entry = (void *)((char *)entry + entry->d_reclen))
+			for (struct dirent64 *entry = (void *)entries; (char *)entry < entries + bytes;
+			     entry = (void *)((char *)entry + entry->d_reclen))
 				seen[atoi(entry->d_name)] += 1;
 		for (int at = 1; at <= FILES; at += 1)
 			MUST(seen[at] == 1 && "each entry is read once");
@@ -96,7 +97,8 @@ KIND(pipes)
 		put[at] = (char)random();
 	const sigset_t signals = block_signal(SIGRTMIN + 2);
 	MUST(fcntl(ends[1], F_SETPIPE_SZ, size) == size && write(ends[1], put, bytes) == bytes);
-	MUST(fcntl(ends[0], F_SETOWN, getpid()) == 0 && fcntl(ends[0], F_SETSIG, SIGRTMIN + 2) == 0 && fcntl(ends[0], F_SETFL, O_ASYNC | O_NONBLOCK) == 0);
+	MUST(fcntl(ends[0], F_SETOWN, getpid()) == 0 && fcntl(ends[0], F_SETSIG, SIGRTMIN + 2) == 0 &&
+	     fcntl(ends[0], F_SETFL, O_ASYNC | O_NONBLOCK) == 0);
 	hold();
 	MUST(read(ends[0], got, sizeof(got)) == bytes && memcmp(put, got, bytes) == 0 && fcntl(ends[0], F_GETPIPE_SZ) == size);
 	MUST(write(ends[1], "", 1) == 1 && sigtimedwait(&signals, NULL, &(struct timespec){ 0 }) > 0);

@@ -13,7 +13,8 @@ KIND(pending_signals)
 	const int queue = signalfd(-1, &signals, SFD_NONBLOCK), of_thread = (int)below(40), all = of_thread + (int)below(40);
 	struct signalfd_siginfo about;
 	for (int at = 0; at < all; at += 1)
-		MUST((at < of_thread ? pthread_sigqueue(pthread_self(), SIGRTMIN + 1, (union sigval){ at }) : sigqueue(getpid(), SIGRTMIN + 1, (union sigval){ at })) == 0);
+		MUST((at < of_thread ? pthread_sigqueue(pthread_self(), SIGRTMIN + 1, (union sigval){ at })
+		                     : sigqueue(getpid(), SIGRTMIN + 1, (union sigval){ at })) == 0);
 	hold();
 	for (int at = 0; at < all; at += 1)
 		MUST(read(queue, &about, sizeof(about)) > 0 && about.ssi_int == at && (pid_t)about.ssi_pid == getpid());
@@ -50,10 +51,10 @@ KIND(registers)
 		const long put[7] = { random(), random(), random(), random(), random(), 0x7f80, 0xf7f };
 		long got[7] = { 0 }, call = SYS_nanosleep;
 		__asm__ volatile("vmovdqu (%1), %%ymm13; fildq 32(%1); ldmxcsr 40(%1); fldcw 48(%1); syscall\n"
-				 "vmovdqu %%ymm13, (%2); fistpq 32(%2); stmxcsr 40(%2); fnstcw 48(%2)"
-				 : "+&a"(call)
-				 : "r"(put), "r"(got), "D"(&rest), "S"(0L)
-				 : "rcx", "r11", "xmm13", "memory");
+		                 "vmovdqu %%ymm13, (%2); fistpq 32(%2); stmxcsr 40(%2); fnstcw 48(%2)"
+		                 : "+&a"(call)
+		                 : "r"(put), "r"(got), "D"(&rest), "S"(0L)
+		                 : "rcx", "r11", "xmm13", "memory");
 		MUST(memcmp(put, got, sizeof(put)) == 0);
 	}
 	MUST(syscall(SYS_arch_prctl, GET_GS, &found) == 0 && found == base);
@@ -69,8 +70,13 @@ struct settings {
 
 static struct settings own_settings(void)
 {
-	struct settings own = { getpriority(PRIO_PROCESS, 0), sched_getscheduler(0), syscall(SYS_ioprio_get, 1, 0), prctl(PR_GET_TIMERSLACK),
-		prctl(PR_GET_DUMPABLE), prctl(PR_GET_KEEPCAPS), .has_no_huge_pages = prctl(PR_GET_THP_DISABLE, 0, 0, 0, 0) };
+	struct settings own = { getpriority(PRIO_PROCESS, 0),
+		                    sched_getscheduler(0),
+		                    syscall(SYS_ioprio_get, 1, 0),
+		                    prctl(PR_GET_TIMERSLACK),
+		                    prctl(PR_GET_DUMPABLE),
+		                    prctl(PR_GET_KEEPCAPS),
+		                    .has_no_huge_pages = prctl(PR_GET_THP_DISABLE, 0, 0, 0, 0) };
 	MUST(prctl(PR_GET_CHILD_SUBREAPER, &own.is_reaper) == 0 && prctl(PR_GET_PDEATHSIG, &own.death_signal) == 0);
 	MUST(prctl(PR_GET_NAME, own.name) == 0 && getcwd(own.folder, sizeof(own.folder)) != NULL);
 	MUST(sched_getaffinity(0, sizeof(own.cpus), &own.cpus) == 0);

@@ -9,12 +9,31 @@
 static const struct {
 	int level, name, value;
 } OPTIONS[] = {
-	{ SOL_SOCKET, SO_KEEPALIVE, 1 }, { SOL_SOCKET, SO_PRIORITY, 3 }, { SOL_SOCKET, SO_BROADCAST, 1 }, { SOL_SOCKET, SO_OOBINLINE, 1 },
-	{ SOL_SOCKET, SO_TIMESTAMP, 1 }, { SOL_SOCKET, SO_REUSEADDR, 1 }, { SOL_SOCKET, SO_RCVLOWAT, 2 }, { SOL_SOCKET, SO_ZEROCOPY, 1 },
-	{ SOL_SOCKET, SO_RXQ_OVFL, 1 }, { SOL_SOCKET, SO_MAX_PACING_RATE, 1 << 28 }, { SOL_IP, IP_TOS, 16 }, { SOL_IP, IP_TTL, 9 },
-	{ SOL_IP, IP_PKTINFO, 1 }, { SOL_IP, IP_RECVERR, 1 }, { SOL_IP, IP_MINTTL, 2 }, { SOL_IP, IP_MTU_DISCOVER, 0 }, { SOL_IP, IP_FREEBIND, 1 },
-	{ SOL_TCP, TCP_NODELAY, 1 }, { SOL_TCP, TCP_KEEPIDLE, 77 }, { SOL_TCP, TCP_KEEPCNT, 4 }, { SOL_TCP, TCP_USER_TIMEOUT, 900000 },
-	{ SOL_TCP, TCP_NOTSENT_LOWAT, 9000 }, { SOL_TCP, TCP_LINGER2, 9 }, { SOL_UDP, UDP_GRO, 1 }, { SOL_UDP, UDP_SEGMENT, 1200 },
+	{ SOL_SOCKET, SO_KEEPALIVE, 1 },
+	{ SOL_SOCKET, SO_PRIORITY, 3 },
+	{ SOL_SOCKET, SO_BROADCAST, 1 },
+	{ SOL_SOCKET, SO_OOBINLINE, 1 },
+	{ SOL_SOCKET, SO_TIMESTAMP, 1 },
+	{ SOL_SOCKET, SO_REUSEADDR, 1 },
+	{ SOL_SOCKET, SO_RCVLOWAT, 2 },
+	{ SOL_SOCKET, SO_ZEROCOPY, 1 },
+	{ SOL_SOCKET, SO_RXQ_OVFL, 1 },
+	{ SOL_SOCKET, SO_MAX_PACING_RATE, 1 << 28 },
+	{ SOL_IP, IP_TOS, 16 },
+	{ SOL_IP, IP_TTL, 9 },
+	{ SOL_IP, IP_PKTINFO, 1 },
+	{ SOL_IP, IP_RECVERR, 1 },
+	{ SOL_IP, IP_MINTTL, 2 },
+	{ SOL_IP, IP_MTU_DISCOVER, 0 },
+	{ SOL_IP, IP_FREEBIND, 1 },
+	{ SOL_TCP, TCP_NODELAY, 1 },
+	{ SOL_TCP, TCP_KEEPIDLE, 77 },
+	{ SOL_TCP, TCP_KEEPCNT, 4 },
+	{ SOL_TCP, TCP_USER_TIMEOUT, 900000 },
+	{ SOL_TCP, TCP_NOTSENT_LOWAT, 9000 },
+	{ SOL_TCP, TCP_LINGER2, 9 },
+	{ SOL_UDP, UDP_GRO, 1 },
+	{ SOL_UDP, UDP_SEGMENT, 1200 },
 };
 enum { OPTION_COUNT = sizeof(OPTIONS) / sizeof(*OPTIONS), MAX_SOCKETS = 100 };
 
@@ -43,10 +62,11 @@ static void hold_varied(void)
 	struct stat about;
 	char words[64];
 	hold();
-	for (int (*values)[1 + OPTION_COUNT] = varied; values < varied + varied_count; values += 1) {
+	for (int(*values)[1 + OPTION_COUNT] = varied; values < varied + varied_count; values += 1) {
 		MUST(fstat((*values)[OPTION_COUNT], &about) == 0 && about.st_uid == getuid());
 		for (int at = 0; at < OPTION_COUNT; at += 1)
-			if (option_of((*values)[OPTION_COUNT], at) != (*values)[at] && sprintf(words, "option %d of level %d", OPTIONS[at].name, OPTIONS[at].level))
+			if (option_of((*values)[OPTION_COUNT], at) != (*values)[at] &&
+			    sprintf(words, "option %d of level %d", OPTIONS[at].name, OPTIONS[at].level))
 				wrong(words, __LINE__);
 	}
 }
@@ -120,7 +140,9 @@ KIND(sent_descriptors)
 		size_t length;
 		int level, type, file;
 	} rights = { CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS, own_file("sent") };
-	struct msghdr message = { .msg_iov = &(struct iovec){ &(char){ 0 }, 1 }, .msg_iovlen = 1, .msg_control = &rights, .msg_controllen = sizeof(rights) };
+	struct msghdr message = {
+		.msg_iov = &(struct iovec){ &(char){ 0 }, 1 }, .msg_iovlen = 1, .msg_control = &rights, .msg_controllen = sizeof(rights)
+	};
 	MUST(socketpair(AF_UNIX, below(2) ? SOCK_STREAM : SOCK_DGRAM, 0, ends) == 0 && lseek(rights.file, 77, SEEK_SET) == 77);
 	MUST(sendmsg(ends[0], &message, 0) == 1 && close(rights.file) == 0);
 	hold();

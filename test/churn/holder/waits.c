@@ -105,7 +105,9 @@ KIND(long_timers)
 	timer_t gone, timer;
 	const int which = (int)below(3);
 	const clockid_t clock = (clockid_t[]){ CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME, CLOCK_PROCESS_CPUTIME_ID }[below(4)];
-	struct sigevent event = { .sigev_notify = below(2) ? SIGEV_THREAD_ID : SIGEV_SIGNAL, .sigev_signo = SIGUSR2, ._sigev_un._tid = gettid() };
+	struct sigevent event = { .sigev_notify = below(2) ? SIGEV_THREAD_ID : SIGEV_SIGNAL,
+		                      .sigev_signo = SIGUSR2,
+		                      ._sigev_un._tid = gettid() };
 	MUST(timer_create(clock, &event, &gone) == 0 && timer_create(clock, &event, &timer) == 0 && timer_delete(gone) == 0);
 	MUST(timer_settime(timer, 0, &(struct itimerspec){ { 7, 0 }, { 90000, 0 } }, NULL) == 0);
 	MUST(setitimer(which, &(struct itimerval){ { 5, 0 }, { 90000, 0 } }, NULL) == 0);
@@ -124,7 +126,8 @@ KIND(timer_descriptors)
 	MUST(timerfd_settime(fired, 0, &(struct itimerspec){ .it_value = { 0, 1 } }, NULL) == 0 && usleep(2000) == 0);
 	while (goes_on()) {
 		const int64_t ns = some_time() / 4, end = now() + ns, is_absolute = below(2);
-		MUST(timerfd_settime(timer, is_absolute ? TFD_TIMER_ABSTIME : 0, &(struct itimerspec){ .it_value = span_of(is_absolute ? end : ns) }, NULL) == 0);
+		MUST(timerfd_settime(timer, is_absolute ? TFD_TIMER_ABSTIME : 0,
+		                     &(struct itimerspec){ .it_value = span_of(is_absolute ? end : ns) }, NULL) == 0);
 		MUST(read(timer, &ticks, sizeof(ticks)) > 0 && ticks == 1);
 		MUST(now() >= end && "none fires early");
 	}

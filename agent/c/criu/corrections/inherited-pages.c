@@ -19,7 +19,6 @@
 
 #include "corrections.h"
 
-
 #define WINDOW_PAGES 512
 #define FILE_PAGE (1ULL << 61)
 #define PRESENT_OR_SWAPPED (3ULL << 62)

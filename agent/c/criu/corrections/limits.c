@@ -36,4 +36,3 @@ int read_limit(pid_t pid, int resource, struct rlimit *limit)
 	fclose(file);
 	return found;
 }
-

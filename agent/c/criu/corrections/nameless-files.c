@@ -33,9 +33,8 @@ static int copy_file(int from, int to)
 	for (off_t at = 0; (at = lseek(from, at, SEEK_DATA)) >= 0;)
 		if (lseek(to, at, SEEK_SET) < 0 || sendfile(to, from, &at, (size_t)(lseek(from, at, SEEK_HOLE) - at)) <= 0)
 			return 0;
-	return errno == ENXIO && fstat(from, &file) == 0 && ftruncate(to, file.st_size) == 0 &&
-	       fchown(to, file.st_uid, file.st_gid) == 0 && fchmod(to, file.st_mode & ALLPERMS) == 0 &&
-	       futimens(to, (struct timespec[]){ file.st_atim, file.st_mtim }) == 0;
+	return errno == ENXIO && fstat(from, &file) == 0 && ftruncate(to, file.st_size) == 0 && fchown(to, file.st_uid, file.st_gid) == 0 &&
+	       fchmod(to, file.st_mode & ALLPERMS) == 0 && futimens(to, (struct timespec[]){ file.st_atim, file.st_mtim }) == 0;
 }
 
 /* Returns its number in CRIU's store. */

@@ -38,7 +38,6 @@
 
 #include "corrections.h"
 
-
 /* Set in CRIU's own process once the container's first process is in the prepared user namespace. */
 static int has_joined;
 /* Set in the processes that are restored in that namespace. */

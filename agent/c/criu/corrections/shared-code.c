@@ -74,4 +74,3 @@ long trace_in_private_code(enum __ptrace_request request, pid_t pid, uintptr_t a
 	}
 	return NEXT(ptrace)(request, pid, address, data);
 }
-

@@ -80,8 +80,8 @@ void fire_due_timers(void)
 		    timerisset(&timer.it_value) || has_fired(task.tid, due))
 			continue;
 		timer.it_value.tv_usec = 1;
-		if ((due->signal == 0 ? CALL_WITH(&task, timer, SYS_timer_settime, due->timer, 0, place) :
-					CALL_WITH(&task, timer, SYS_setitimer, due->timer, place)) != 0)
+		if ((due->signal == 0 ? CALL_WITH(&task, timer, SYS_timer_settime, due->timer, 0, place)
+		                      : CALL_WITH(&task, timer, SYS_setitimer, due->timer, place)) != 0)
 			give_up("a timer of process %ld cannot be set", due->task);
 	}
 }

@@ -24,7 +24,6 @@
 
 #include "corrections.h"
 
-
 /* agent/criu/dump-files/peer-users.ts has the same two numbers. */
 #define MARK_SHIFT 20
 #define MAX_MARKS 2048
@@ -156,8 +155,8 @@ static int connect_two_users(int type, const struct users *users, int ends[2])
 	int listener = open_socket(AF_UNIX, type, 0);
 	ends[0] = open_socket(AF_UNIX, type, 0);
 	int is_connected = listener >= 0 && ends[0] >= 0 && bind(listener, &address, sizeof(address.sun_family)) == 0 &&
-			   getsockname(listener, &address, &length) == 0 && call_as(&other, SYS_listen, listener, 1, 0) == 0 &&
-			   call_as(users, SYS_connect, ends[0], (long)&address, length) == 0;
+	                   getsockname(listener, &address, &length) == 0 && call_as(&other, SYS_listen, listener, 1, 0) == 0 &&
+	                   call_as(users, SYS_connect, ends[0], (long)&address, length) == 0;
 	/* CRIU needs the numbers that socketpair() would have chosen: the lowest free ones. */
 	int accepted = is_connected ? accept(listener, NULL, NULL) : -1;
 	if (accepted < 0)

@@ -14,8 +14,8 @@ static int unasked = -1;
 static int asks_for_tracked_connections(const struct msghdr *message)
 {
 	const struct sockaddr_nl *address = message->msg_name;
-	if (address == NULL || message->msg_namelen != sizeof(*address) || address->nl_family != AF_NETLINK ||
-	    message->msg_iovlen != 1 || message->msg_iov->iov_len < sizeof(struct nlmsghdr))
+	if (address == NULL || message->msg_namelen != sizeof(*address) || address->nl_family != AF_NETLINK || message->msg_iovlen != 1 ||
+	    message->msg_iov->iov_len < sizeof(struct nlmsghdr))
 		return 0;
 	const struct nlmsghdr *header = message->msg_iov->iov_base;
 	int subsystem = header->nlmsg_type >> 8;

@@ -45,8 +45,7 @@ static int read_watched(pid_t pid, unsigned int descriptor)
 	for (last.count = 0; fgets(line, sizeof(line), info) != NULL;) {
 		if (strncmp(line, "tfd:", 4) != 0)
 			continue;
-		if (sscanf(line, "tfd: %u events: %*x data: %*x pos:%*d ino:%lx sdev:%x", &one.descriptor, &one.inode,
-			   &one.device) != 3)
+		if (sscanf(line, "tfd: %u events: %*x data: %*x pos:%*d ino:%lx sdev:%x", &one.descriptor, &one.inode, &one.device) != 3)
 			break;
 		if (last.count == last.room) {
 			struct watched *more = reallocarray(last.files, 2 * last.room + 64, sizeof(one));
@@ -90,5 +89,6 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 
 int is_known_equal(const long a[6])
 {
-	return (int)a[2] == KCMP_EPOLL_TFD && is_on(EPOLL) && is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]);
+	return (int)a[2] == KCMP_EPOLL_TFD && is_on(EPOLL) &&
+	       is_watched_socket((pid_t)a[0], (unsigned int)a[3], (pid_t)a[1], (const void *)a[4]);
 }

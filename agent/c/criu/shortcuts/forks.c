@@ -86,8 +86,8 @@ long fork_lightly(struct clone_args *child, size_t bytes)
 		return NEXT(syscall)(SYS_clone3, child, bytes);
 	madvise(provisional.start, provisional.bytes, MADV_DONTFORK);
 	const long pid = NEXT(syscall)(SYS_clone3, child, bytes);
-	if (pid == 0 ? mmap(provisional.start, provisional.bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == MAP_FAILED :
-		       madvise(provisional.start, provisional.bytes, MADV_DOFORK) != 0)
+	if (pid == 0 ? mmap(provisional.start, provisional.bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == MAP_FAILED
+	             : madvise(provisional.start, provisional.bytes, MADV_DOFORK) != 0)
 		abort();
 	return pid;
 }

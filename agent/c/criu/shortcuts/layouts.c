@@ -101,8 +101,8 @@ void *examine_layout(const void *kind, void *message)
 	const struct field *(*field_of)(const void *, const char *) = dlsym(RTLD_NEXT, "protobuf_c_message_descriptor_get_field_by_name");
 	const struct field *list = field_of(kind, "vmas");
 	const struct layout layout = { AT(message, list->value_at, void **), AT(message, list->length_at, size_t),
-				       field_of(list->message, "start")->value_at, field_of(list->message, "end")->value_at,
-				       field_of(list->message, "status")->value_at };
+		                           field_of(list->message, "start")->value_at, field_of(list->message, "end")->value_at,
+		                           field_of(list->message, "status")->value_at };
 	spare_provisional_places(&layout, pid);
 	note_gap(&layout);
 	note_program(pid, AT(message, field_of(kind, "exe_file_id")->value_at, uint32_t));

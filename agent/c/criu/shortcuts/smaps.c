@@ -32,9 +32,9 @@
 #define FLAGS_LINE "VmFlags: "
 
 /* Names of the flags by bit (fs/proc/task_mmu.c). */
-static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me", "ms", "gd", "um", "pf", "gu", "uw",
-				       "lo", "io", "sr", "rr", "dc", "de", "lf", "ac", "nr", "ht", "sf", "ar", "wf",
-				       "dd", "sd", "mm", "hg", "nh", "mg", [40] = "dp", [42] = "sl", [63] = "sl" };
+static const char *const names[64] = { "rd", "wr", "ex", "sh", "mr", "mw", "me", "ms", "gd",        "um",        "pf",       "gu",
+	                                   "uw", "lo", "io", "sr", "rr", "dc", "de", "lf", "ac",        "nr",        "ht",       "sf",
+	                                   "ar", "wf", "dd", "sd", "mm", "hg", "nh", "mg", [40] = "dp", [42] = "sl", [63] = "sl" };
 
 static const char *const paths[] = { MAPPING_WORDS(WORD_PATH) };
 /* The lowest bits of a file's mode say whether it was opened for reading and for writing. */
@@ -77,8 +77,7 @@ static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
 		if (start >> 63)
 			one.flags = (after[18] == 'r' ? 1 : 0) | 4;
 		else
-			is_right = next < mapping_count && (one = mappings[next++]).start == start &&
-				   one.end == strtoull(after + 1, NULL, 16);
+			is_right = next < mapping_count && (one = mappings[next++]).start == start && one.end == strtoull(after + 1, NULL, 16);
 		if (!is_right)
 			break;
 		*met |= one.flags;
@@ -168,7 +167,8 @@ int stat_mapped_file(int folder, const char *name, struct stat64 *found, int fla
 	const struct mapping *mapping = flags == AT_SYMLINK_NOFOLLOW ? mapping_named(folder, name) : NULL;
 	if (mapping == NULL)
 		return NEXT(fstatat64)(folder, name, found, flags);
-	*found = (struct stat64){ .st_mode = S_IFLNK | (mapping->mode & FOR_READING ? S_IRUSR : 0) | (mapping->mode & FOR_WRITING ? S_IWUSR : 0) };
+	*found =
+	    (struct stat64){ .st_mode = S_IFLNK | (mapping->mode & FOR_READING ? S_IRUSR : 0) | (mapping->mode & FOR_WRITING ? S_IWUSR : 0) };
 	if (mapping->file == 0)
 		errno = ENOENT;
 	return mapping->file == 0 ? -1 : 0;
@@ -222,9 +222,8 @@ static int is_right_for_self(uint64_t *met)
 
 void prepare_short_smaps(void)
 {
-	static const int advice[] = { MADV_SEQUENTIAL, MADV_RANDOM,   MADV_DONTFORK,   MADV_DONTDUMP,
-				      MADV_WIPEONFORK, MADV_HUGEPAGE, MADV_NOHUGEPAGE, MADV_MERGEABLE,
-				      INSTALL_GUARD };
+	static const int advice[] = { MADV_SEQUENTIAL, MADV_RANDOM,     MADV_DONTFORK,  MADV_DONTDUMP, MADV_WIPEONFORK,
+		                          MADV_HUGEPAGE,   MADV_NOHUGEPAGE, MADV_MERGEABLE, INSTALL_GUARD };
 	const size_t count = sizeof(advice) / sizeof(*advice), bytes = (count + 2) * PAGE;
 	uint64_t met = 0;
 	if (!is_on(SHORT_SMAPS))

@@ -25,7 +25,8 @@ static void print_siblings(void)
 	EACH_PROCESS(one) {
 		if (one->model == NULL)
 			continue;
-		printf("%s{\"pid\":%d,\"innerPid\":%d,\"model\":%d", comma(&count), one->pid, one->tasks->settings.id, one->model->tasks->settings.id);
+		printf("%s{\"pid\":%d,\"innerPid\":%d,\"model\":%d", comma(&count), one->pid, one->tasks->settings.id,
+		       one->model->tasks->settings.id);
 		print_runs("own", one->own_pages);
 		print_runs("fresh", one->fresh_pages);
 		print_runs("unmarked", one->unmarked_pages);
@@ -42,7 +43,8 @@ static void print_tasks(void)
 		EACH_TASK(task, process)
 			if (task->is_hidden)
 				printf("%s{\"tid\":%d,\"maker\":%d,\"rseq\":[%d,%lu,%u]}", comma(&count), task->tracee.tid,
-				       (process->model == NULL ? process : process->model)->pid, task->settings.id, task->tracee.rseq.address, task->tracee.rseq.bytes);
+				       (process->model == NULL ? process : process->model)->pid, task->settings.id, task->tracee.rseq.address,
+				       task->tracee.rseq.bytes);
 	printf("],");
 }
 

@@ -24,7 +24,8 @@ static int shares_with_another(const struct process *process)
 	const struct task_words *own = &process->tasks->words;
 	EACH_PROCESS(other) {
 		const struct task_words *theirs = &other->tasks->words;
-		if (other != process && (theirs->memory == own->memory || theirs->descriptors == own->descriptors || theirs->folders == own->folders))
+		if (other != process &&
+		    (theirs->memory == own->memory || theirs->descriptors == own->descriptors || theirs->folders == own->folders))
 			return 1;
 	}
 	return 0;
@@ -36,8 +37,8 @@ static int is_simple(const struct process *process)
 	EACH_FILE(file, process)
 		if (file->is_own && file->kind == OTHER_FILE)
 			return 0;
-	return process->task_count == 1 && own->exit_signal == SIGCHLD && own->pending == 0 && own->shared_pending == 0 &&
-	       own->rings == 0 && own->segments == 0 && !process->has_timers && !process->has_locks;
+	return process->task_count == 1 && own->exit_signal == SIGCHLD && own->pending == 0 && own->shared_pending == 0 && own->rings == 0 &&
+	       own->segments == 0 && !process->has_timers && !process->has_locks;
 }
 
 int is_alike(const struct process *one, const struct process *other)

@@ -114,7 +114,7 @@ size_t add_connections(struct bytes *steps, const struct process *process)
 		EACH(const struct watch, watch, instance->watches)
 			if (socket_of(watch) != NULL && socket_of(watch)->is_plain)
 				ADD_STEP(steps, STEP_WATCH, .start = (uint64_t)instance->descriptor, .number = watch->descriptor,
-					 .flags = (int32_t)watch->events, .value = watch->data);
+				         .flags = (int32_t)watch->events, .value = watch->data);
 	return count;
 }
 

@@ -74,7 +74,8 @@ static int add_watches(struct process *sibling, const struct file *instance)
 			slot.toff += ((const struct watch *)instance->watches.data)[earlier].descriptor == watch->descriptor;
 		if (syscall(SYS_kcmp, sibling->pid, sibling->pid, KCMP_EPOLL_TFD, watch->descriptor, &slot) != 0)
 			return 0;
-		ADD_STEP(&sibling->steps, STEP_WATCH, .start = slot.efd, .number = watch->descriptor, .flags = (int32_t)watch->events, .value = watch->data);
+		ADD_STEP(&sibling->steps, STEP_WATCH, .start = slot.efd, .number = watch->descriptor, .flags = (int32_t)watch->events,
+		         .value = watch->data);
 		at += 1;
 	}
 	return 1;

@@ -12,7 +12,6 @@
 #include "../workers.h"
 #include "crowd.h"
 
-
 static int has_missed, has_thawed;
 
 static void set_frozen(const char *freezer, int is_frozen)
@@ -48,7 +47,7 @@ static void await_stop(size_t at)
 	/* Keep the signal of a signal-delivery stop, to pass it on at detach. A task in a group stop is not usable. */
 	task->stop_signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
 	task->is_usable = status >> 8 == (PTRACE_EVENT_STOP << 8 | SIGTRAP) && read_state(&task->tracee) &&
-			  task->tracee.registers.cs == CODE_64_BITS && task->words.shadow_stack == 0;
+	                  task->tracee.registers.cs == CODE_64_BITS && task->words.shadow_stack == 0;
 }
 
 /* Returns 0 unless every task is traced. An untraced task would run in the thawed container. */

@@ -40,8 +40,8 @@ int can_fork(const struct process *process)
 	size_t scanned = 0;
 	EACH_MAPPING(mapping, process) {
 		const uint64_t flags = mapping->flags;
-		if ((flags & (FAULTS_REPORTED | MAY_HAVE_GUARDS | LOCKED | NOT_FORKED | SEALED)) != 0 || (flags & (HUGETLB | MAY_SHARE)) == HUGETLB ||
-		    (flags & (WIPED_IN_FORK | DROPPABLE)) == WIPED_IN_FORK)
+		if ((flags & (FAULTS_REPORTED | MAY_HAVE_GUARDS | LOCKED | NOT_FORKED | SEALED)) != 0 ||
+		    (flags & (HUGETLB | MAY_SHARE)) == HUGETLB || (flags & (WIPED_IN_FORK | DROPPABLE)) == WIPED_IN_FORK)
 			return leave_to_criu("a process has memory that a fork does not inherit as it is");
 		scanned += has_pages(mapping) ? pages_of(mapping) : 0;
 	}
@@ -74,7 +74,8 @@ void learn_zero_page(void)
 {
 	const int pagemap = open("/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
 	const volatile char *page = mmap(NULL, PAGE, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	if (page != MAP_FAILED && *page == 0 && read_entries(pagemap, &(struct mapping){ (uint64_t)page, .end = (uint64_t)page + PAGE }, &zero_page))
+	if (page != MAP_FAILED && *page == 0 &&
+	    read_entries(pagemap, &(struct mapping){ (uint64_t)page, .end = (uint64_t)page + PAGE }, &zero_page))
 		zero_page &= PRESENT | FRAME;
 	close(pagemap);
 }
@@ -86,7 +87,8 @@ int read_pagemaps(struct process *model)
 	model->pagemaps = calloc(model->mapping_count, sizeof(*model->pagemaps));
 	EACH_MAPPING(mapping, model)
 		if (is_read && has_pages(mapping))
-			is_read = read_entries(pagemap, mapping, model->pagemaps[mapping - model->mappings] = calloc(pages_of(mapping), sizeof(uint64_t)));
+			is_read =
+			    read_entries(pagemap, mapping, model->pagemaps[mapping - model->mappings] = calloc(pages_of(mapping), sizeof(uint64_t)));
 	close(pagemap);
 	return is_read;
 }
@@ -121,7 +123,8 @@ static struct kept kept_of(const struct comparison *comparison, const struct map
 {
 	const struct process *sibling = comparison->sibling, *model = sibling->model;
 	const int is_heap = own->name == 0 && own->end > sibling->tasks->words.process.heap && own->start < sibling->probe->heap_end;
-	for (const struct mapping *theirs = comparison->unsettled; theirs < model->mappings + model->mapping_count && theirs->start < own->end; theirs += 1) {
+	for (const struct mapping *theirs = comparison->unsettled; theirs < model->mappings + model->mapping_count && theirs->start < own->end;
+	     theirs += 1) {
 		if (theirs->end <= own->start || !continues(theirs, own))
 			continue;
 		if (theirs->start <= own->start && (theirs->end >= own->end || is_heap))
@@ -151,7 +154,8 @@ static int unmap_below(struct comparison *comparison, uint64_t address)
 
 static int has_content(uint64_t entry)
 {
-	return (entry & (PRESENT | SWAPPED)) != 0 && (entry & FILE_PAGE) == 0 && ((entry & (PRESENT | FRAME)) != zero_page || (entry & FRAME) == 0);
+	return (entry & (PRESENT | SWAPPED)) != 0 && (entry & FILE_PAGE) == 0 &&
+	       ((entry & (PRESENT | FRAME)) != zero_page || (entry & FRAME) == 0);
 }
 
 /* Tells whether write tracking shows the page as clean, by the rules of agent/memory/tracking. */
@@ -192,7 +196,8 @@ static int compare_pages(struct comparison *comparison, const struct mapping *ow
 	if (has_pages(own) && !read_entries(comparison->pagemap, own, entries))
 		return -1;
 	for (uint64_t address = own->start; address < own->end; address += PAGE, entries += 1) {
-		const uint64_t inherited = theirs != NULL && address >= kept.start && address < kept.end ? theirs[(address - kept.from->start) / PAGE] : 0;
+		const uint64_t inherited =
+		    theirs != NULL && address >= kept.start && address < kept.end ? theirs[(address - kept.from->start) / PAGE] : 0;
 		if (has_content(inherited) && has_content(*entries) && is_same_page(*entries, inherited))
 			continue;
 		/* A page that gets content needs no dropping: reading into it replaces it. */
@@ -214,14 +219,17 @@ static int add_mapping(struct comparison *comparison, const struct mapping *own,
 	static const int advice[][2] = { { NOT_IN_CORE, MADV_DONTDUMP }, { HUGE_PAGES, MADV_HUGEPAGE }, { NO_HUGE_PAGES, MADV_NOHUGEPAGE } };
 	const int is_shared = (own->flags & MAY_SHARE) != 0;
 	struct step step = { STEP_MAP, .number = own->flags & PROTECTION, .start = start, .length = own->end - start };
-	step.flags = (is_shared ? MAP_SHARED : MAP_PRIVATE) | (own->name == 0 ? MAP_ANONYMOUS : 0) | (own->flags & NOT_RESERVED ? MAP_NORESERVE : 0);
+	step.flags =
+	    (is_shared ? MAP_SHARED : MAP_PRIVATE) | (own->name == 0 ? MAP_ANONYMOUS : 0) | (own->flags & NOT_RESERVED ? MAP_NORESERVE : 0);
 	step.mode = own->flags & SHARED ? O_RDWR : O_RDONLY;
 	const char *path = "";
 	if (own->name != 0) {
 		char link[48];
 		snprintf(link, sizeof(link), "map_files/%lx-%lx", own->start, own->end);
 		step.value = own->first_page * PAGE;
-		path = is_ordinary(own->file_system) ? path_for(comparison->sibling, (struct path){ own->name, own->mount, step.mode, .is_mapped = 1 }, link) : NULL;
+		path = is_ordinary(own->file_system)
+		           ? path_for(comparison->sibling, (struct path){ own->name, own->mount, step.mode, .is_mapped = 1 }, link)
+		           : NULL;
 	}
 	if (path == NULL || (own->flags & ~(uint64_t)MAPPABLE) != 0)
 		return 0;
@@ -246,7 +254,8 @@ static int compare_mapping(struct comparison *comparison, const struct mapping *
 		return 0;
 	const int has_own = compare_pages(comparison, own, kept), protection = own->flags & PROTECTION;
 	if (has_own > 0 && (protection & WRITE) == 0) {
-		ADD_STEP(&comparison->before, STEP_PROTECT, .number = protection | READ | WRITE, .start = own->start, .length = own->end - own->start);
+		ADD_STEP(&comparison->before, STEP_PROTECT, .number = protection | READ | WRITE, .start = own->start,
+		         .length = own->end - own->start);
 		ADD_STEP(&comparison->afterwards, STEP_PROTECT, .number = protection, .start = own->start, .length = own->end - own->start);
 	}
 	return has_own >= 0;

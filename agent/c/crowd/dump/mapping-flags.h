@@ -2,10 +2,29 @@
 
 /* These are the kernel's flags of a mapping (linux/mm.h). ../../criu/shortcuts/smaps.c has all of them. */
 enum {
-	READ = 1 << 0, WRITE = 1 << 1, EXECUTE = 1 << 2, SHARED = 1 << 3, MAY_READ = 1 << 4, MAY_WRITE = 1 << 5, MAY_EXECUTE = 1 << 6,
-	MAY_SHARE = 1 << 7, GROWS_DOWN = 1 << 8, FAULTS_REPORTED = 1 << 9, MAY_HAVE_GUARDS = 1 << 11, WRITES_TRACKED = 1 << 12,
-	LOCKED = 1 << 13, NOT_FORKED = 1 << 17, KERNELS_OWN = 1 << 18, ACCOUNTED = 1 << 20, NOT_RESERVED = 1 << 21, HUGETLB = 1 << 22,
-	WIPED_IN_FORK = 1 << 25, NOT_IN_CORE = 1 << 26, SOFT_DIRTY = 1 << 27, HUGE_PAGES = 1 << 29, NO_HUGE_PAGES = 1 << 30,
+	READ = 1 << 0,
+	WRITE = 1 << 1,
+	EXECUTE = 1 << 2,
+	SHARED = 1 << 3,
+	MAY_READ = 1 << 4,
+	MAY_WRITE = 1 << 5,
+	MAY_EXECUTE = 1 << 6,
+	MAY_SHARE = 1 << 7,
+	GROWS_DOWN = 1 << 8,
+	FAULTS_REPORTED = 1 << 9,
+	MAY_HAVE_GUARDS = 1 << 11,
+	WRITES_TRACKED = 1 << 12,
+	LOCKED = 1 << 13,
+	NOT_FORKED = 1 << 17,
+	KERNELS_OWN = 1 << 18,
+	ACCOUNTED = 1 << 20,
+	NOT_RESERVED = 1 << 21,
+	HUGETLB = 1 << 22,
+	WIPED_IN_FORK = 1 << 25,
+	NOT_IN_CORE = 1 << 26,
+	SOFT_DIRTY = 1 << 27,
+	HUGE_PAGES = 1 << 29,
+	NO_HUGE_PAGES = 1 << 30,
 };
 #define DROPPABLE (1ULL << 40)
 /* Linux has moved this flag. */

@@ -109,7 +109,8 @@ static int end(struct task *task, void *job, size_t bytes)
 int describe_task(struct task *task)
 {
 	task->call = settle_call(&task->tracee, hints_of(&task->process->hints, task->tracee.tid));
-	append(&task->state, &(struct thread){ task->settings, task->tracee.rseq, task->tracee.blocked, task->tracee.registers }, sizeof(struct thread));
+	append(&task->state, &(struct thread){ task->settings, task->tracee.rseq, task->tracee.blocked, task->tracee.registers },
+	       sizeof(struct thread));
 	return task->is_described = pack_registers(task->tracee.tid, &task->state);
 }
 
@@ -142,7 +143,8 @@ static void end_probe(size_t at)
 /* The limit counts all tasks of its user on the target, which may be many more than these. */
 static int may_start_tasks(const struct process *process)
 {
-	return process->probe->settings.limits[RLIMIT_NPROC].rlim_cur >= 2 * crowd.task_count || leave_to_criu("a process has limited its number of tasks");
+	return process->probe->settings.limits[RLIMIT_NPROC].rlim_cur >= 2 * crowd.task_count ||
+	       leave_to_criu("a process has limited its number of tasks");
 }
 
 void probe_candidates(void)
@@ -151,7 +153,8 @@ void probe_candidates(void)
 	for_each(crowd.task_count, end_probe);
 	EACH_PROCESS(process)
 		if (!process->tasks->is_described || !has_room_for_descriptors(process) || !may_start_tasks(process))
-			process->gives_threads = process->gives_connections = process->may_be_sibling = process->merged.used = process->row_steps.used = 0;
+			process->gives_threads = process->gives_connections = process->may_be_sibling = process->merged.used = process->row_steps.used =
+			    0;
 }
 
 static void try_paths(size_t at)

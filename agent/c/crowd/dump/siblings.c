@@ -83,7 +83,8 @@ static int add_session(struct process *sibling)
 	if (sibling->session == model->session && sibling->group == model->group)
 		return terminal == model->tasks->words.terminal || leave_to_criu("a process has given up its terminal");
 	const int has_session = sibling->session == sibling->pid;
-	if (sibling->group != sibling->pid || terminal != 0 || (!has_session && (sibling->session != model->session || model->tasks->words.terminal != 0)))
+	if (sibling->group != sibling->pid || terminal != 0 ||
+	    (!has_session && (sibling->session != model->session || model->tasks->words.terminal != 0)))
 		return leave_to_criu("a process is in another group than its siblings");
 	ADD_STEP(&sibling->steps, STEP_LEAD, .flags = has_session);
 	return 1;
@@ -100,10 +101,11 @@ static void describe(size_t at)
 		connections += (size_t)file->is_plain;
 	ADD_STEP(&sibling->steps, STEP_SIBLING, .number = task->settings.id, .value = connections);
 	task->is_hidden = (!is_named(task) || leave_to_criu("something refers to a process by its id")) && connections <= MAX_PASSED &&
-			  add_session(sibling) && add_descriptors(sibling) && add_memory(sibling);
+	                  add_session(sibling) && add_descriptors(sibling) && add_memory(sibling);
 	for (int timer = 0; timer < 3; timer += 1)
 		if (timerisset(&sibling->probe->timers[timer].it_value))
-			add_step_with(&sibling->steps, (struct step){ .kind = STEP_TIMER, .number = timer }, &sibling->probe->timers[timer], sizeof(struct itimerval));
+			add_step_with(&sibling->steps, (struct step){ .kind = STEP_TIMER, .number = timer }, &sibling->probe->timers[timer],
+			              sizeof(struct itimerval));
 	add_thread(&sibling->steps, STEP_BECOME, task);
 }
 

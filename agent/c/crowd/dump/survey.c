@@ -28,9 +28,9 @@ int load_listings(void)
 {
 	size_t rows = 0;
 	const int are_loaded = load_hints() && load_listing(&of_tasks, LIST_THREADS, PATHS(task_paths)) &&
-			       load_listing(&of_settings, LIST_THREADS, PATHS(setting_paths)) &&
-			       load_listing(&of_files, LIST_FILES, PATHS(file_paths)) &&
-			       load_listing(&of_mappings, LIST_MAPPINGS, PATHS(mapping_paths));
+	                       load_listing(&of_settings, LIST_THREADS, PATHS(setting_paths)) &&
+	                       load_listing(&of_files, LIST_FILES, PATHS(file_paths)) &&
+	                       load_listing(&of_mappings, LIST_MAPPINGS, PATHS(mapping_paths));
 	load_listing(&of_traits, LIST_FILES, PATHS(trait_paths));
 	forget_types();
 	const int own = memfd_create("own", MFD_CLOEXEC);
@@ -214,8 +214,8 @@ static void look_at_file(struct file *file)
 	const char *about = words->locks == 0 ? "" : read_proc(process->pid, "fdinfo/%d", file->descriptor);
 	const int has_lock = about == NULL || strstr(about, "\nlock:") != NULL;
 	process->has_locks |= has_lock;
-	file->is_own = words->references == one_reference && !has_lock && words->owner == 0 && words->owner_signal == 0 &&
-		       (words->flags & O_PATH) == 0;
+	file->is_own =
+	    words->references == one_reference && !has_lock && words->owner == 0 && words->owner_signal == 0 && (words->flags & O_PATH) == 0;
 }
 
 static void list_files(struct process *process)

@@ -53,7 +53,7 @@ static void choose(size_t at)
 		return;
 	task->settings = settings_of(task);
 	task->is_hidden = task->settings.id != 0 && task->words.pending == 0 && !has_children(task) && !is_named(task) &&
-			  is_like_the_first(task) && can_leave_its_place(task) && needs_no_correction(task) && describe_task(task);
+	                  is_like_the_first(task) && can_leave_its_place(task) && needs_no_correction(task) && describe_task(task);
 	if (!task->is_hidden)
 		leave_to_criu("a thread has children, signals, locks, rights or a priority of its own, or something refers to it");
 }

@@ -20,16 +20,16 @@ _Static_assert(offsetof(struct job, blocked) == 216 && ENTRY_OFFSET == 128, "the
 
 /* The code after the first syscall runs only if no tracer stops the task. It restores the signal mask and registers. */
 __asm__(".section .text.start, \"ax\"\n"
-	"done: syscall\n"
-	"mov $14, %eax; mov $2, %edi; lea 216(%r9), %rsi; xor %edx, %edx; mov $8, %r10d; syscall\n"
-	"mov %r9, %rsp\n"
-	".irp name, r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi\n"
-	"pop %\\name\n"
-	".endr\n"
-	"lea 8(%rsp), %rsp; iretq\n"
-	".org 128\n"
-	"call enter\n"
-	".text");
+        "done: syscall\n"
+        "mov $14, %eax; mov $2, %edi; lea 216(%r9), %rsi; xor %edx, %edx; mov $8, %r10d; syscall\n"
+        "mov %r9, %rsp\n"
+        ".irp name, r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi\n"
+        "pop %\\name\n"
+        ".endr\n"
+        "lea 8(%rsp), %rsp; iretq\n"
+        ".org 128\n"
+        "call enter\n"
+        ".text");
 
 static inline long call_kernel(long number, long a, long b, long c, long d, long e, long f)
 {
@@ -230,9 +230,9 @@ static long start_thread(struct maker *maker, const struct step *step)
 	long result = SYS_clone;
 	const long flags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM | CLONE_PTRACE;
 	__asm__ volatile("syscall; test %%rax, %%rax; jnz 1f; mov %%rbx, %%rdi; call begin_thread; 1:"
-			 : "+a"(result)
-			 : "D"(flags), "S"(maker->stack += THREAD_STACK_BYTES), "b"(step)
-			 : "rcx", "r11", "memory");
+	                 : "+a"(result)
+	                 : "D"(flags), "S"(maker->stack += THREAD_STACK_BYTES), "b"(step)
+	                 : "rcx", "r11", "memory");
 	return result;
 }
 
@@ -261,7 +261,8 @@ static long take(struct maker *maker, const struct step *step)
 	case STEP_PLACE:
 		return place_connection(maker, step);
 	case STEP_WATCH:
-		return SYS(epoll_ctl, step->start, EPOLL_CTL_ADD, step->number, (&(struct epoll_event){ (uint32_t)step->flags, { .u64 = step->value } }));
+		return SYS(epoll_ctl, step->start, EPOLL_CTL_ADD, step->number,
+		           (&(struct epoll_event){ (uint32_t)step->flags, { .u64 = step->value } }));
 	case STEP_THREAD:
 		return start_thread(maker, step);
 	case STEP_LEAD:

@@ -55,7 +55,8 @@ static int is_left_alone(const struct maker *maker, uint64_t place)
 {
 	EACH_STEP(step, maker) {
 		const struct thread *thread = step->kind == STEP_THREAD || step->kind == STEP_BECOME ? (const void *)(step + 1) : NULL;
-		if (overlaps(maker, place, step->start, step->length) || (thread != NULL && overlaps(maker, place, thread->rseq.address, thread->rseq.bytes)))
+		if (overlaps(maker, place, step->start, step->length) ||
+		    (thread != NULL && overlaps(maker, place, thread->rseq.address, thread->rseq.bytes)))
 			return 0;
 	}
 	return 1;
@@ -64,7 +65,8 @@ static int is_left_alone(const struct maker *maker, uint64_t place)
 static void lend(struct maker *maker, size_t threads)
 {
 	const size_t step_bytes = (size_t)((const char *)maker->end - (const char *)maker->first);
-	maker->lent_bytes = (CODE_BYTES + STACK_BYTES + sizeof(struct making) + step_bytes + threads * THREAD_STACK_BYTES + 2 * PAGE) & ~(PAGE - 1);
+	maker->lent_bytes =
+	    (CODE_BYTES + STACK_BYTES + sizeof(struct making) + step_bytes + threads * THREAD_STACK_BYTES + 2 * PAGE) & ~(PAGE - 1);
 	for (uint64_t place = FIRST_PLACE; maker->code == 0 && place <= PLACES * FIRST_PLACE; place += FIRST_PLACE)
 		if (is_left_alone(maker, place))
 			maker->code = lend_memory(&maker->tracee, place, maker->lent_bytes);
@@ -86,7 +88,8 @@ static void begin_making(struct maker *maker)
 	const int process = (int)syscall(SYS_pidfd_open, pid, 0);
 	pass_channel_to_porter((int)syscall(SYS_pidfd_getfd, process, ends[1], 0));
 	close(process);
-	if (!write_memory(pid, maker->job + offsetof(struct job, work), &work, sizeof(work)) || !begin_job(&maker->tracee, maker->code, maker->job, maker->job))
+	if (!write_memory(pid, maker->job + offsetof(struct job, work), &work, sizeof(work)) ||
+	    !begin_job(&maker->tracee, maker->code, maker->job, maker->job))
 		give_up("process %d has ended", maker->first->number);
 }
 

@@ -50,7 +50,9 @@ static int receive(void)
 {
 	union passed passed;
 	int number;
-	struct msghdr message = { .msg_iov = &(struct iovec){ &number, sizeof(number) }, .msg_iovlen = 1, .msg_control = &passed, .msg_controllen = sizeof(passed) };
+	struct msghdr message = {
+		.msg_iov = &(struct iovec){ &number, sizeof(number) }, .msg_iovlen = 1, .msg_control = &passed, .msg_controllen = sizeof(passed)
+	};
 	if (TEMP_FAILURE_RETRY(syscall(SYS_recvmsg, control, &message, 0)) <= 0)
 		return -1;
 	if (message.msg_controllen > 0)

@@ -37,7 +37,8 @@ static struct reader open_reader(const char *name)
 	const int file = open(name, O_RDONLY | O_CLOEXEC);
 	if (file < 0 && errno == ENOENT)
 		return (struct reader){ NULL, NULL };
-	const char *data = fstat(file, &found) == 0 ? mmap(NULL, (size_t)found.st_size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0) : MAP_FAILED;
+	const char *data =
+	    fstat(file, &found) == 0 ? mmap(NULL, (size_t)found.st_size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0) : MAP_FAILED;
 	if (data == MAP_FAILED)
 		give_up("cannot read %s: %s", name, strerror(errno));
 	close(file);
@@ -114,7 +115,7 @@ static void add_reads(struct reader *pieces)
 	while (pieces->at < pieces->end) {
 		const struct piece *piece = next(pieces, sizeof(*piece));
 		ADD_STEP(&arrival.steps, STEP_READ, .number = (int32_t)piece->file, .start = (uint64_t)piece->address,
-			 .length = (uint64_t)piece->bytes, .value = (uint64_t)piece->offset);
+		         .length = (uint64_t)piece->bytes, .value = (uint64_t)piece->offset);
 	}
 }
 

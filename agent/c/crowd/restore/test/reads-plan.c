@@ -37,7 +37,8 @@ int main(void)
 {
 	size_t steps = 0;
 	read_crowd();
-	for (const struct step *step = (void *)arrival.steps.data; (size_t)((char *)step - arrival.steps.data) < arrival.steps.used; step = after(step), steps += 1)
+	for (const struct step *step = (void *)arrival.steps.data; (size_t)((char *)step - arrival.steps.data) < arrival.steps.used;
+	     step = after(step), steps += 1)
 		touch(step, step->bytes);
 	EACH(const struct connection *const, it, arrival.connections)
 		touch(*it, sizeof(**it) + (*it)->options * sizeof(struct set_option) + (*it)->unread_bytes + (*it)->unacknowledged_bytes);
