@@ -36,7 +36,10 @@ testIf(canListMappings, "the kernel cannot list mappings with BPF")(
   "the short smaps has the kernel's mappings and flags, and nothing else",
   () => {
     const [short = "", whole = ""] = ask("smaps").split("\0");
-    const wanted = whole.split("\n").filter((line) => /^([0-9a-f]+-|VmFlags:)/.test(line));
+    const wanted = whole
+      .replaceAll(/Key: +/g, "Key: ")
+      .split("\n")
+      .filter((line) => /^([0-9a-f]+-|VmFlags:|ProtectionKey: [^0])/.test(line));
     expect(wanted.length).toBeGreaterThan(4_000);
     expect(short).not.toMatch(/^Rss:/m);
     expect(short.split("\n").slice(0, -1)).toEqual(wanted);

@@ -84,9 +84,10 @@ function cgroups(): Verdict {
 
 async function criu(): Promise<Verdict> {
   const path = findProgram("criu");
-  const fault = await checkpointFault(path);
+  const version = await criuVersion(path);
+  const fault = await checkpointFault(path, version);
   return fault === ""
-    ? ok(await criuVersion(path))
+    ? ok(version)
     : failed(fault, "boot Debian's own kernel, or upgrade Godwit, which brings CRIU");
 }
 

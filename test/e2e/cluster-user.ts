@@ -110,6 +110,11 @@ export class ClusterUser {
     return (await answerOf<ListNodesResponse>((done) => this.api.listNodes({}, done))).nodes;
   }
 
+  /** Unlike the command, this does not wait for the hosts. */
+  async cancelMove(id: string): Promise<void> {
+    await answerOf((done) => this.api.cancelMigration({ id }, done));
+  }
+
   async migration(id: string): Promise<MigrationInfo | undefined> {
     const answer = await answerOf<ListMigrationsResponse>((done) =>
       this.api.listMigrations({ id, container: "", limit: 1 }, done),

@@ -24,16 +24,18 @@ const GROUPS = [
   "crowds",
   "many",
 ] as const;
+/** test/churn/state takes state of these kinds through several freezes in a row. */
+const ONCE_IN_CI = IS_LONG_RUN ? ["n2", "n1"] : ["n2"];
 /** Moves back to n1 are not verified, so they take the order of production. */
 const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
-  processes: ["n2", "n1"],
-  settings: ["n2", "n1"],
-  times: ["n2", "n1"],
+  processes: ONCE_IN_CI,
+  settings: ONCE_IN_CI,
+  times: ONCE_IN_CI,
   memory: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
-  channels: ["n2", "n1"],
+  channels: ONCE_IN_CI,
   files: ["n2", "n1"],
   network: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
-  sockets: ["n2", "n1"],
+  sockets: ONCE_IN_CI,
   crowds: ["n2", "n1"],
   many: ["n2"],
 };
@@ -183,10 +185,7 @@ describe("what a container may hold while it moves", () => {
 const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["inotify_once", /IN_ONESHOT/],
   ["stopped", /SIGCONT/],
-  ["eventfd_semaphore", /EFD_SEMAPHORE/],
   ["not_accepted", /accept/],
-  ["packet_pipe", /packet mode/],
-  ["closed_queue", /POSIX message queue \/jobs/],
   ["removed_queue", /POSIX message queue \/jobs/],
   ["datagram_senders", /addresses of their senders/],
   ["empty_datagram", /empty datagram/],

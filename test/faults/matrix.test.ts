@@ -9,21 +9,17 @@ import { type Point, POINTS } from "./points.ts";
 import { runRow } from "./run-row.ts";
 import { rowName, ROWS } from "./rows.ts";
 
-/** One row of each kind, and those that failed once. `npm run test:long -- faults` runs all of them. */
+/** One row of each kind; test/churn/state cancels moves. `npm run test:long -- faults` runs all of them. */
 const CHOSEN = [
-  "target, after phase READY: cancel",
   "source, after status frozen:no: kill agent",
-  "source, before phase FROZEN: kill criu",
   "source, after status frozen:maybe: kill criu",
   "source, after phase FROZEN: cut source|scheduler",
   "source, after phase DUMPED: kill nats",
   "target, before phase RESTORED: pause agent",
   "target, after status restoring:ran: kill agent",
-  "target, before status running: kill agent",
   "target, before criu pre-resume: kill agent",
   "target, after status restoring:given-up: kill agent",
   "source, after status halted:maybe: kill agent",
-  "target, after status starting: kill agent",
   "scheduler, after entry migrationSwitched: kill scheduler",
   "reorder chunks",
   "direct link: no fault",

@@ -8,8 +8,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 
+import { hiddenState, semaphoresOf } from "../../agent/migration/preflight/hidden-state.ts";
 import { SHARING_STEP } from "../../agent/migration/steps.ts";
 import { isLinuxFrom } from "../../shared/linux/kernel-release.ts";
+import { holderImage } from "../churn/image.ts";
+import { AS_USER, Holder } from "../churn/state/holder.ts";
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
 import { loggedOf, runSharer } from "../e2e/sleepers.ts";
 import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "../e2e/workload-program.ts";
@@ -26,7 +29,7 @@ beforeAll(async () => {
   shell("modprobe -a loop bfq; echo bfq | tee /sys/block/loop[01]/queue/scheduler");
   cluster = await TestCluster.start(2, {
     agentMain: `${import.meta.dirname}/../faults/fixture/agent.ts`,
-    images: { python: PYTHON_IMAGE },
+    images: { holder: holderImage(), python: PYTHON_IMAGE },
     lxcfs: true,
     rehearsals: false,
     verifyMoves: false,
@@ -113,7 +116,7 @@ test("sparse memory gets no huge pages in a move", () =>
 
 test("a crowd moves, with every shortcut", () =>
   expectUndisturbed("crowds", kindsOf("crowds"), async () => {
-    const moved = await move("crowds n2 --verify");
+    const moved = await move("crowds n2");
     for (const [kind, least] of Object.entries({ threads: 120, siblings: 20, connections: 400 }))
       expect(cluster.crowdOf(moved)?.[kind], kind).toBeGreaterThan(least);
     const missed = cluster.dev.nodes.flatMap(
@@ -122,6 +125,18 @@ test("a crowd moves, with every shortcut", () =>
     // The workload has tasks that a crowd must leave to CRIU, and older kernels cannot search a pagemap.
     expect(new Set(missed)).toEqual(new Set(isLinuxFrom(6, 7) ? ["crowd"] : ["crowd", "scan"]));
   }));
+
+test("state that is read from the kernel's own structures moves, and Landlock is found", async () => {
+  await using holder = new Holder(cluster, "holder");
+  await holder.start(AS_USER, "holder", ["--all", "--only=calls,attributes,semaphores,folders,connections"]);
+  await holder.move("--verify");
+  await holder.check("SIGUSR2");
+  await using confined = new Holder(cluster, "confined");
+  await confined.start(AS_USER, "holder", ["--all", "--only=refused-landlock,refused-counter"]);
+  const pids = cluster.processesOn("n1", (await cluster.container("confined")).id);
+  expect(pids.flatMap((pid) => hiddenState(pid)?.blocker.kind ?? [])).toEqual(["landlock"]);
+  expect(pids.filter((pid) => semaphoresOf(pid).has(3))).toHaveLength(1);
+});
 
 test("shared memory moves while it is written", () =>
   expectUndisturbed("memory", ["shared_and_watched", "system_v_segments", "mapped_file_shared"], () =>

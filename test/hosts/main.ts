@@ -11,6 +11,7 @@ import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
 
+import { holderImage } from "../churn/image.ts";
 import {
   bootWithCheckout,
   compileSources,
@@ -45,6 +46,7 @@ const say = (text: string): void =>
   void process.stdout.write(`${String(Math.round(performance.now() / 1000)).padStart(5)} s  ${text}\n`);
 
 execFileSync(`${REPOSITORY}/test/vm/setup.sh`, [suite], { stdio: "inherit" });
+holderImage();
 compileSources();
 const interrupted = interruption();
 await using stack = new AsyncDisposableStack();

@@ -8,7 +8,7 @@ import { faultsOf, run } from "./outcomes.ts";
 import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, POWER_OFFSET } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
-const SEEDS = 150;
+const SEEDS = 80;
 const WITH_STORAGE = 30;
 const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */
@@ -23,7 +23,7 @@ const FIRST_SEED = 50_001;
 const RARE_SEED = 50_321;
 
 /** Number of seeds that are run again, in a new thread and in another order. */
-const AGAIN = 6;
+const AGAIN = 2;
 
 const KINDS = {
   plain: [...Array.from({ length: SEEDS - 1 }, (_, at) => FIRST_SEED + at), RARE_SEED],

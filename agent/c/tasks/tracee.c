@@ -92,7 +92,7 @@ uint64_t open_sequence(const struct tracee *tracee)
 
 uint64_t used_robust_list(pid_t tid)
 {
-	struct robust_list_head head;
+	struct robust_list_head head = { 0 };
 	uint64_t address, bytes;
 	if (syscall(SYS_get_robust_list, tid, &address, &bytes) != 0 || address == 0 || !read_memory(tid, address, &head, sizeof(head)))
 		return 0;

@@ -372,7 +372,9 @@ static bool compare_children(const struct entry *old, const struct entry *new, b
 static void compare_inodes(const struct entry *old, const struct entry *new)
 {
 	struct origin origin = origin_of(new_tree, &new->status);
-	struct origin old_origin = KIND(old) == 0 ? (struct origin){ 0 } : origin_of(old_tree, &old->status);
+	struct origin old_origin = { 0 };
+	if (KIND(old) != 0)
+		old_origin = origin_of(old_tree, &old->status);
 	bool is_touched = false;
 	if (KIND(new) == S_IFDIR || origin.inode == 0 || memcmp(&origin, &old_origin, sizeof origin) != 0) {
 		struct attributes before = attributes_of(old), after = attributes_of(new);
@@ -431,7 +433,9 @@ bool compare(const struct tree *old, const struct tree *new, const struct change
 	new_tree = new;
 	changes = given;
 	is_steady = true;
-	struct entry old_top = old->folder < 0 ? (struct entry){ 0 } : look_at(old->folder, "."), new_top = look_at(new->folder, ".");
+	struct entry old_top = { 0 }, new_top = look_at(new->folder, ".");
+	if (old->folder >= 0)
+		old_top = look_at(old->folder, ".");
 	compare_inodes(&old_top, &new_top);
 	return is_steady;
 }

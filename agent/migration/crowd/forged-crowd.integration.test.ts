@@ -58,7 +58,7 @@ const HONEST = [
 const folder = mkdtempSync(`${tmpdir()}/godwit-forged-crowd-`);
 
 beforeAll(() => {
-  const sources = ["restore/test/reads-plan.c", "restore/plan.c", "tcp.c"];
+  const sources = ["restore/test/reads-plan.c", "restore/steps.c", "tcp.c"];
   const flags = ["-fsanitize=address,undefined", "-fno-sanitize-recover", "-Wl,--wrap=mmap"];
   execFileSync("gcc", [...flags, "-o", `${folder}/reads-plan`, ...sources], {
     cwd: `${import.meta.dirname}/../../c/crowd`,

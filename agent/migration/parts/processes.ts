@@ -105,6 +105,8 @@ export class Processes implements Part {
     if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     await dumped;
     await this.crowd?.complete();
+    if (sender.takesEarlyFiles && reported(runtime.paths.images, "hidden").length > 0)
+      logMissed(host.logger, "early-files", "a process has guard pages in its code");
     return {
       containerId: runtime.id,
       criuVersion: host.criuVersion,
@@ -123,8 +125,7 @@ export class Processes implements Part {
     const { host, runtime, writer } = this.#copy;
     const { images } = runtime.paths;
     // Such a process's mappings are corrected after the dump.
-    if (reported(images, "hidden").length > 0)
-      return logMissed(host.logger, "early-files", "a process has guard pages in its code");
+    if (reported(images, "hidden").length > 0) return;
     const names = new Set(pids.flatMap((pid) => filesOfProcess(images, pid))).difference(this.sentEarly);
     for (const name of names) this.sentEarly.add(name);
     await writer.writeFiles(images, [...names]);

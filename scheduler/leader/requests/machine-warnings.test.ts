@@ -60,7 +60,10 @@ test("warns about hosts whose CRIU is newer than the versions that are known to 
   for (const [name, criuVersion] of Object.entries({ n1: "4.2.1", n2: "4.3" }))
     drive.must(command("nodeJoined", { info: sampleNode(name, { criuVersion }), incarnation: "i" }));
   const warnings = machineWarnings(drive.cluster, UNSEEN, new Map());
-  expect(warnings).toEqual([expect.stringMatching(/^the CRIU of n2 \(4\.3\) is newer/)]);
+  expect(warnings).toEqual([
+    expect.stringMatching(/^the CRIU of n2 \(4\.3\) is newer/),
+    expect.stringMatching(/^the CRIU of n2 \(4\.3\) .* self-test/),
+  ]);
 });
 
 test("warns about checkpoints that the CRIU of none of their keepers can restore", () => {

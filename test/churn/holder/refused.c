@@ -15,6 +15,7 @@ KIND(refused_landlock)
 {
 	const long rules = syscall(SYS_landlock_create_ruleset, &(uint64_t){ LANDLOCK_ACCESS_FS_MAKE_DIR }, sizeof(uint64_t), 0);
 	needs(rules >= 0);
+	MUST(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0);
 	MUST(syscall(SYS_landlock_restrict_self, rules, 0) == 0 && close((int)rules) == 0);
 	hold();
 	MUST(mkdir(own_name("denied"), 0700) < 0);
@@ -86,6 +87,7 @@ KIND(refused_secret)
 KIND(refused_listener)
 {
 	struct sock_filter allow = BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
+	MUST(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0);
 	needs(syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &(struct sock_fprog){ 1, &allow }) >= 0);
 	hold();
 }

@@ -66,14 +66,7 @@ export class Holder extends RandomProgram {
   /** Moves it to the other of n1 and n2. */
   async move(...flags: string[]): Promise<MoveRow> {
     const to = (await this.#cluster.container(this.name)).node === "n1" ? "n2" : "n1";
-    const moved = await this.#cluster.json<MoveRow>(
-      "move",
-      this.name,
-      to,
-      "--blackout-budget",
-      "2m",
-      ...flags,
-    );
+    const moved = await this.#cluster.json<MoveRow>("move", this.name, to, ...flags);
     if (moved.state !== "finished" || moved.verified !== flags.includes("--verify"))
       throw new Error(`the move is not what was asked for: ${JSON.stringify(moved)}`);
     return moved;
@@ -93,11 +86,7 @@ export class Holder extends RandomProgram {
       120_000,
     ).finally(() => withdrawHold(stateDir));
     if (typeof pid === "string") throw new Error(pid);
-    // The command returns only when the agent has answered.
-    await Promise.all([
-      cluster.must("move", this.name, "--cancel"),
-      cluster.watchMigration(id, (move) => move.error !== "").finally(() => process.kill(pid, "SIGCONT")),
-    ]);
+    await cluster.cancelMove(id).finally(() => process.kill(pid, "SIGCONT"));
     const { state } = await ended;
     if (state !== "aborted") throw new Error(`the cancelled move is ${state}`);
   }

@@ -45,13 +45,6 @@ def inotify_once():
 
 
 @kind
-def eventfd_semaphore():
-    semaphore = libc.eventfd(1_000_000, 0o4001)
-    while (yield):
-        assert struct.unpack("Q", os.read(semaphore, 8))[0] == 1
-
-
-@kind
 def not_accepted():
     """A client that is connected and that nobody has accepted yet."""
     listener = socket.create_server(("127.0.0.1", 7010))
@@ -60,16 +53,6 @@ def not_accepted():
     while (yield):
         pass
     assert listener.accept()[0].recv(10) == b"waiting"
-
-
-@kind
-def packet_pipe():
-    """A pipe in which each write stays a packet of its own."""
-    read, write_end = os.pipe2(os.O_DIRECT)
-    while (yield):
-        os.write(write_end, b"one")
-        os.write(write_end, b"two")
-        assert os.read(read, 100) == b"one" and os.read(read, 100) == b"two"
 
 
 def queue_with_a_message():
@@ -81,15 +64,6 @@ def queue_with_a_message():
 def first_message(queue):
     message = ctypes.create_string_buffer(8192)
     return message.value if libc.mq_receive(queue, message, 8192, None) > 0 else None
-
-
-@kind
-def closed_queue():
-    """A POSIX message queue that no process has open."""
-    os.close(queue_with_a_message())
-    while (yield):
-        pass
-    assert first_message(libc.mq_open(b"/jobs", os.O_RDONLY)) == b"job"
 
 
 @kind

@@ -3,6 +3,8 @@
  * docs/reference/what-changes.md is made from this list. Pure.
  */
 
+import { GUEST_ROOT } from "../../../model/guest.ts";
+
 export interface Exception {
   readonly topic: "Processes" | "Time" | "Memory" | "Files" | "Sockets";
   /** For the manual. */
@@ -53,6 +55,8 @@ export const EXCEPTIONS: readonly Exception[] = [
   { topic: "Files", words: "A descriptor of `/dev/tty` names the terminal's own device.", fields: /^name$/, allows: (before) => before === "/dev/tty" },
   { topic: "Files", words: "A file with O_ASYNC may signal once without news, and `si_fd` may name another descriptor. A lease that signalled nobody now signals its process.",
     fields: /^receiver of signals$/, allows: (before, after) => before === "none" && after.endsWith("signal 0") },
+  { topic: "Files", words: "In a system container, a pipe from the host, such as its standard input, belongs to root instead of `nobody`.",
+    fields: /^owner and mode$/, allows: (before, after) => before === "0:0 10600" && after === `${GUEST_ROOT}:${GUEST_ROOT} 10600` },
   { topic: "Files", words: "An edge-triggered epoll watch reports a file that is ready once more. A watch of a descriptor that was closed is lost." },
   { topic: "Files", words: "Lost: dnotify, unread inotify events, advice of `posix_fadvise`, and what is unread in a terminal beyond 16 KiB or before its slave was first opened." },
 
