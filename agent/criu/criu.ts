@@ -1,11 +1,10 @@
 /** Dumps and restores containers with CRIU. */
 
 import { closeSync, openSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 
 import { GodwitError } from "../../shared/error.ts";
 import { CgroupMode, NetworkLock, Options, RequestType, type Response } from "../../proto/gen/criu/rpc.ts";
-import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { type CriuNotification, CriuSession } from "./criu-session.ts";
 import { DumpRefused } from "./dump-refused.ts";
 import { PARENT_FOLDER } from "./dump-files/parent-image.ts";

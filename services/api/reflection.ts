@@ -13,7 +13,7 @@ export function addReflection(server: Server): void {
     server.addService(definition, {
       ServerReflectionInfo: (call: unknown) => {
         indexed ??= servicesFor(fileDescriptors(readFileSync(DESCRIPTORS)));
-        (indexed[at]?.[1]["ServerReflectionInfo"] as (call: unknown) => void)(call);
+        (indexed[at]?.[1]["ServerReflectionInfo"] as ((call: unknown) => void) | undefined)?.(call);
       },
     });
 }

@@ -32,7 +32,7 @@ import { failed, type Finding, ok, type Surroundings, type Verdict, warning } fr
 import { ask } from "./control-client.ts";
 import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
-import { checkpointFault } from "../../agent/criu/fitness.ts";
+import { checkpointFault } from "../../agent/migration/self-test/fitness.ts";
 
 const SLOW_SYNC_MS = 50;
 const LITTLE_BYTES = 5 * 2 ** 30;

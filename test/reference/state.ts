@@ -49,7 +49,7 @@ export const criuPage = (): string[] => [
   "# Corrections and shortcuts",
   `Each is known for CRIU ${KNOWN_CRIU.join(", ")}. [Godwit and CRIU](../criu.md) explains how they work.`,
   "## Corrections",
-  "The test of each is the self-test, which must fail without it (`agent/criu/self-test`).",
+  "The test of each is the self-test, which must fail without it (`agent/migration/self-test`).",
   table(
     ["name", "intercepts", "without it", "proof in each run"],
     rowsOf(CORRECTIONS, ({ proof = "" }) => [proof]),

@@ -8,7 +8,7 @@ import { faultsOf, run } from "./outcomes.ts";
 import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, POWER_OFFSET } from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
-const SEEDS = 80;
+const SEEDS = 150;
 const WITH_STORAGE = 30;
 const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */

@@ -1,7 +1,5 @@
 /** Tells agent/c/criu/corrections/names.c under which names CRIU is to dump files whose own names were removed. */
 
-import { writeFileSync } from "node:fs";
-
 import type { OtherNames } from "../../volumes/other-names.ts";
 import { DumpRefused } from "../dump-refused.ts";
 import { addToPlan } from "../plan.ts";

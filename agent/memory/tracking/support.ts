@@ -1,6 +1,6 @@
 /** Finds out how this host can track the writes of running processes. */
 
-import { closeSync, existsSync, openSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 
 import koffi from "koffi";
 

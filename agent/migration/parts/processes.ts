@@ -1,7 +1,5 @@
 /** Processes, threads and open files. CRIU dumps them, except for the crowd; this part adds what CRIU leaves out. */
 
-import { existsSync } from "node:fs";
-
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
 import { filesOfProcess } from "../../criu/dump-files/process-files.ts";
@@ -122,7 +120,7 @@ export class Processes implements Part {
 
   /** The target stores and reads the files of these processes while CRIU dumps the next ones. */
   async #sendEarly(pids: readonly number[]): Promise<void> {
-    const { host, runtime, writer } = this.#copy;
+    const { runtime, writer } = this.#copy;
     const { images } = runtime.paths;
     // Such a process's mappings are corrected after the dump.
     if (reported(images, "hidden").length > 0) return;

@@ -9,14 +9,11 @@ import { keepSettings } from "../../criu/settings/read-settings.ts";
 import { isGuest } from "../../model/guest.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { filled } from "../../pager/lazy-pages.ts";
-import { pageServerHeader } from "../../criu/page-server.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
-import { hearDump } from "../pages/dump-listener.ts";
 import { dumpOptionsOf } from "../source/dump-options.ts";
 import { listDumpFiles, makeDumpFolder } from "../files/dump-folder.ts";
-import { PageBuffer } from "../pages/page-copier.ts";
 import { reasonOf } from "../reason.ts";
 import { freezeAtRest, settleConnections, unplug } from "../source/freeze-processes.ts";
 import { thaw } from "../source/thaw.ts";
@@ -28,7 +25,6 @@ import { shutdownSocket } from "../../native/sockets.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { watchesOf } from "../../criu/watches.ts";
-import { processOf } from "../../model/address-space.ts";
 import { dropPages } from "./drop-pages.ts";
 
 /**

@@ -21,7 +21,6 @@ import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
 import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
 import { hasWireGuard } from "../../runtime/network/wireguard.ts";
-import { checkpointFault } from "../../criu/fitness.ts";
 
 const MAX_INTERFACES = 64;
 

@@ -30,7 +30,7 @@ import { PORTS } from "../../../proto/contract/ports.ts";
 import { SparePager } from "../../pager/spare-pager.ts";
 import { isKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { SHORTCUTS } from "../../criu/changes.ts";
-import { checkpointFault } from "../../criu/fitness.ts";
+import { checkpointFault } from "../../migration/self-test/fitness.ts";
 
 /**
  * Largest number of containers copied at once: each copy has up to 20 MB of buffers, and all share one event loop.

@@ -52,6 +52,9 @@ export function answerOf(descriptor: number, request: number): Buffer | undefine
   return ioctl(descriptor, request, answer) < 0 ? undefined : answer;
 }
 
+/** SO_REUSEPORT and IPV6_V6ONLY, which matter only for a listener. */
+const OF_PORT = new Set(["tcp.socket.15", "tcp.ipv6.26"]);
+
 interface Known {
   readonly field: string;
   readonly level: number;
@@ -92,7 +95,10 @@ export class Sockets {
       this.#optionsOf(family, kind),
     )) {
       const found = ask(getsockopt, socket, level, name);
-      facts.add(field, found === usual ? found + USUAL : found);
+      facts.add(
+        listens && OF_PORT.has(field) ? `listener.${field}` : field,
+        found === usual ? found + USUAL : found,
+      );
     }
   }
 

@@ -15,30 +15,30 @@ import {
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { readLink, readText } from "../../../shared/linux/proc.ts";
 import { findOwnProgram } from "../../config.ts";
-import { belongsToImage } from "../../migration/admission/sent-files.ts";
-import { listDumpFiles } from "../../migration/files/dump-folder.ts";
-import { dropPages } from "../../migration/rehearsal/drop-pages.ts";
-import { addEmptyParents } from "../../migration/target/criu-lists.ts";
+import { belongsToImage } from "../admission/sent-files.ts";
+import { listDumpFiles } from "../files/dump-folder.ts";
+import { dropPages } from "../rehearsal/drop-pages.ts";
+import { addEmptyParents } from "../target/criu-lists.ts";
 import { makeMemfd } from "../../native/memfd.ts";
 import { disownMutexes } from "../../native/robust-list.ts";
 import { openStreamPair, shutdownSocket } from "../../native/sockets.ts";
 import { shareDump } from "../../runtime/guest/staging.ts";
-import { type ChangeName, type Correction, SHORTCUTS } from "../changes.ts";
-import { CriuSession } from "../criu-session.ts";
-import { criuVersion, dump, type DumpInputs, restore } from "../criu.ts";
-import { withFilledMemfds } from "../dump-files/filled-segments.ts";
-import { restoreHiddenCode } from "../dump-files/hidden-code.ts";
-import { noteOtherNames } from "../dump-files/other-names.ts";
-import { makeParentImage } from "../dump-files/parent-image.ts";
-import { findUnsettled } from "../forking.ts";
-import { Paused } from "../paused.ts";
-import type { Entry } from "../plan.ts";
-import { reported } from "../report.ts";
-import { completePlan } from "../restore-plan.ts";
-import { noteSystemV } from "../system-v.ts";
-import { settingsIn } from "../settings/apply-settings.ts";
-import { keepSettings } from "../settings/read-settings.ts";
-import { SocketSettings } from "../settings/socket-settings.ts";
+import { type ChangeName, type Correction, SHORTCUTS } from "../../criu/changes.ts";
+import { CriuSession } from "../../criu/criu-session.ts";
+import { criuVersion, dump, type DumpInputs, restore } from "../../criu/criu.ts";
+import { withFilledMemfds } from "../../criu/dump-files/filled-segments.ts";
+import { restoreHiddenCode } from "../../criu/dump-files/hidden-code.ts";
+import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
+import { makeParentImage } from "../../criu/dump-files/parent-image.ts";
+import { findUnsettled } from "../../criu/forking.ts";
+import { Paused } from "../../criu/paused.ts";
+import type { Entry } from "../../criu/plan.ts";
+import { reported } from "../../criu/report.ts";
+import { completePlan } from "../../criu/restore-plan.ts";
+import { noteSystemV } from "../../criu/system-v.ts";
+import { settingsIn } from "../../criu/settings/apply-settings.ts";
+import { keepSettings } from "../../criu/settings/read-settings.ts";
+import { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import { Specimen } from "./specimen.ts";
 
 export interface SelfTestOptions {
@@ -139,9 +139,12 @@ class Trial {
       sent: 1,
       leftOut: 0,
     }));
-    await this.#dump(folder, [theirs], { pageSocketIndex: 0 }).finally(
-      () => (shutdownSocket(ours), dropping),
-    );
+    try {
+      await this.#dump(folder, [theirs], { pageSocketIndex: 0 });
+    } finally {
+      shutdownSocket(ours);
+      await dropping;
+    }
     const { leftOut, sent } = await dropping;
     demand(leftOut > sent, "CRIU sends the memory that it was told to leave out");
   }

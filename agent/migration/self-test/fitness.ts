@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 
-import { isKnownCriu } from "../../proto/contract/criu-release.ts";
-import { runCommand } from "../../shared/programs/command.ts";
-import { CRIU_LIBRARY, NO_LIBRARY } from "./criu-session.ts";
+import { isKnownCriu } from "../../../proto/contract/criu-release.ts";
+import { runCommand } from "../../../shared/programs/command.ts";
+import { CRIU_LIBRARY, NO_LIBRARY } from "../../criu/criu-session.ts";
 
 const MAX_FAULT = 200;
 
@@ -18,7 +18,7 @@ async function kernelFault(criuPath: string): Promise<string | undefined> {
 
 async function releaseFault(criuPath: string, version: string): Promise<string | undefined> {
   if (isKnownCriu(version)) return undefined;
-  const fault = await (await import("./self-test/self-test.ts")).selfTest(criuPath);
+  const fault = await (await import("./self-test.ts")).selfTest(criuPath);
   return fault && `this release is not known to Godwit, and fails its self-test: ${fault}`;
 }
 

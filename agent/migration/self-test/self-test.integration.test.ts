@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
 import { findProgram } from "../../config.ts";
-import { CHANGES, type Correction, CORRECTIONS } from "../changes.ts";
-import { CRIU_LIBRARY } from "../criu-session.ts";
-import { ENTRIES } from "../plan.ts";
+import { CHANGES, type Correction, CORRECTIONS } from "../../criu/changes.ts";
+import { CRIU_LIBRARY } from "../../criu/criu-session.ts";
+import { ENTRIES } from "../../criu/plan.ts";
 import { longTest } from "../../../test/ci/test-if.ts";
 import { selfTest } from "./self-test.ts";
 
