@@ -21,8 +21,8 @@ export const CLUSTER = {
   hookTimeout: 600_000,
   globalSetup: ["test/e2e/leftovers.ts"],
 };
-/** They are about how busy hosts are, or how long something takes. */
-const MEASURING = ["test/e2e/balance.test.ts", "test/e2e/budget.test.ts"];
+/** They depend on how busy hosts are, or on how long something takes. */
+const MEASURING = ["test/e2e/balance.test.ts", "test/e2e/budget.test.ts", "test/e2e/return.test.ts"];
 const SIMULATION = "test/sim/sim.test.ts";
 /** While some files wait for a lease or a timer, the others keep two cores busy. */
 const AT_ONCE = 3;

@@ -62,6 +62,10 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
     "this host has too little free memory for the dump; try again when it has more",
   ],
   [/can't write lsm profile/, "this host's AppArmor or SELinux refuses a process the label that it had"],
+  [
+    /Too many levels of symbolic links/,
+    "a mount or an open file is reached through symbolic links, which are not followed",
+  ],
   [/wrong aio/, "a process has an AIO ring that is too small for this host's number of possible CPUs"],
   [
     /has bad (size|mode|build-ID)/,

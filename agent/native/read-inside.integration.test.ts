@@ -129,6 +129,7 @@ const NAMES_THE_ROOT = new Set([
   "agent/sessions/exec/exec-request.ts", // readInside
   "agent/migration/source/dump-options.ts", // stat of the kernel's files
   "agent/migration/source/prepared-dump.ts", // for CRIU
+  "agent/migration/self-test/self-test.ts", // the same
   "agent/migration/preflight/inspect.ts", // stat
   "agent/criu/watches.ts", // folderInside
   "agent/volumes/other-names.ts", // mountedInside

@@ -108,9 +108,13 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
 
   /** Waits until all hosts are ready, and removes what an earlier test of this file has left. */
   async reset(): Promise<void> {
-    await until("all hosts to be ready", async () =>
-      (await this.nodes()).every(({ state }) => state === "ready"),
-    );
+    await until("all hosts to be ready", async () => {
+      const nodes = await this.nodes();
+      for (const { name, schedulable } of nodes) if (!schedulable) await this.must("node", "uncordon", name);
+      const away = nodes.find(({ state }) => state !== "ready");
+      if (away !== undefined) throw new Error(`${away.name} is ${away.state}`);
+      return true;
+    });
     await tidy(this);
   }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 /* PF_MCE_PROCESS, the five PFA_SPEC_ bits, MMF_HAS_MDWE to MMF_VM_MERGE_ANY, VM_LOCKED and VM_LOCKONFAULT. */
@@ -31,14 +32,20 @@ const struct hints *hints_of(const struct hint_list *list, pid_t tid)
 	return list->all == NULL ? NULL : bsearch(&(struct hints){ .tid = tid }, list->all, list->count, sizeof(*list->all), by_tid);
 }
 
-static uint64_t own_cpu_flags(int counter)
+/* A child takes the setting, because with it a look at the clock is fatal, and some allocators take one. */
+static uint64_t cpu_flags_with(int counter)
 {
-	prctl(PR_SET_TSC, counter);
-	const struct hint_list own = list_hints(getpid());
-	prctl(PR_SET_TSC, PR_TSC_ENABLE);
-	const struct hints *hints = hints_of(&own, gettid());
-	const uint64_t flags = hints == NULL ? 0 : hints->cpu_flags;
-	free(own.all);
+	const pid_t child = fork();
+	if (child == 0)
+		_exit(prctl(PR_SET_PDEATHSIG, SIGKILL) || prctl(PR_SET_TSC, counter) || raise(SIGSTOP));
+	int status;
+	if (child < 0 || waitpid(child, &status, WUNTRACED) != child || !WIFSTOPPED(status))
+		return 0;
+	const struct hint_list found = list_hints(child);
+	const uint64_t flags = found.all == NULL || found.count == 0 ? 0 : found.all->cpu_flags;
+	free(found.all);
+	kill(child, SIGKILL);
+	waitpid(child, NULL, 0);
 	return flags;
 }
 
@@ -49,7 +56,7 @@ int load_hints(void)
 	/* TIF_NOTSC has another number in each few kernels, and its neighbours come and go. */
 	no_counter = ~0ULL;
 	for (int tries = 0; tries < 100 && __builtin_popcountll(no_counter) > 1; tries += 1)
-		no_counter &= own_cpu_flags(PR_TSC_SIGSEGV) & ~own_cpu_flags(PR_TSC_ENABLE);
+		no_counter &= cpu_flags_with(PR_TSC_SIGSEGV) & ~cpu_flags_with(PR_TSC_ENABLE);
 	return 1;
 }
 

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 
+import { WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";
 import { type MoveRow, TestCluster, until } from "../../e2e/cluster.ts";
 import { heldProcess, orderHold, withdrawHold } from "../../faults/hold.ts";
 import { holderImage } from "../image.ts";
@@ -66,7 +67,9 @@ export class Holder extends RandomProgram {
   /** Moves it to the other of n1 and n2. */
   async move(...flags: string[]): Promise<MoveRow> {
     const to = (await this.#cluster.container(this.name)).node === "n1" ? "n2" : "n1";
-    const moved = await this.#cluster.json<MoveRow>("move", this.name, to, ...flags);
+    const { code, stderr, stdout } = await this.#cluster.cli(["move", this.name, to, ...flags, "-o", "json"]);
+    if (code !== 0 || stderr.includes(WITH_CROWD)) throw new Error(stderr.trim());
+    const moved = JSON.parse(stdout) as MoveRow;
     if (moved.state !== "finished" || moved.verified !== flags.includes("--verify"))
       throw new Error(`the move is not what was asked for: ${JSON.stringify(moved)}`);
     return moved;

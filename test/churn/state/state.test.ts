@@ -13,10 +13,10 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-test("each kind of state lasts through a rehearsal, an aborted move, a move and a sleep", async () => {
+test("each kind of state lasts through a rehearsal, a move, an aborted move and a sleep", async () => {
   await using holder = new Holder(cluster, "all");
   await holder.start(AS_USER, "holder", ["--all", "--crowd"]);
-  for (const way of ["rehearsal", "aborted-restore", "precopy", "sleep"] as const) await holder.freeze(way);
+  for (const way of ["rehearsal", "precopy", "aborted-restore", "sleep"] as const) await holder.freeze(way);
   const counts = await holder.check("SIGUSR2");
   expect([...counts.values()].filter(({ done }) => done > 0).length).toBeGreaterThan(45);
 });
@@ -26,12 +26,15 @@ test("a move whose crowd fails is made without it", async () => {
   await holder.start(AS_USER, "holder", ["--only=nothing", "--crowd"]);
   const { stateDir } = cluster.dev.node("n1");
   orderHold(stateDir, { point: "status frozen:no", when: "before" });
-  const moving = holder.move("--no-verify");
+  const moving = cluster.cli(["move", "crowded", "n2"]);
   const agent = await until("the freeze", () => heldProcess(stateDir));
   await Promise.try(() => execFileSync("pkill", ["-KILL", "-P", `${agent}`, "-x", "godwit-crowd"])).finally(
     () => process.kill(agent, "SIGCONT"),
   );
-  expect(cluster.crowdOf(await moving)).toBeUndefined();
+  expect(await moving).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("without a crowd") as unknown,
+  });
   await holder.check("SIGUSR2");
 });
 
