@@ -42,6 +42,11 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/Zombies with threads/, "the main thread of a process has ended before its other threads"],
   [/in-flight socket/, "a process has not accepted a connection to its unix socket yet; try again"],
   [/Individually stopped threads/, "a single thread of a process is stopped; resume it with SIGCONT first"],
+  [/pending SIGTRAP/, "a thread has a pending SIGTRAP; try again when it has handled that"],
+  [
+    /find a session leader/,
+    "a process is in another session than its parent, and no ancestor is in that one",
+  ],
   [/PIDFD_THREAD/, "a process has a pidfd of a single thread; it can be moved once that is closed"],
   [/Can't dump nested \S+ namespace/, "a process has a namespace of its own within the container"],
   [/Can't lookup mount/, "a process has a file open from outside the container's file systems"],

@@ -150,6 +150,8 @@ export class Processes implements Part {
   async undo(): Promise<void> {
     await attemptAll([
       () => this.#blockedSessions?.[Symbol.dispose](),
+      // The crowd is held until CRIU has ended, and a CRIU that undoes its dump waits for its session to end.
+      () => this.crowd && this.#copy.waitingDump.session[Symbol.asyncDispose](),
       () => this.crowd?.[Symbol.asyncDispose](),
     ]);
   }

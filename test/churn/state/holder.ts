@@ -58,6 +58,7 @@ export class Holder extends RandomProgram {
         const made = await checkpoint();
         await cluster.must("stop", name);
         await cluster.must("checkpoint", "restore", made.id);
+        await until(`${name} to run`, async () => (await cluster.container(name)).state === "running");
       },
     };
     await ways[way]();

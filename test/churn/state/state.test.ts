@@ -13,10 +13,11 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-test("each kind of state lasts through a rehearsal, a move, an aborted move and a sleep", async () => {
+test("each kind of state lasts through a rehearsal, a move, aborted moves and a sleep", async () => {
   await using holder = new Holder(cluster, "all");
   await holder.start(AS_USER, "holder", ["--all", "--crowd"]);
-  for (const way of ["rehearsal", "precopy", "aborted-restore", "sleep"] as const) await holder.freeze(way);
+  for (const way of ["rehearsal", "precopy", "aborted-dump", "aborted-restore", "sleep"] as const)
+    await holder.freeze(way);
   const counts = await holder.check("SIGUSR2");
   expect([...counts.values()].filter(({ done }) => done > 0).length).toBeGreaterThan(45);
 });

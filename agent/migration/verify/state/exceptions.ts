@@ -3,6 +3,7 @@
  * docs/reference/what-changes.md is made from this list. Pure.
  */
 
+import { O_PATH } from "../../../../shared/linux/kernel-constants.ts";
 import { GUEST_ROOT } from "../../../model/guest.ts";
 
 export interface Exception {
@@ -16,6 +17,12 @@ export interface Exception {
 }
 
 const bits = (hex: string): bigint => BigInt(`0x${hex || "0"}`);
+const withoutNumbers = (watches: string): string =>
+  watches
+    .split(", ")
+    .map((one) => one.replace(/^\d+/, ""))
+    .sort()
+    .join();
 const grows = (before: string, after: string): boolean => Number(after) >= Number(before);
 
 // prettier-ignore
@@ -31,6 +38,9 @@ export const EXCEPTIONS: readonly Exception[] = [
     fields: /^status\.Speculation/, allows: (...both) => !both.every((value) => /^(thread|conditional) /.test(value)) },
   { topic: "Processes", words: "A host's AppArmor profiles attach to programs by their paths, also inside containers. A process keeps its profile if the new host has loaded one of that name. Otherwise it goes on without, as if it had been started there, and the agent logs the name." },
   { topic: "Processes", words: "A process is never safer from the OOM killer than the new host allows.", fields: /^oom_score_adj$/, allows: grows },
+  { topic: "Processes", words: "In a system container, a thread is at least as nice as its main thread.", fields: /^stat\.(nice|priority)$/, allows: grows },
+  { topic: "Processes", words: "In a system container, the files in `/proc` of a process that is not dumpable belong to `nobody` instead of root.",
+    fields: /^owner in \/proc$/, allows: (before, after) => before === `${GUEST_ROOT}` && after === "0" },
   { topic: "Processes", words: "System V objects forget when and by whom they were last used, and name root as their creator; in a system container, segments of 64 KiB and more name `nobody`.",
     fields: /^ipc\.(\w*(time|pid)|c[ug]id|rss|swap|nattch)$/ },
   { topic: "Processes", words: "Lost: PR_SET_PTRACER, PR_SET_IO_FLUSHER, PR_FUTEX_HASH, ARCH_SET_CPUID, a child's exit signal other than SIGCHLD, and keys in kernel keyrings.", fields: /^stat\.exit_signal$/ },
@@ -53,11 +63,14 @@ export const EXCEPTIONS: readonly Exception[] = [
   { topic: "Files", words: "An open file on shared storage whose name was removed is open under another of its names. If it has none, the container gets a copy. A deleted file loses its extended attributes, and one of O_TMPFILE can be given a name even if it had O_EXCL.",
     fields: /^removed name$/ },
   { topic: "Files", words: "A descriptor of `/dev/tty` names the terminal's own device.", fields: /^name$/, allows: (before) => before === "/dev/tty" },
-  { topic: "Files", words: "A file with O_ASYNC may signal once without news, and `si_fd` may name another descriptor. A lease that signalled nobody now signals its process.",
-    fields: /^receiver of signals$/, allows: (before, after) => before === "none" && after.endsWith("signal 0") },
+  { topic: "Files", words: "A file with O_ASYNC may signal once without news, and `si_fd` may name another descriptor. A lease that is being broken signals again, and one that signalled nobody now signals its process.",
+    fields: /^receiver of signals$/, allows: (before) => before === "none" },
   { topic: "Files", words: "In a system container, a pipe from the host, such as its standard input, belongs to root instead of `nobody`.",
     fields: /^owner and mode$/, allows: (before, after) => before === "0:0 10600" && after === `${GUEST_ROOT}:${GUEST_ROOT} 10600` },
-  { topic: "Files", words: "An edge-triggered epoll watch reports a file that is ready once more. A watch of a descriptor that was closed is lost." },
+  { topic: "Files", words: "A program that everybody may read, and that a process holds with O_PATH, can be read through that descriptor.",
+    fields: /^flags$/, allows: (before, after) => (parseInt(before, 8) & ~O_PATH) === parseInt(after, 8) },
+  { topic: "Files", words: "An edge-triggered epoll watch reports a file that is ready once more. A watch of a descriptor that was closed passes to a duplicate of it, or is lost.",
+    fields: /^epoll watches$/, allows: (before, after) => withoutNumbers(before) === withoutNumbers(after) },
   { topic: "Files", words: "Lost: dnotify, unread inotify events, advice of `posix_fadvise`, and what is unread in a terminal beyond 16 KiB or before its slave was first opened." },
 
   { topic: "Sockets", words: "Connections that the program has just closed get 0.2 s to send the rest; a slower client gets a reset." },
