@@ -5,7 +5,7 @@ import { appendFileSync, rmSync } from "node:fs";
 import { GodwitError } from "../../shared/error.ts";
 import { type ChangeName, changesIn } from "./changes.ts";
 
-/** What the source has noted about a task because CRIU would lose it. Tasks have the ids that they have inside the container. */
+/** The source notes these things because CRIU would lose them. Tasks have the ids that they have inside the container. */
 const NOTES = {
   /** It is in an interrupted system call. The deadline of a timed wait is by the container's clock. */
   call: ["task", "number", "code", "deadlineNs"],

@@ -35,9 +35,12 @@ function openKernel() {
 }
 let kernel: ReturnType<typeof openKernel> | undefined;
 
+const tableOf = (initPid: number, kind: "sem" | "shm"): string =>
+  withinIpc(`/proc/${initPid}/ns/ipc`, () => readText(`/proc/sysvipc/${kind}`));
+
 /** Returns the number of semaphores in each of the container's sets. */
 function setsOf(initPid: number): Map<number, number> {
-  const table = withinIpc(`/proc/${initPid}/ns/ipc`, () => readText("/proc/sysvipc/sem"));
+  const table = tableOf(initPid, "sem");
   return new Map(
     Array.from(table.matchAll(/^ *-?\d+ +(\d+) +\d+ +(\d+)/gm), ([, id, count]) => [
       Number(id),
@@ -67,7 +70,7 @@ export const noteSystemV = (initPid: number, pids: readonly number[]): string[] 
 
 /** The fourth octal digit from the right of a segment's mode is odd if it was removed. */
 function noteRemoved(initPid: number): string[] {
-  const table = withinIpc(`/proc/${initPid}/ns/ipc`, () => readText("/proc/sysvipc/shm"));
+  const table = tableOf(initPid, "shm");
   return Array.from(table.matchAll(/^ *0 +(\d+) +[13]\d{3} /gm), ([, id]) =>
     lineOf({ kind: "removed", segment: Number(id) }),
   );

@@ -1,4 +1,4 @@
-/* What nearly every correction and shortcut needs. */
+/* Nearly every correction and shortcut needs these headers and helpers. */
 #pragma once
 
 #include <errno.h>

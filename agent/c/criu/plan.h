@@ -1,5 +1,5 @@
 /*
- * What the agent wants of this run of CRIU. agent/criu/plan.ts writes the file and explains each entry. It adds to the file
+ * The plan says what the agent wants of this run of CRIU. agent/criu/plan.ts writes the file and explains each entry. It adds to the file
  * while CRIU waits, and the library reads on at the moments in moments.c.
  */
 #pragma once

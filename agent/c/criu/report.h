@@ -1,4 +1,4 @@
-/* What the library tells the agent, in lines of one file. agent/criu/report.ts reads it and explains each kind of line. */
+/* The library answers the agent in lines of one file. agent/criu/report.ts reads it and explains each kind of line. */
 #pragma once
 
 #include <sys/types.h>

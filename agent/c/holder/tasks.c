@@ -98,7 +98,7 @@ static struct attributes own_attributes(void)
 	return own;
 }
 
-/* What this kernel or processor lacks fails here, and is the same afterwards. */
+/* A setting that this kernel or processor lacks fails here, and is the same afterwards. */
 KIND(attributes)
 {
 #define MAYBE(call) ((void)((is_self_test || below(3) == 0) && (call)))

@@ -1,4 +1,4 @@
-/* What many kinds need. */
+/* Many kinds share these helpers. */
 #include "holder.h"
 
 long below(long bound)

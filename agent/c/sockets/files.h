@@ -1,5 +1,5 @@
 /*
- * What CRIU loses of open files. These lines of the saved file begin with a process, as the container numbers it, and its descriptor:
+ * These lines save what CRIU loses of open files. They begin with a process, as the container numbers it, and its descriptor:
  *   U PID FD UID GID MODE               a socket or a pipe, which CRIU makes as root
  *   W PID FD FLAGS END INTERVAL TICKS   a timerfd, in nanoseconds by the container's clock; END is 0 if it does not run
  *   E PID FD                            a folder that has been read to its end, which is another position on each file system

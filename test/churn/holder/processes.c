@@ -1,4 +1,4 @@
-/* What belongs to a process or a thread: signals, registers, limits, relatives, and the measures with which it has confined itself. */
+/* These kinds hold a task's signals, registers, limits and relatives, and the measures with which it has confined itself. */
 #include "holder.h"
 
 #include <linux/filter.h>

@@ -1,6 +1,6 @@
 /**
- * What becomes of the state that each system call and each option of prctl leaves behind. system-calls.test.ts checks this
- * against the kernel's headers, the sandbox, the two random programs and the list of changes. Pure.
+ * This table says what becomes of the state that each system call and each option of prctl leaves behind.
+ * system-calls.test.ts checks it against the kernel's headers, the sandbox, the two random programs and the list of changes. Pure.
  */
 
 export interface Row {
@@ -8,7 +8,7 @@ export interface Row {
   readonly calls: string;
   /** The kinds of the holder, or the operations of the other random program, that show it to be kept. */
   readonly kept?: string;
-  /** What is refused, by the holder's kind "refused-…". The refusal has these words. */
+  /** Each key names a kind "refused-…" of the holder, and its refusal must have these words. */
   readonly refused?: Readonly<Record<string, string>>;
   /** Words from the entries of agent/migration/verify/state/exceptions.ts that announce a change. */
   readonly changed?: readonly string[];

@@ -1,5 +1,5 @@
 /**
- * What a move changes. A verification compares every field of the kernel's state that no entry here names, and
+ * This list says what a move changes. A verification compares every field of the kernel's state that no entry here names, and
  * docs/reference/what-changes.md is made from this list. Pure.
  */
 

@@ -16,7 +16,7 @@ const STAT =
   cnswap exit_signal processor rt_priority policy blkio guest cguest start_data end_data start_brk arg_start arg_end env_start
   env_end exit_code`.split(/\s+/);
 
-/** What only the kernel's own structures tell from outside. */
+/** From outside, only the kernel's own structures show these fields. */
 const WORDS = {
   id: "pid",
   "robust list": "robust_list|futex.robust_list",
