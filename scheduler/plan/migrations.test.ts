@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { secondTryOf, WITH_CROWD } from "../../proto/contract/crowd-fault.ts";
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import {
   AllocationState,
@@ -45,6 +46,20 @@ const aborted = (reason: string | RegExp): unknown => [
 ];
 const SWITCH = [{ $case: "migrationSwitched", value: { id: ID } }];
 const FINISH = [{ $case: "migrationFinished", value: expect.objectContaining({ id: ID }) as unknown }];
+
+test("an operator's move whose crowd fails is repeated in the same round, and only once", () => {
+  const { drive, observed } = moving();
+  const { containers, migrations } = drive.cluster.state;
+  Object.assign(migrations[ID] ?? {}, { reason: "operator" });
+  for (const [id, next] of [
+    [ID, secondTryOf(ID)],
+    [secondTryOf(ID), ""],
+  ] as const) {
+    observed.migration(id, "target", MigrationPhase.FAILED, { error: WITH_CROWD });
+    for (const step of planMigrations(drive.cluster, observed, 1_000)) drive.must(step);
+    expect(containers[idOf(1)]?.migrationId).toBe(next);
+  }
+});
 
 describe("before the switch", () => {
   test("waits while both hosts work, and switches when the target has restored the container", () => {

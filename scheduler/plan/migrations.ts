@@ -19,6 +19,7 @@ import { isWhole, memoryLost } from "./arrived.ts";
 import { command, LONGEST_REASON } from "./command.ts";
 import { traceOf } from "./blackout-trace.ts";
 import { observedOn, type MigrationSeen, type ObservedCluster } from "./observed-cluster.ts";
+import { secondTry } from "./second-try.ts";
 import { movesWith } from "../state/sharing.ts";
 
 /** A target that is not ready after this time is given up, unless it still receives image data. */
@@ -359,5 +360,7 @@ const planMigration = (
 export const planMigrations = (cluster: Cluster, observed: ObservedCluster, nowMs: number): Command[] =>
   [...cluster.index.moving].flatMap((id) => {
     const migration = cluster.state.migrations[id];
-    return (migration === undefined ? undefined : planMigration(cluster, observed, migration, nowMs)) ?? [];
+    const step = migration && planMigration(cluster, observed, migration, nowMs);
+    if (step?.command?.$case !== "migrationAborted") return step ?? [];
+    return [step, ...secondTry(cluster, step.command.value)];
   });

@@ -1,5 +1,6 @@
 /** Handles the API's calls about moves and migrations. */
 
+import { secondTryOf, WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";
 import type {
   ListMigrationsRequest,
   ListMigrationsResponse,
@@ -109,7 +110,7 @@ export class MigrationService {
   /** Yields the migration each time it changes, until it has ended. */
   async *watch(request: MigrationRef, signal: AbortSignal): AsyncGenerator<MigrationInfo> {
     const { id } = findMigration(this.#scheduler.state(), request.id, { byPrefix: true });
-    const changes = follow(this.#scheduler, signal, () => this.#view(id), {
+    const changes = follow(this.#scheduler, signal, () => this.#view(this.#lastTryOf(id)), {
       key: (info) => JSON.stringify(info),
       last: ({ state }) => state === "finished" || state === "aborted" || state === "lost",
     });
@@ -172,7 +173,7 @@ export class MigrationService {
   }
 
   async cancel(request: MigrationRef): Promise<MigrationInfo> {
-    const { id } = findMigration(this.#scheduler.state(), request.id);
+    const id = this.#lastTryOf(findMigration(this.#scheduler.state(), request.id).id);
     await this.#scheduler.migrations.cancel(id);
     const info = this.#view(id);
     if (info === undefined) throw new GodwitError("not-found", `migration ${id} is no longer in the history`);
@@ -187,6 +188,12 @@ export class MigrationService {
   async setVerifyMoves({ enabled }: SetVerifyMovesRequest): Promise<SetVerifyMovesResponse> {
     await this.#scheduler.migrations.setVerifyMoves(enabled);
     return {};
+  }
+
+  #lastTryOf(id: string): string {
+    const { migrations } = this.#scheduler.state();
+    const isRepeated = migrations[id]?.error.includes(WITH_CROWD) === true && secondTryOf(id) in migrations;
+    return isRepeated ? secondTryOf(id) : id;
   }
 
   #view(id: string): MigrationInfo | undefined {

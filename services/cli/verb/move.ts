@@ -25,12 +25,7 @@ export interface MoveOptions {
   readonly detach: boolean;
 }
 
-export async function move(
-  nameOrId: string,
-  node: string,
-  options: MoveOptions,
-  isRepeated = false,
-): Promise<void> {
+export async function move(nameOrId: string, node: string, options: MoveOptions): Promise<void> {
   using api = await connectApi(options.api);
   const { mode, blackoutBudgetMs, bandwidthBytesPerSecond, dryRun, verify, stopped } = options;
   const started = await api.call("move", {
@@ -53,10 +48,8 @@ export async function move(
     `the move continues in the background; check it with 'godwit migrations ${started.id}', cancel it with 'godwit migrations --cancel ${started.id}'`;
   const [info = started, ...along] =
     dryRun || options.detach ? [] : await waitInterruptibly(hint, (signal) => allEnded(api, started, signal));
-  if (info.state === "aborted" && info.error.includes(WITH_CROWD) && !isRepeated) {
-    remark(`${info.error}; trying again without a crowd`);
-    return await move(nameOrId, node, options, true);
-  }
+  if (info.id !== started.id)
+    remark(`${WITH_CROWD}, so the move was repeated without a crowd; see 'godwit migrations ${started.id}'`);
   if (options.output === "json") printJson(migrationRow(info));
   if (info.state === "aborted")
     throw new ExitWith(
@@ -93,9 +86,10 @@ async function allEnded(
   started: MigrationInfo,
   signal: AbortSignal,
 ): Promise<MigrationInfo[]> {
-  const all = [await ended(api, started, signal)];
-  for (const id of started.group?.migrationIds ?? [])
-    if (id !== started.id) all.push(await untilMoved(api, id, signal));
+  const own = await ended(api, started, signal);
+  const all = [own];
+  for (const id of own.group?.migrationIds ?? [])
+    if (id !== own.id) all.push(await untilMoved(api, id, signal));
   return all;
 }
 
