@@ -20,9 +20,11 @@ test("beats renew the lease of a host whose agent is busy, but a lost host has t
   const beat = async (incarnation = busy.incarnation): Promise<ReportReply> => {
     const known = { votersVersion: 0, withheldEpoch: 0, withheldVersion: 0 };
     const bytes = encodeBeat(LeaseBeat.fromPartial({ incarnation, known }));
-    return ReportReply.decode(
-      (await connection.request(reportSubject(name), bytes, { timeout: 30_000 })).data,
+    // A leader that doubts that it leads does not answer, so a host asks again.
+    const { data } = await until("an answer", () =>
+      connection.request(reportSubject(name), bytes, { timeout: LEASE_MS / 2 }).catch(() => undefined),
     );
+    return ReportReply.decode(data);
   };
   for (const agent of agents) agent.mute(true);
   const other = agents[1]?.info.name ?? "";
