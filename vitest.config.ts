@@ -23,6 +23,12 @@ export const CLUSTER = {
 };
 /** They depend on how busy hosts are, or on how long something takes. */
 const MEASURING = ["test/e2e/balance.test.ts", "test/e2e/budget.test.ts", "test/e2e/return.test.ts"];
+/** These tests use neither the C code nor leases, so CI may run them beside its virtual machine. */
+const SERVICES = [
+  "{services/api,services/cli,services/client,services/web,shared,deploy}/**/*.integration.test.ts",
+  "test/compat/*.test.ts",
+];
+const INTEGRATION = { ...SHARED, testTimeout: 240_000, hookTimeout: 240_000, isolate: false };
 const SIMULATION = "test/sim/sim.test.ts";
 /** While some files wait for a lease or a timer, the others keep two cores busy. */
 const AT_ONCE = 3;
@@ -53,16 +59,20 @@ export default defineConfig({
         // One part each, with real servers, processes or the kernel. They wait more than they work.
         test: {
           name: "integration",
-          include: [
-            "{agent,scheduler,services,shared,deploy}/**/*.integration.test.ts",
-            "test/{compat,fuzz}/*.test.ts",
-          ],
-          ...SHARED,
-          testTimeout: 240_000,
-          hookTimeout: 240_000,
-          isolate: false,
+          include: ["{agent,scheduler,services}/**/*.integration.test.ts", "test/fuzz/*.test.ts"],
+          exclude: SERVICES,
+          ...INTEGRATION,
           sequence: { groupOrder: 1 },
           maxWorkers: AT_ONCE,
+        },
+      },
+      {
+        test: {
+          name: "services",
+          include: SERVICES,
+          ...INTEGRATION,
+          sequence: { groupOrder: 4 },
+          maxWorkers: 1,
         },
       },
       {

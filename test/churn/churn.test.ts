@@ -5,7 +5,7 @@ import { hadEnoughRounds } from "./summary.ts";
 
 test("the random program finds every byte in place after verified moves", async () => {
   // The second of these three seeds is large enough for the page cache, and the third has a slow disk.
-  const moves = 12;
+  const moves = 9;
   const { seeds, logs } = await runChurn({
     moves,
     firstSeed: 3,

@@ -50,12 +50,12 @@ const check = step("check", () => succeeds(["npm", "run", "--silent", "check"], 
 await stage("sanitized");
 
 // Neither the measuring tests nor the virtual machine keep two cores busy. The machine boots in the gaps of the first, and
-// steps without deadlines fill those of the second.
+// steps with long deadlines or none fill those of the second.
 const measuring = stage("measuring");
 const HOSTS = ["timeout", "35m", process.execPath, "test/hosts/main.ts", "--results", resultsOf("hosts")];
 const hosts = step("hosts", () => succeeds(HOSTS, { yieldsUntil: measuring }));
 await measuring;
-await Promise.all([hosts, check, stage("simulation")]);
+await Promise.all([hosts, check, stage("services"), stage("simulation")]);
 
 const failed = stages.flatMap((name) =>
   filesOf(name).flatMap((file) => (file.status === "failed" ? { name, path: file.name } : [])),

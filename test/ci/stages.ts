@@ -34,6 +34,7 @@ const STAGES = {
     flags: ["--project=cluster", "--project=integration", "--tags-filter=!main"],
     env: { GODWIT_PREFIX: `${PREFIX}/sanitized` },
   },
+  services: { flags: ["--project=services", "--tags-filter=!main"] },
   measuring: { flags: ["--project=measuring"] },
   simulation: { flags: ["--project=simulation"], ...ALWAYS_YIELDS },
 } satisfies Record<string, Stage>;

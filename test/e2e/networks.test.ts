@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { Outside, PEER, peerIn, runPeer } from "./peers.ts";
 
@@ -280,7 +281,7 @@ test("names and rules come back after a restart of the agent, and after a flush 
   expect(await app.knock(await addressOf("other"))).toBe("no");
 });
 
-test("a download from outside goes on through two moves", async () => {
+longTest("a download from outside goes on through two moves", async () => {
   const app = await runPeer(cluster, "app", "n1");
   await app.ask(`download ${Outside.ADDRESS} 1000000 0.02`);
   for (const node of ["n2", "n3", undefined]) {

@@ -2,14 +2,14 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import { longTest } from "../ci/test-if.ts";
+import { IS_LONG_RUN, longTest } from "../ci/test-if.ts";
 import { expectAllAnswered, readAccessLog, startNginx } from "../programs/nginx.ts";
 import { expectEveryTick, loadOn, logOf, moveRound, moveUnderLoad } from "../programs/program.ts";
 import { workload } from "../programs/workload.ts";
 import { TestCluster, until } from "./cluster.ts";
 
 const CONNECTIONS = 8;
-const ROUND = { moves: 3, halfUnverified: true };
+const ROUND = { moves: IS_LONG_RUN ? 3 : 2, halfUnverified: true };
 
 describe("real programs, moved round three hosts under load", () => {
   let cluster: TestCluster;

@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { readBootId } from "../../shared/linux/proc.ts";
 import { mainPathOf } from "../ci/main-path.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
@@ -80,30 +81,33 @@ test("update and rename change a running container, and a move keeps the changes
   );
 });
 
-test("a container moves with more in /dev/shm than its lowered memory limit would give room for", async () => {
-  await cluster.must(
-    "run",
-    "--node",
-    "n1",
-    "--memory",
-    "256m",
-    "--lxcfs",
-    "shrunk",
-    "redis",
-    "--",
-    "sleep",
-    "9999",
-  );
-  await cluster.sh("shrunk", "yes | head -c 70000000 >/dev/shm/large");
-  await cluster.must("update", "shrunk", "--memory", "128m");
-  await cluster.must("move", "shrunk", "n2");
-  expect(await cluster.sh("shrunk", "wc -c </dev/shm/large; head -1 /proc/meminfo | xargs")).toBe(
-    "70000000\nMemTotal: 131072 kB\n",
-  );
-  await cluster.must("update", "shrunk", "--memory", "512m");
-  await expect.poll(() => cluster.sh("shrunk", "df -m /dev/shm | awk 'END {print $2}'")).toBe("256\n");
-  await cluster.must("rm", "-f", "shrunk");
-});
+longTest(
+  "a container moves with more in /dev/shm than its lowered memory limit would give room for",
+  async () => {
+    await cluster.must(
+      "run",
+      "--node",
+      "n1",
+      "--memory",
+      "256m",
+      "--lxcfs",
+      "shrunk",
+      "redis",
+      "--",
+      "sleep",
+      "9999",
+    );
+    await cluster.sh("shrunk", "yes | head -c 70000000 >/dev/shm/large");
+    await cluster.must("update", "shrunk", "--memory", "128m");
+    await cluster.must("move", "shrunk", "n2");
+    expect(await cluster.sh("shrunk", "wc -c </dev/shm/large; head -1 /proc/meminfo | xargs")).toBe(
+      "70000000\nMemTotal: 131072 kB\n",
+    );
+    await cluster.must("update", "shrunk", "--memory", "512m");
+    await expect.poll(() => cluster.sh("shrunk", "df -m /dev/shm | awk 'END {print $2}'")).toBe("256\n");
+    await cluster.must("rm", "-f", "shrunk");
+  },
+);
 
 test("a device can be opened only if it was asked for, also after a move", async () => {
   await cluster.must(

@@ -156,10 +156,10 @@ test("commands do what users expect with a sleeper", async () => {
 const AWAKE = new Set(["tcp_outside", "short_connections", "udp_outside"]);
 
 const FURTHER_GROUPS = IS_LONG_RUN
-  ? ["processes", "settings", "memory", "channels", "sockets", "crowds"]
+  ? ["files", "processes", "settings", "memory", "channels", "sockets", "crowds"]
   : [];
 
-for (const group of ["files", "network", ...FURTHER_GROUPS])
+for (const group of ["network", ...FURTHER_GROUPS])
   test(`a container keeps in its sleep what it keeps in a move: ${group}`, async () => {
     const kinds = kindsOf(group).filter((kind) => !AWAKE.has(kind));
     await cluster.importImages("python");

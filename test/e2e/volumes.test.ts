@@ -161,7 +161,7 @@ test("a full volume without a container moves with its snapshots, and back", asy
   expect(await cluster.sh("second", "rm /data/fill; cat /data/file")).toBe("new\n");
 });
 
-test("open, locked, mapped and watched files in a volume move", async () => {
+longTest("open, locked, mapped and watched files in a volume move", async () => {
   await cluster.importImages("python");
   for (const [flags, group, ...kinds] of [
     ["--init", "files", "deleted_but_open", "open_name_removed", "replaced_while_open", "locks"],

@@ -36,7 +36,8 @@ const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
   files: ["n2", "n1"],
   network: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
   sockets: ONCE_IN_CI,
-  crowds: ["n2", "n1"],
+  // test:hosts moves this one unverified.
+  crowds: ONCE_IN_CI,
   many: ["n2"],
 };
 

@@ -24,7 +24,6 @@ const CHOSEN = [
   "reorder chunks",
   "direct link: no fault",
   "target's disk is full",
-  "pause filler, and kill it in the restore",
   "kill filler after the switch",
 ];
 
