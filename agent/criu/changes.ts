@@ -50,7 +50,7 @@ export const CORRECTIONS = {
   "sequences": { during: "dump", intercepts: "write", answers: "a restartable sequence goes on after its thread was asked for its attributes", proof: BY_MOMENTS },
   "due-timers": { during: "dump", intercepts: "write", answers: "a timer that fires during the dump is lost" },
   "thread-timers": { during: "dump", intercepts: "openat64", answers: "a timer that signals the main thread is saved with a random thread id" },
-  "attributes": { during: "dump", intercepts: "write", answers: "several settings of prctl, mlockall and the permission for AMX are lost", proof: BY_MOMENTS },
+  "attributes": { during: "dump", intercepts: "write", answers: "several settings of prctl, mlockall, an ignored SIGTRAP and the permission for AMX are lost", proof: BY_MOMENTS },
   "robust-lists": { during: "dump", intercepts: "write", answers: "a restore that is called off marks held mutexes in files as abandoned", proof: BY_MOMENTS },
   "removed-segments": { during: "restore", intercepts: "write", answers: "a System V segment that was removed never ends" },
   "semaphores": { during: "restore", intercepts: "write", answers: "what SEM_UNDO would undo is lost", proof: BY_MOMENTS },

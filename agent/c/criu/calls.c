@@ -316,7 +316,7 @@ static long trace_in_dump(enum __ptrace_request request, pid_t tid, uintptr_t ad
 		skip_signal_return(tid);
 	/* A dump that fails never says that it has dumped. */
 	if (request == PTRACE_DETACH)
-		put_calls_back();
+		put_tasks_back();
 	return trace_in_private_code(request, tid, address, data);
 }
 

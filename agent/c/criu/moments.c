@@ -50,9 +50,15 @@ static void at_seized(void)
 	prove("seized");
 }
 
+void put_tasks_back(void)
+{
+	put_attributes_back();
+	put_calls_back();
+}
+
 static void at_dumped(void)
 {
-	put_calls_back();
+	put_tasks_back();
 	note_due_timers();
 	prove("dumped");
 }
@@ -96,7 +102,7 @@ static void at_restored(void)
 static void at_complete(int agent)
 {
 	take_locks_again();
-	allow_large_registers();
+	restore_inherited_attributes();
 	if (has_crowd)
 		make_crowd();
 	restore_adjustments();

@@ -5,12 +5,32 @@
 
 struct bytes seized;
 
+static FILE *open_status(pid_t tid)
+{
+	char path[32];
+	snprintf(path, sizeof(path), "/proc/%d/status", tid);
+	return fopen(path, "re");
+}
+
+uint64_t ignored_signals(pid_t pid)
+{
+	char line[256];
+	uint64_t ignored = 0;
+	FILE *status = open_status(pid);
+	if (status == NULL)
+		return 0;
+	while (fgets(line, sizeof(line), status) != NULL)
+		if (strncmp(line, "SigIgn:", 7) == 0)
+			ignored = strtoull(line + 7, NULL, 16);
+	fclose(status);
+	return ignored;
+}
+
 struct ids ids_of(pid_t tid)
 {
-	char path[32], line[256];
+	char line[256];
 	struct ids ids = { 0, 0 };
-	snprintf(path, sizeof(path), "/proc/%d/status", tid);
-	FILE *status = fopen(path, "re");
+	FILE *status = open_status(tid);
 	if (status == NULL)
 		return ids;
 	while (ids.inner == 0 && fgets(line, sizeof(line), status) != NULL)

@@ -8,6 +8,7 @@ struct ids {
 	pid_t pid, inner;
 };
 struct ids ids_of(pid_t tid);
+uint64_t ignored_signals(pid_t pid);
 
 struct seized {
 	struct tracee tracee;

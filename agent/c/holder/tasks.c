@@ -81,7 +81,7 @@ KIND(sequences)
 }
 
 struct attributes {
-	long no_new_code, merges, store_bypass, branches, machine_checks, counter, registers, locks_new_memory;
+	long no_new_code, merges, store_bypass, branches, machine_checks, counter, registers, locks_new_memory, ignores_traps;
 };
 
 static struct attributes own_attributes(void)
@@ -93,6 +93,8 @@ static struct attributes own_attributes(void)
 		                      prctl(PR_GET_SPECULATION_CTRL, PR_SPEC_INDIRECT_BRANCH, 0, 0, 0),
 		                      prctl(PR_MCE_KILL_GET, 0, 0, 0, 0),
 		                      .locks_new_memory = madvise(page, PAGE, MADV_DONTNEED) };
+	struct sigaction trap;
+	own.ignores_traps = sigaction(SIGTRAP, NULL, &trap) == 0 && trap.sa_handler == SIG_IGN;
 	prctl(PR_GET_TSC, &own.counter);
 	syscall(SYS_arch_prctl, GET_REGISTERS, &own.registers);
 	return own;
@@ -110,6 +112,7 @@ KIND(attributes)
 	MAYBE(prctl(PR_SET_TSC, PR_TSC_SIGSEGV));
 	MAYBE(syscall(SYS_arch_prctl, REQUEST_REGISTERS, TILES));
 	MAYBE(mlockall(MCL_FUTURE));
+	MAYBE(signal(SIGTRAP, SIG_IGN));
 	const struct attributes before = own_attributes();
 	hold();
 	const struct attributes after = own_attributes();

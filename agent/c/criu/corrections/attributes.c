@@ -23,6 +23,7 @@ enum attribute {
 	LOCKING,
 	TILES,
 	PERSONALITY,
+	IGNORES_TRAPS,
 	ATTRIBUTE_COUNT
 };
 
@@ -42,6 +43,7 @@ static const struct setter {
 	[LOCKING] = { "mlockall", SYS_mlockall, 0, { 0 }, 0 },
 	[TILES] = { "the permission for AMX", SYS_arch_prctl, 1, { REQUEST_REGISTERS }, 0 },
 	[PERSONALITY] = { "personality", SYS_personality, 0, { 0 }, 0 },
+	[IGNORES_TRAPS] = { .what = "SIGTRAP" },
 };
 
 /* A negative value is the error of a kernel that has no such attribute. */
@@ -95,6 +97,35 @@ static void note_tiles(struct seized *task)
 		note(task, TILES, allowed >> TILE_DATA & 1 ? TILE_DATA : 0, 0);
 }
 
+/* CRIU's code in a process ends with a trap, and the kernel then stops ignoring SIGTRAP for that process, on both hosts. */
+static struct bytes trap_ignorers;
+
+static void note_traps(const struct seized *task)
+{
+	if ((ignored_signals(task->tracee.pid) & bit_of(SIGTRAP)) == 0)
+		return;
+	note(task, IGNORES_TRAPS, 1, 0);
+	append(&trap_ignorers, &task->tracee.pid, sizeof(pid_t));
+}
+
+static long ignore_traps(struct tracee *task)
+{
+	uint64_t action[4] = { 0 };
+	const long result = CALL_WITH(task, action, SYS_rt_sigaction, SIGTRAP, 0, scratch_of(task), 8);
+	action[0] = (uintptr_t)SIG_IGN;
+	return result != 0 ? result : CALL_WITH(task, action, SYS_rt_sigaction, SIGTRAP, scratch_of(task), 0, 8);
+}
+
+void put_attributes_back(void)
+{
+	EACH(const pid_t, pid, trap_ignorers) {
+		struct tracee task = { .pid = *pid, .tid = *pid };
+		if (read_state(&task))
+			ignore_traps(&task);
+	}
+	trap_ignorers.used = 0;
+}
+
 void note_attributes(struct seized *task)
 {
 	if (!is_on(ATTRIBUTES))
@@ -103,6 +134,8 @@ void note_attributes(struct seized *task)
 		note_of_thread(task);
 	if (task->tracee.tid == task->tracee.pid && is_unusual_process(task->hints))
 		note_of_process(task);
+	if (task->tracee.tid == task->tracee.pid)
+		note_traps(task);
 	if (has_tiles())
 		note_tiles(task);
 }
@@ -115,24 +148,29 @@ static void set(const struct attribute_entry *attribute)
 	struct tracee task = restored(attribute->task);
 	uint64_t words[3] = { setter->words[0], setter->words[1] };
 	words[setter->count] = attribute->value;
-	const long error = -CALL(&task, setter->call, words[0], words[1], words[2]);
+	const long error = attribute->which == IGNORES_TRAPS ? -ignore_traps(&task) : -CALL(&task, setter->call, words[0], words[1], words[2]);
 	if (error > 0 && !setter->is_optional)
 		give_up("this host cannot give task %ld its setting of %s: %s", attribute->task, setter->what, strerror((int)error));
 	if (error > 0)
 		report("missed attributes this host does not offer %s", setter->what);
 }
 
-/* Siblings inherit this from their model. */
-void allow_large_registers(void)
+/* Siblings get these from their model. */
+static int is_inherited(const struct attribute_entry *attribute)
+{
+	return attribute->which == TILES || attribute->which == IGNORES_TRAPS;
+}
+
+void restore_inherited_attributes(void)
 {
 	EACH_ENTRY(attribute, one)
-		if (one->which == TILES)
+		if (is_inherited(one))
 			set(one);
 }
 
 void restore_attributes(void)
 {
 	EACH_ENTRY(attribute, one)
-		if (one->which != TILES)
+		if (!is_inherited(one))
 			set(one);
 }

@@ -120,5 +120,6 @@ void fire_due_timers(void);
 
 /* attributes.c */
 void note_attributes(struct seized *task);
-void allow_large_registers(void);
+void put_attributes_back(void);
+void restore_inherited_attributes(void);
 void restore_attributes(void);
