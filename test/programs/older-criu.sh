@@ -12,10 +12,8 @@ need() { command -v "$1" >/dev/null || apt-get install -y --no-install-recommend
 suits() { :; }
 may_renew() { :; }
 works() { timeout 20 "$2" check >/dev/null 2>&1; }
-complete() {
-  gcc -shared -fPIC -O2 -Wall -Werror -o "$2/lib/libgodwit-older.so" "$repo/test/programs/older-criu.c"
-  patchelf --add-needed libgodwit-older.so "$2/criu"
-}
 # shellcheck source=deploy/private-tools.sh
 . "$repo/deploy/private-tools.sh"
 keep_private criu "containers move from it to a newer one"
+gcc -shared -fPIC -O2 -Wall -Werror -o "$tools/criu/lib/libgodwit-older.so" "$repo/test/programs/older-criu.c"
+grep -q libgodwit-older "$tools/criu/criu" || patchelf --add-needed libgodwit-older.so "$tools/criu/criu"
