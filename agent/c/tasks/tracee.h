@@ -60,7 +60,10 @@ struct call {
 	uint64_t instruction;
 };
 
-/* Every task has the top of its stack. Nobody misses those bytes for a moment, because all tasks are stopped. */
+/*
+ * Every task has the top of its stack. No task misses those bytes for a moment, because all are stopped. In a dump they are
+ * free only until the agent hears that the tasks are seized: then it begins to copy their memory.
+ */
 static inline uint64_t scratch_of(const struct tracee *tracee)
 {
 	return (tracee->registers.rsp - 1) & ~(PAGE - 1);

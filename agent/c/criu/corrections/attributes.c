@@ -4,6 +4,7 @@
  */
 #define _GNU_SOURCE
 #include <cpuid.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 
 #include "corrections.h"
@@ -108,12 +109,18 @@ static void note_traps(const struct seized *task)
 	append(&trap_ignorers, &task->tracee.pid, sizeof(pid_t));
 }
 
+/* The agent may still be copying the stack, so the action gets a page of its own. With this access it joins no neighbour. */
 static long ignore_traps(struct tracee *task)
 {
-	uint64_t action[4] = { 0 };
-	const long result = CALL_WITH(task, action, SYS_rt_sigaction, SIGTRAP, 0, scratch_of(task), 8);
-	action[0] = (uintptr_t)SIG_IGN;
-	return result != 0 ? result : CALL_WITH(task, action, SYS_rt_sigaction, SIGTRAP, scratch_of(task), 0, 8);
+	const uint64_t handler = (uintptr_t)SIG_IGN;
+	const long action = CALL(task, SYS_mmap, 0, PAGE, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, ~0ULL, 0);
+	if (action < 0)
+		return action;
+	long result = CALL(task, SYS_rt_sigaction, SIGTRAP, 0, action, 8);
+	if (result == 0)
+		result = write_memory(task->pid, action, &handler, sizeof(handler)) ? CALL(task, SYS_rt_sigaction, SIGTRAP, action, 0, 8) : -EFAULT;
+	CALL(task, SYS_munmap, action, PAGE);
+	return result;
 }
 
 void put_attributes_back(void)
