@@ -1,6 +1,6 @@
 /** The facts of open files. */
 
-import { closeSync, constants, fstatSync } from "node:fs";
+import { closeSync, constants, fstatSync, statSync } from "node:fs";
 
 import koffi from "koffi";
 
@@ -55,7 +55,8 @@ export class Descriptors {
       link.endsWith(" (deleted)") && !link.startsWith("/memfd:") ? "removed name" : "name",
       link.replace(/^(\w+):\[\d+\]$/, "$1"),
     );
-    facts.add("flags", (flags & ~OF_OPENING).toString(8));
+    const isProgram = link.startsWith("/") && !this.#options.isForeign(link) && isPublicProgram(place);
+    facts.add(isProgram ? "flags of a public program" : "flags", (flags & ~OF_OPENING).toString(8));
     facts.add("locks", listOf(info, /^lock:\t\d+: (\S+) +\S+ +(\S+) \S+ \S+ (.*)/gm));
 
     const openings = this.#openings.getOrInsert(link, []);
@@ -85,6 +86,12 @@ export class Descriptors {
       facts.add("unread bytes", answerOf(descriptor, Request.unread)?.readInt32LE(0));
     }
   }
+}
+
+function isPublicProgram({ pid, number }: Place): boolean {
+  const file = statSync(`/proc/${pid}/fd/${number}`, { throwIfNoEntry: false });
+  const wanted = constants.S_IROTH | constants.S_IXOTH;
+  return file?.isFile() === true && (file.mode & wanted) === wanted;
 }
 
 const isSameOpening = (one: Place, other: Place): boolean =>

@@ -6,6 +6,8 @@ test.each([
   ["a field that nobody has thought of", "1", "2", true],
   ["status.SigPnd", "0100", "0101", false],
   ["status.SigPnd", "0101", "0100", true],
+  ["stat.nice", "0", "5", true],
+  ["flags", "10000000", "0", true],
   ["status.Pid", "7", "8", false],
   ["udp.ip.2", `64${USUAL}`, `128${USUAL}`, false],
   ["udp.ip.2", "9", `64${USUAL}`, true],

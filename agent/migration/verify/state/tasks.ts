@@ -4,6 +4,7 @@ import { hash } from "node:crypto";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
 import { fieldsOfStat, innerId, readLink, readText } from "../../../../shared/linux/proc.ts";
+import { GUEST_ROOT } from "../../../model/guest.ts";
 import { Listing } from "../../../native/listing.ts";
 import { ioPriorityOf } from "../../../native/scheduling.ts";
 import { isCompared } from "./exceptions.ts";
@@ -102,9 +103,13 @@ export function addThread(facts: Facts, pid: number, tid: number, row: BigUint64
   else if (wordOf(row, "has saved signal mask") !== 0n)
     status.set("SigBlk", hex(wordOf(row, "saved signal mask")).padStart(16, "0"));
   addStatus(facts, status);
-  for (const [at, value] of fieldsOfStat(readText(`/proc/${pid}/task/${tid}/stat`).trim()).entries())
-    if (STAT[at] !== "blocked")
-      facts.add(`stat.${STAT[at] ?? at}`, STAT[at] === "tpgid" ? inside(value) : value);
+  const isGuestsThread = tid !== pid && parseInt(status.get("Uid") ?? "", 10) >= GUEST_ROOT;
+  for (const [at, value] of fieldsOfStat(readText(`/proc/${pid}/task/${tid}/stat`).trim()).entries()) {
+    const name = STAT[at] ?? `${at}`;
+    if (isGuestsThread && ["nice", "priority"].includes(name))
+      facts.add(`${name} in a system container`, value);
+    else if (name !== "blocked") facts.add(`stat.${name}`, name === "tpgid" ? inside(value) : value);
+  }
   facts.add("I/O priority", ioPriorityOf(tid));
   if (row === undefined) return;
   for (let at = FIRST_PLAIN; at < NAMES.length; at += 1) facts.add(NAMES[at] ?? "", hex(row[at]));
