@@ -48,6 +48,11 @@ const say = (text: string): void =>
 execFileSync(`${REPOSITORY}/test/vm/setup.sh`, [suite], { stdio: "inherit" });
 holderImage();
 compileSources();
+// CI's summary is all that some services keep of its output, and it is made from the results.
+process.on("uncaughtExceptionMonitor", ({ message }) => {
+  const file = { name: import.meta.filename, status: "failed", message, assertionResults: [] };
+  if (values.results !== undefined) writeFileSync(values.results, JSON.stringify({ testResults: [file] }));
+});
 const interrupted = interruption();
 await using stack = new AsyncDisposableStack();
 const clock = values["one-core"] ? "instructions" : "slow";
@@ -60,7 +65,7 @@ if (values.stay) {
 } else {
   const hung = new AbortController();
   using silence = setTimeout(
-    () => hung.abort(new Error(`the machine hangs:\n${machine.console()}`)),
+    () => hung.abort(new Error(`the machine hangs. ${machine.lastWords()}`)),
     SILENCE_MS,
   );
   const words = [
@@ -80,6 +85,7 @@ if (values.stay) {
   };
   if (!(await runNode(machine, words, onLine, AbortSignal.any([interrupted, hung.signal])))) {
     process.exitCode = 1;
+    if (!(await machine.answers())) throw new Error(`the machine is gone. ${machine.lastWords()}`);
     const logs = `${tmpdir()}/godwit-hosts-${process.pid}`;
     fetchLogs(machine, logs);
     say(`the machine's logs are in ${logs}`);

@@ -62,14 +62,14 @@ export class VirtualMachine implements AsyncDisposable {
   readonly address: string;
   readonly #qemu: ChildProcess;
   readonly #ssh: readonly string[];
-  readonly #consolePath: string;
+  readonly #options: MachineOptions;
   #connection: ChildProcess | undefined;
 
   private constructor(options: MachineOptions, qemu: ChildProcess, port: number) {
     this.name = options.name;
     this.address = options.address;
     this.#qemu = qemu;
-    this.#consolePath = consoleOf(options);
+    this.#options = options;
     this.#ssh = [
       ...["-p", String(port), "-i", `${options.runDir}/key`, "-F", "none"],
       ...["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR"],
@@ -107,6 +107,7 @@ export class VirtualMachine implements AsyncDisposable {
       ],
       ...(options.clock === "instructions" ? ["-icount", "shift=0,sleep=on"] : []),
       ...["-nodefaults", "-no-user-config", "-display", "none", "-no-reboot"],
+      ...["-L", `${IMAGES}/qemu/share/qemu`, "-global", "virtio-net-pci.romfile="],
       ...["-kernel", `${system}/vmlinuz`, "-initrd", `${system}/initrd`],
       "-append",
       // On a busy host, emulated clocks fail the kernel's checks. Mitigations for weaknesses of real
@@ -121,15 +122,15 @@ export class VirtualMachine implements AsyncDisposable {
       ...["-netdev", "hubport,id=link,hubid=0", "-device", `virtio-net-pci,netdev=link,mac=${mac}`],
     ];
     // The machine ends with this process, however that ends.
-    const log = openSync(`${options.runDir}/${options.name}.qemu.log`, "w");
-    const qemu = spawn("setpriv", ["--pdeathsig", "KILL", "qemu-system-x86_64", ...args], {
+    const log = openSync(logOf(options), "w");
+    const qemu = spawn("setpriv", ["--pdeathsig", "KILL", `${IMAGES}/qemu/bin/qemu-system-x86_64`, ...args], {
       stdio: ["ignore", log, log],
       env: { ...process.env, ...(options.clock === "slow" && SLOW_CLOCK), TMPDIR: options.runDir },
     });
     closeSync(log);
     const machine = new VirtualMachine(options, qemu, port);
     try {
-      await machine.#awaitBoot(options);
+      await machine.#awaitBoot();
     } catch (error) {
       await machine[Symbol.asyncDispose]();
       throw error;
@@ -137,14 +138,11 @@ export class VirtualMachine implements AsyncDisposable {
     return machine;
   }
 
-  async #awaitBoot(options: MachineOptions): Promise<void> {
+  async #awaitBoot(): Promise<void> {
     await until(
       `${this.name} to boot`,
       async () => {
-        if (this.#qemu.exitCode !== null || this.#qemu.signalCode !== null) {
-          const words = readFileSync(`${options.runDir}/${options.name}.qemu.log`, "utf8");
-          throw new Error(`QEMU has ended: ${words.trim()}; the console said: ${this.console().slice(-500)}`);
-        }
+        if (this.#hasEnded) throw new Error(this.lastWords());
         if (this.#connection === undefined || this.#connection.exitCode !== null) this.#connect();
         const { code } = await run("ssh", [...this.#ssh, "-O", "check", DESTINATION], 30_000);
         return code === 0;
@@ -168,7 +166,24 @@ export class VirtualMachine implements AsyncDisposable {
 
   /** Returns what the kernel and systemd have written to the serial console. */
   console(): string {
-    return readFileSync(this.#consolePath, "utf8");
+    return readFileSync(consoleOf(this.#options), "utf8");
+  }
+
+  async answers(): Promise<boolean> {
+    return (await run("ssh", [...this.#ssh, DESTINATION, "true"], 120_000)).code === 0;
+  }
+
+  get #hasEnded(): boolean {
+    return this.#qemu.exitCode !== null || this.#qemu.signalCode !== null;
+  }
+
+  /** Says what QEMU and the kernel have last written, for a machine that does not answer. */
+  lastWords(): string {
+    const state = this.#hasEnded ? `has ended with ${this.#qemu.signalCode ?? this.#qemu.exitCode}` : "runs";
+    const said = this.console();
+    const crashAt = said.search(/.*(?:Oops|BUG|int3:|Kernel panic)/);
+    const log = readFileSync(logOf(this.#options), "utf8");
+    return `QEMU ${state}. ${log}\n${said.slice(crashAt < 0 ? -2000 : crashAt)}`;
   }
 
   /** Returns program and arguments that run a shell script in the machine. */
@@ -217,6 +232,7 @@ export class VirtualMachine implements AsyncDisposable {
 }
 
 const DESTINATION = "root@127.0.0.1";
+const logOf = (options: MachineOptions): string => `${options.runDir}/${options.name}.qemu.log`;
 const consoleOf = (options: MachineOptions): string => `${options.runDir}/${options.name}.console.log`;
 
 interface Outcome {

@@ -34,13 +34,14 @@ need() {
   say "installing $2: $3"
   apt-get install -y --no-install-recommends "$2" >"$scratch/apt.log" 2>&1 || die "apt-get could not install $2 ($(tail -n 1 "$scratch/apt.log"))"
 }
-need qemu-system-x86_64 qemu-system-x86 "runs the virtual machines"
 need faketime faketime "slows their clocks down"
 need mmdebstrap mmdebstrap "makes their root file system"
 need mke2fs e2fsprogs "makes disks of folders without mounting anything"
 need ssh openssh-client "gives the machines their commands"
 need patchelf patchelf "binds tools to their own libraries, or lets them go"
 need openssl openssl "makes the certificates of the machines"
+# shellcheck source=test/vm/qemu.sh
+. "$here/qemu.sh"
 
 install_system() { # SUITE ROOT
   local suite=$1 root=$2 uri
