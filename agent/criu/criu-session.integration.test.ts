@@ -1,4 +1,4 @@
-import { mkdtempDisposableSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
 import { tmpdir } from "node:os";
 
@@ -28,6 +28,11 @@ test("a CRIU session can be ended while its container is frozen, and everything 
   };
   await using other = await CriuSession.start(options);
   const session = await CriuSession.start(options);
+  // CRIU has children of its own while it starts. Then it waits in recvfrom(3).
+  for (const { pid } of [other, session])
+    await expect
+      .poll(() => readFileSync(`/proc/${pid}/syscall`, "utf8"), { timeout: 20_000 })
+      .toMatch(/^45 0x3 /);
   await cgroup.freeze(AbortSignal.timeout(5_000));
   await session[Symbol.asyncDispose]();
   expect(cgroup.processes()).toEqual([other.pid]);

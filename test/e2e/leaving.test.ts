@@ -91,5 +91,5 @@ test("a host's own notice can be cancelled, and after an operator's a checkpoint
   await untilOn("pinned", "n2");
   expect([await count("mover"), await count("pinned")]).toEqual([3, 3]);
   await cluster.dev.run("n1", ["ip", "link", "set", "eth0", "up"]);
-  await cluster.must(...own, "--cancel");
+  await until("n1 to reach the leader again", () => cluster.must(...own, "--cancel"));
 });
