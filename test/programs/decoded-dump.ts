@@ -17,9 +17,7 @@ const LEFT_OUT = new Set([
   // CRIU's own numbers for files and cgroups depend on the order in which it finds the processes.
   ..."files.2 files.3.1 files.4.1 files.9.1 files.18.1 files.20.1 files.9.4.3 core.5.16".split(" "),
   // Each host has its own numbers for mounts and devices, and its own disks and folders.
-  ..."files.3.7 files.9.4.5 mountpoints.2 mountpoints.3 mountpoints.4 mountpoints.6 mountpoints.8 mountpoints.9".split(
-    " ",
-  ),
+  ..."files.3.7 files.9.4.5 mountpoints.2 mountpoints.3 mountpoints.4 mountpoints.6 mountpoints.9".split(" "),
   // This is the time until a timer expires, and the clock of a connection's timestamps.
   ..."core.3.7.1.3 core.3.7.1.4 tcp-stream.9".split(" "),
   // This is the number of the segment that last told the peer's window. That of a probe is one less.
@@ -155,7 +153,7 @@ class Dump {
     // Anonymous shared memory has an inode in place of a file.
     else if (INODES.has(kind) || MAPPED_FILES.has(kind))
       this.values.set(path, this.#numberOf(`inode ${value}`));
-    else this.values.set(path, value);
+    else this.values.set(path, value.replace(/^\/dev\/loop\d+$/, "a loop device"));
   }
 }
 

@@ -5,41 +5,25 @@
 
 struct bytes seized;
 
-static FILE *open_status(pid_t tid)
-{
-	char path[32];
-	snprintf(path, sizeof(path), "/proc/%d/status", tid);
-	return fopen(path, "re");
-}
-
-uint64_t ignored_signals(pid_t pid)
+struct task_status status_of_task(pid_t tid)
 {
 	char line[256];
-	uint64_t ignored = 0;
-	FILE *status = open_status(pid);
-	if (status == NULL)
-		return 0;
-	while (fgets(line, sizeof(line), status) != NULL)
-		if (strncmp(line, "SigIgn:", 7) == 0)
-			ignored = strtoull(line + 7, NULL, 16);
-	fclose(status);
-	return ignored;
-}
-
-struct ids ids_of(pid_t tid)
-{
-	char line[256];
-	struct ids ids = { 0, 0 };
-	FILE *status = open_status(tid);
-	if (status == NULL)
-		return ids;
-	while (ids.inner == 0 && fgets(line, sizeof(line), status) != NULL)
+	struct task_status it = { 0 };
+	snprintf(line, sizeof(line), "/proc/%d/status", tid);
+	FILE *file = fopen(line, "re");
+	if (file == NULL)
+		return it;
+	while (fgets(line, sizeof(line), file) != NULL)
 		if (strncmp(line, "Tgid:", 5) == 0)
-			ids.pid = atoi(line + 5);
+			it.pid = atoi(line + 5);
 		else if (strncmp(line, "NSpid:", 6) == 0)
-			ids.inner = atoi(strrchr(line, '\t'));
-	fclose(status);
-	return ids;
+			it.inner = atoi(strrchr(line, '\t'));
+		else if (strncmp(line, "SigIgn:", 7) == 0) {
+			it.ignored_signals = strtoull(line + 7, NULL, 16);
+			break;
+		}
+	fclose(file);
+	return it;
 }
 
 static int by_process(const void *one, const void *other)
@@ -52,8 +36,8 @@ void list_seized(void)
 	if (run.traced.used == 0)
 		give_up("this CRIU stops tasks in a way that Godwit does not know");
 	EACH(const pid_t, tid, run.traced) {
-		const struct ids ids = ids_of(*tid);
-		struct seized task = { { .pid = ids.pid, .tid = *tid }, ids.inner, NULL };
+		const struct task_status status = status_of_task(*tid);
+		struct seized task = { { .pid = status.pid, .tid = *tid }, status.inner, status.ignored_signals, NULL };
 		/* A task may have ended while CRIU seized the others. */
 		if (read_state(&task.tracee) && task.tracee.registers.cs == CODE_64_BITS)
 			append(&seized, &task, sizeof(task));
@@ -68,6 +52,9 @@ void list_seized(void)
 	}
 }
 
+struct ids {
+	pid_t tid, inner;
+};
 /* Pairs of an id inside the container and the host's. Those of CRIU's tasks are read only as far as they are needed. */
 static struct bytes known;
 
@@ -81,9 +68,9 @@ pid_t restored_id(int64_t inner)
 	static size_t looked_at;
 	EACH(const struct ids, one, known)
 		if (one->inner == inner)
-			return one->pid;
+			return one->tid;
 	while (looked_at < COUNT(run.traced, pid_t)) {
-		const pid_t tid = ((const pid_t *)run.traced.data)[looked_at++], its = ids_of(tid).inner;
+		const pid_t tid = ((const pid_t *)run.traced.data)[looked_at++], its = status_of_task(tid).inner;
 		add_restored(tid, its);
 		if (its == inner)
 			return tid;

@@ -3,16 +3,17 @@
 
 #include "../tasks/waits.h"
 
-struct ids {
+struct task_status {
 	/* The task's process as the host numbers it, and its own id inside the container. */
 	pid_t pid, inner;
+	uint64_t ignored_signals;
 };
-struct ids ids_of(pid_t tid);
-uint64_t ignored_signals(pid_t pid);
+struct task_status status_of_task(pid_t tid);
 
 struct seized {
 	struct tracee tracee;
 	pid_t inner;
+	uint64_t ignored_signals;
 	/* NULL on a kernel without BPF. */
 	const struct hints *hints;
 };

@@ -112,7 +112,7 @@ KIND(attributes)
 	MAYBE(prctl(PR_SET_TSC, PR_TSC_SIGSEGV));
 	MAYBE(syscall(SYS_arch_prctl, REQUEST_REGISTERS, TILES));
 	MAYBE(mlockall(MCL_FUTURE));
-	MAYBE(signal(SIGTRAP, SIG_IGN));
+	signal(SIGTRAP, SIG_IGN);
 	const struct attributes before = own_attributes();
 	hold();
 	const struct attributes after = own_attributes();

@@ -103,7 +103,7 @@ static struct bytes trap_ignorers;
 
 static void note_traps(const struct seized *task)
 {
-	if ((ignored_signals(task->tracee.pid) & bit_of(SIGTRAP)) == 0)
+	if ((task->ignored_signals & bit_of(SIGTRAP)) == 0)
 		return;
 	note(task, IGNORES_TRAPS, 1, 0);
 	append(&trap_ignorers, &task->tracee.pid, sizeof(pid_t));

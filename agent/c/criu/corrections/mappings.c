@@ -66,7 +66,7 @@ int examine_mappings(int folder, int smaps)
 	const pid_t pid = process_of(folder);
 	if (smaps < 0 || pid == 0)
 		return smaps;
-	struct examination it = { ids_of(pid).inner, .pagemap = openat(folder, "pagemap", O_RDONLY | O_CLOEXEC) };
+	struct examination it = { status_of_task(pid).inner, .pagemap = openat(folder, "pagemap", O_RDONLY | O_CLOEXEC) };
 	const int lines = memfd_create("smaps", MFD_CLOEXEC);
 	FILE *from = fdopen(smaps, "r"), *to = fdopen(dup(lines), "w");
 	const int is_right = from != NULL && to != NULL && it.pagemap >= 0 && copy_lines(from, to, &it);

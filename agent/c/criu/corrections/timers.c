@@ -108,6 +108,6 @@ int without_main_thread(int folder, int timers)
 	if (lines == NULL || !feof(lines) || fclose(lines) != 0 || lseek(copy, 0, SEEK_SET) != 0)
 		give_up("the timers of a process cannot be read: %m");
 	if (is_changed)
-		report("note own_timers %d", ids_of(pid).inner);
+		report("note own_timers %d", status_of_task(pid).inner);
 	return copy;
 }
