@@ -110,7 +110,8 @@ static void give_registers(pid_t tid, const struct step *step)
 static int has_finished(struct maker *maker, pid_t tid, const struct user_regs_struct *registers)
 {
 	if (registers->r8 != 0)
-		give_up("task %d has failed at a step of kind %llu: %s", status_of_task(tid).inner, registers->r8 >> 16, strerror(registers->r8 & 0xffff));
+		give_up("task %d has failed at a step of kind %llu: %s", status_of_task(tid).inner, registers->r8 >> 16,
+		        strerror(registers->r8 & 0xffff));
 	if (tid == maker->tracee.tid)
 		return 1;
 	const struct step *step = (const void *)((const char *)maker->first + (registers->r9 - maker->job - sizeof(struct making)));
