@@ -34,6 +34,7 @@ export type {
   Operable,
   Rehearsal,
   Scheduler,
+  SchedulerMember,
   SchedulerOptions,
 } from "./public.ts";
 export type { Stranding } from "./plan/stranded.ts";
@@ -42,3 +43,5 @@ export type { DrainProgress } from "./resources/maintenance/progress.ts";
 export type { ProjectView } from "./resources/placement/resource.ts";
 export type { MovePlan } from "./resources/migrations/resource.ts";
 export { concernsHost } from "./model/spec-update.ts";
+export { roomOf } from "./state/cluster.ts";
+export { defaultCopies } from "./state/protection.ts";

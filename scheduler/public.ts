@@ -14,6 +14,7 @@ import type { EventBacklog, EventQuery } from "./log/event-log.ts";
 import type { WhyView } from "./plan/movable.ts";
 import type { ResourceOperations } from "./resources/all.ts";
 import type { PowerSwitch } from "./leader/hosts/power-switch.ts";
+import { WhatIfResponse } from "../proto/gen/godwit/v1/failover.ts";
 
 type DeepReadonly<T> = T extends Uint8Array
   ? T
@@ -41,8 +42,8 @@ export interface SchedulerOptions {
   readonly logger: Logger;
   /** Copies of the log that JetStream keeps: 1, 3 or 5. Default 1. */
   readonly replicas?: number;
-  /** A node that is silent for longer counts as lost. Default 15,000. */
-  readonly leaseMs?: number;
+  /** A node that is silent for longer counts as lost. Default: the cluster's setting. */
+  readonly leaseMs?: number | undefined;
   /** A leader that is silent for longer is replaced by another scheduler. Default 3,000, at most `leaseMs`. */
   readonly leaderLeaseMs?: number;
   /** Addresses of this scheduler's API as clients write them; the other schedulers learn them. */
@@ -169,6 +170,10 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
    * large.
    */
   stateHash(): string;
+  /** Says what would become of the containers if these nodes died now. */
+  whatIf(nodes: readonly string[]): WhatIfResponse;
+  /** Returns the hosts' lease, and whether this scheduler's configuration sets it instead of the log. */
+  lease(): { readonly ms: number; readonly isConfigured: boolean };
   state(): DeepReadonlyState;
   /** Sorted by id. */
   schedulers(): readonly SchedulerMember[];

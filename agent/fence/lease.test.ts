@@ -277,3 +277,24 @@ test("a lease ends within the time of one vouch once enough voters withhold the 
     { numRuns: 2_000 },
   );
 });
+
+test("with a short lease, a vouch lasts five seconds if the voter holds its confirmation back for that", () => {
+  const leaseMs = 6_000;
+  const asker = host("n1", { leaseMs });
+  const { round = 0 } = asker.ask(5_000) ?? {};
+  asker.vouched(round, "n2");
+  expect(asker.deadlineMs).toBe(7_000);
+  asker.vouched(round, "n3", true);
+  expect(asker.deadlineMs).toBe(10_000);
+
+  const voter = host("n3", { leaseMs });
+  voter.ask(0);
+  voter.vouchesFor("n1");
+  voter.ask(5_000);
+  voter.granted(5_000, grant({ leaseMs, withheld: ["n1"], withheldVersion: 2 }));
+  store(voter);
+  voter.ask(10_000 - vouchMs(leaseMs) - 1);
+  expect(voter.known.withheldVersion).toBe(0);
+  voter.ask(10_000 - vouchMs(leaseMs));
+  expect(voter.known.withheldVersion).toBe(2);
+});

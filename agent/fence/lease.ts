@@ -10,7 +10,7 @@
  * Times are in milliseconds of this host's monotonic clock, which keeps running while the machine is suspended.
  */
 
-import { quorum, vouchMs } from "../../proto/contract/vouching.ts";
+import { quorum, vouchMs, LONG_VOUCH_MS } from "../../proto/contract/vouching.ts";
 import type { LeaseKnown, ReportReply, Voters } from "../../proto/gen/godwit/v1/agent.ts";
 
 /**
@@ -80,7 +80,8 @@ export interface Question {
 
 interface Round {
   readonly askedMs: number;
-  readonly vouched: Set<string>;
+  /** For how long each voter has vouched. */
+  readonly vouched: Map<string, number>;
 }
 
 export class Lease {
@@ -98,6 +99,11 @@ export class Lease {
   #askedMs = -Infinity;
   /** Since when only leaders with stale (lower) epochs have answered. */
   #deposedSinceMs: number | undefined;
+  /** The time of the first call of `ask`, and of the last. An earlier agent may have vouched for any host until the first. */
+  #firstTurnMs = Infinity;
+  #turnMs = -Infinity;
+  /** When this host last vouched for others. Infinity stands for the time of the next call of `ask`. */
+  readonly #vouchedForMs = new Map<string, number>();
   #round = 0;
   readonly #rounds = new Map<number, Round>();
 
@@ -135,11 +141,21 @@ export class Lease {
   /** Returns the versions that the next report or beat confirms to the leader: only those that are on disk. */
   get known(): LeaseKnown {
     const { voters, withheld } = this.#stored;
+    const isConfirmed = this.#memory.withheld !== undefined && !this.#isBoundByVouch;
     return {
       votersVersion: this.#memory.voters === undefined ? 0 : (voters?.version ?? 0),
-      withheldEpoch: this.#memory.withheld === undefined ? 0 : (withheld?.epoch ?? 0),
-      withheldVersion: this.#memory.withheld === undefined ? 0 : (withheld?.version ?? 0),
+      withheldEpoch: isConfirmed ? (withheld?.epoch ?? 0) : 0,
+      withheldVersion: isConfirmed ? (withheld?.version ?? 0) : 0,
     };
+  }
+
+  /** Whether a withheld host may have a vouch of this one that lasts longer than a leader would wait from now on. */
+  get #isBoundByVouch(): boolean {
+    const { leaseMs, withheld } = this.#stored;
+    const longerMs = LONG_VOUCH_MS - vouchMs(leaseMs);
+    const isRecent = (node: string): boolean =>
+      (this.#vouchedForMs.get(node) ?? this.#firstTurnMs) + longerMs > this.#turnMs;
+    return longerMs > 0 && withheld?.nodes.some(isRecent) === true;
   }
 
   /** Takes over the deadline that the host's fence still has from an earlier agent. */
@@ -202,6 +218,11 @@ export class Lease {
    * this several times a second.
    */
   ask(nowMs: number): Question | undefined {
+    this.#turnMs = nowMs;
+    this.#firstTurnMs = Math.min(this.#firstTurnMs, nowMs);
+    for (const [node, atMs] of this.#vouchedForMs)
+      if (atMs === Infinity) this.#vouchedForMs.set(node, nowMs);
+      else if (nowMs - atMs > LONG_VOUCH_MS) this.#vouchedForMs.delete(node);
     const { leaseMs } = this.#memory;
     const voters = this.#memory.voters?.nodes ?? [];
     const pauseMs = Math.min(LONGEST_PAUSE_MS, vouchMs(leaseMs) / QUESTIONS_PER_VOUCH);
@@ -210,10 +231,10 @@ export class Lease {
     this.#round += 1;
     for (const [round, { askedMs }] of this.#rounds)
       if (nowMs - askedMs >= vouchMs(leaseMs)) this.#rounds.delete(round);
-    this.#rounds.set(this.#round, { askedMs: nowMs, vouched: new Set() });
+    this.#rounds.set(this.#round, { askedMs: nowMs, vouched: new Map() });
     // A voter may vouch for itself. Before a leader restarts its containers elsewhere, it forbids so many of
     // the other voters to vouch that this one vouch is not enough.
-    if (voters.includes(this.#node)) this.vouched(this.#round, this.#node);
+    if (voters.includes(this.#node)) this.vouched(this.#round, this.#node, true);
     return {
       round: this.#round,
       voters: voters.filter((name) => name !== this.#node),
@@ -229,14 +250,16 @@ export class Lease {
   }
 
   /** Records that a voter has vouched for this host in answer to the question of that round. */
-  vouched(number: number, voter: string): void {
+  vouched(number: number, voter: string, isLong = false): void {
     const { leaseMs } = this.#memory;
     const voters = this.#memory.voters?.nodes ?? [];
     const round = this.#rounds.get(number);
     if (round === undefined || !voters.includes(voter)) return;
-    round.vouched.add(voter);
-    if (round.vouched.size >= quorum(voters.length))
-      this.#deadlineMs = Math.max(this.#deadlineMs ?? -Infinity, round.askedMs + vouchMs(leaseMs));
+    round.vouched.set(voter, Math.max(vouchMs(leaseMs), isLong ? Math.min(LONG_VOUCH_MS, leaseMs) : 0));
+    const lasting = [...round.vouched.values()].sort((one, other) => other - one);
+    const forMs = lasting[quorum(voters.length) - 1];
+    if (forMs !== undefined)
+      this.#deadlineMs = Math.max(this.#deadlineMs ?? -Infinity, round.askedMs + forMs);
   }
 
   /** Returns a readable explanation of why the containers were frozen. */
@@ -264,9 +287,11 @@ export class Lease {
     }
     // Until a new list is on disk, the old one counts as well: hosts that it adds are withheld at once, and
     // those that it drops stay withheld until then.
-    return [this.#memory, this.#stored].every(
+    const vouches = [this.#memory, this.#stored].every(
       (known) => known.withheld !== undefined && !known.withheld.nodes.includes(node),
     );
+    if (vouches) this.#vouchedForMs.set(node, Infinity);
+    return vouches;
   }
 }
 

@@ -30,7 +30,7 @@ export interface LeaseLineOptions {
   readonly address: string;
   readonly port: number;
   readonly vouchesFor: (node: string, clearedBy: ListVersion) => boolean;
-  readonly vouched: (round: number, voter: string) => void;
+  readonly vouched: (round: number, voter: string, isLong: boolean) => void;
   readonly logger: Pick<Logger, "info" | "warn">;
 }
 
@@ -122,11 +122,12 @@ export class LeaseLine implements Disposable {
     const { number } = message;
     if (message.kind === "question") {
       const vouches = this.#options.vouchesFor(peer.node, message.clearedBy);
-      this.#send(peer, { kind: "answer", number, vouches });
+      this.#send(peer, { kind: "answer", number, vouches, isLong: true });
       return;
     }
     const round = this.#rounds.get(number);
-    if (round !== undefined && message.vouches) this.#options.vouched(round, peer.node);
+    if (round !== undefined && message.vouches)
+      this.#options.vouched(round, peer.node, message.isLong === true);
   }
 
   #bind(): void {

@@ -8,7 +8,7 @@
  *
  * Layout: magic and version (4 bytes), the sender's mark (8), nonce (12); then sealed with AES-256-GCM: kind (1),
  * verdict (1), the question's number (16), and in a question the epoch and version of the list that has cleared its
- * sender (8 each); then the tag (16).
+ * sender (8 each), or in an answer 1 for a long vouch, and 0; then the tag (16).
  */
 
 import {
@@ -38,7 +38,7 @@ const ANSWER = 2;
 
 export type LeaseMessage =
   | { readonly kind: "question"; readonly number: string; readonly clearedBy: ListVersion }
-  | { readonly kind: "answer"; readonly number: string; readonly vouches: boolean };
+  | { readonly kind: "answer"; readonly number: string; readonly vouches: boolean; readonly isLong?: true };
 
 /** Returns a new random number for a question, in hexadecimal. */
 export const newNumber = (): string => randomBytes(NUMBER_BYTES).toString("hex");
@@ -78,7 +78,11 @@ export class PairSeal {
         message.kind === "answer" && message.vouches ? 1 : 0,
       ),
       Buffer.from(message.number, "hex"),
-      listBytes(message.kind === "question" ? message.clearedBy : undefined),
+      listBytes(
+        message.kind === "question"
+          ? message.clearedBy
+          : { epoch: Number(message.isLong === true), version: 0 },
+      ),
     ]);
     return Buffer.concat([this.#head, nonce, cipher.update(body), cipher.final(), cipher.getAuthTag()]);
   }
@@ -104,11 +108,14 @@ export class PairSeal {
       const [epoch, version] = [listFrom, listFrom + 8].map((at) => Number(body.readBigUInt64BE(at)));
       return { kind: "question", number, clearedBy: { epoch: epoch ?? 0, version: version ?? 0 } };
     }
-    return body[0] === ANSWER ? { kind: "answer", number, vouches: body[1] === 1 } : undefined;
+    const isLong = body.readBigUInt64BE(listFrom) === 1n;
+    return body[0] === ANSWER
+      ? { kind: "answer", number, vouches: body[1] === 1, ...(isLong && { isLong }) }
+      : undefined;
   }
 }
 
-function listBytes({ epoch, version }: ListVersion = { epoch: 0, version: 0 }): Buffer {
+function listBytes({ epoch, version }: ListVersion): Buffer {
   const bytes = Buffer.alloc(LIST_BYTES);
   bytes.writeBigUInt64BE(BigInt(epoch));
   bytes.writeBigUInt64BE(BigInt(version), 8);

@@ -34,9 +34,10 @@ import {
   type ThreadOptions,
   type ToLeaseThread,
 } from "./messages.ts";
+import { StandIn } from "./stand-in.ts";
+import { beatEveryMs, sendBeat } from "./beat.ts";
+import { IMPATIENT } from "../../shared/net/nats-patience.ts";
 
-const BEAT_EVERY_MS = 1_000;
-const BEAT_ANSWER_WITHIN_MS = 2_000;
 const STORE_AGAIN_MS = 2_000;
 /** Nice value, ahead of nearly all other processes. It needs CAP_SYS_NICE. */
 const PRIORITY = -15;
@@ -69,6 +70,7 @@ class LeaseThread {
   readonly #line: LeaseLine;
   readonly #fence: HostFence;
   readonly #mainLoop: MainLoopWatch;
+  readonly #standIn: StandIn;
   #connection: NatsConnection | undefined;
   #beatenMs = -Infinity;
   #storing: Promise<boolean> | undefined;
@@ -81,6 +83,7 @@ class LeaseThread {
   constructor(options: ThreadOptions, fence: HostFence) {
     this.#options = options;
     this.#fence = fence;
+    this.#standIn = new StandIn(options, logger);
     this.#shared = new Int32Array(options.shared);
     this.#file = new LeaseFile(options.stateDir);
     this.#peersFile = new PeersFile(options.stateDir);
@@ -96,8 +99,8 @@ class LeaseThread {
       address,
       port,
       vouchesFor: (node, clearedBy) => this.#lease.vouchesFor(node, clearedBy),
-      vouched: (round, voter) => {
-        this.#lease.vouched(round, voter);
+      vouched: (round, voter, isLong) => {
+        this.#lease.vouched(round, voter, isLong);
         void this.#arm();
       },
       logger,
@@ -155,7 +158,9 @@ class LeaseThread {
       this.#line.ask(question);
       void this.#arm(); // this host may be the only voter
     }
-    if (this.#lease.isQuiet(atMs) && atMs - this.#beatenMs >= BEAT_EVERY_MS) void this.#beat(atMs);
+    if (this.#lease.isQuiet(atMs) && atMs - this.#beatenMs >= beatEveryMs(this.#lease.leaseMs))
+      void this.#beat(atMs);
+    this.#standIn.keepFor(this.#lease.leaseMs, atMs);
     void this.#store();
     this.tell();
   }
@@ -201,17 +206,8 @@ class LeaseThread {
     if (connection === undefined) return;
     this.#beatenMs = sentMs;
     const { incarnation, nats } = this.#options;
-    try {
-      const answer = await connection.request(
-        reportSubject(nats.node),
-        encodeBeat({ incarnation, known: this.#lease.known }),
-        { timeout: BEAT_ANSWER_WITHIN_MS },
-      );
-      const reply = ReportReply.decode(answer.data);
-      if (reply.accepted) await this.#grant(sentMs, reply);
-    } catch {
-      // No leader or NATS server answered. The lease can still be extended by the voters.
-    }
+    const reply = await sendBeat(connection, nats.node, { incarnation, known: this.#lease.known });
+    if (reply !== undefined) await this.#grant(sentMs, reply);
   }
 
   /**
@@ -273,7 +269,7 @@ async function main(options: ThreadOptions): Promise<void> {
   } catch {
     // Without CAP_SYS_NICE, the thread keeps the usual priority.
   }
-  const connecting = connectToNats(options.nats, "lease", logger);
+  const connecting = connectToNats(options.nats, "lease", logger, IMPATIENT);
   const containers = CgroupTree.detect().container(CONTAINERS_CGROUP);
   containers.createFreezer();
   let thread: LeaseThread | undefined;

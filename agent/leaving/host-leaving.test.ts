@@ -13,6 +13,7 @@ afterEach(() => void vi.useRealTimers());
 class Host {
   memo: LeavingMemo | undefined;
   memoryBytes = 0;
+  stopping = {};
   isGoingDown = false;
   isEmpty = false;
   leaving = this.startAgent();
@@ -25,7 +26,7 @@ class Host {
       changed: () => undefined,
       logger: { info: () => undefined },
       containers: {
-        running: () => ({ containers: 2, memoryBytes: this.memoryBytes }),
+        running: () => ({ containers: 2, memoryBytes: this.memoryBytes, ...this.stopping }),
         goDown: () => {
           this.isGoingDown = true;
           return this.isEmpty;
@@ -61,6 +62,21 @@ test.each([
     host.hear();
     host.leaving.shutDown(REBOOT);
     expect(host.secondsUntilSaving(hasLeader)).toBe(seconds);
+  },
+);
+
+test.each([
+  [20_000, false, 75],
+  [70_000, false, 50],
+  [70_000, true, 25],
+])(
+  "with a grace period of %d ms, and nothing to move (%s), it begins to stop after %d s",
+  (graceMs, areFixed, seconds) => {
+    const host = new Host();
+    host.stopping = { graceMs, areFixed };
+    host.hear();
+    host.leaving.shutDown(REBOOT);
+    expect(host.secondsUntilSaving(true)).toBe(seconds);
   },
 );
 

@@ -5,7 +5,12 @@
 
 import type { Logger } from "pino";
 
-import { BOOT_GRACE_MS, savingReserveMs, USUAL_DEADLINE_SECONDS } from "../../proto/contract/leaving.ts";
+import {
+  BOOT_GRACE_MS,
+  savingReserveMs,
+  USUAL_DEADLINE_SECONDS,
+  type Staying,
+} from "../../proto/contract/leaving.ts";
 import type { Report, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import { LeavingStage, ShutdownKind, type ShutdownQuestion } from "../../proto/gen/godwit/v1/leaving.ts";
 
@@ -30,9 +35,8 @@ export interface LeavingMemo {
 }
 
 export interface LeavingContainers {
-  /** Counts the containers that have processes here, and their memory. */
-  running(): { readonly containers: number; readonly memoryBytes: number };
-  /** Saves or stops the containers, and starts none. It is called repeatedly, and returns whether none is left. */
+  running(): Staying;
+  /** Saves or stops the containers, and starts none. It is called repeatedly, and returns whether the host may go. */
   goDown(deadline: Deadline): boolean;
   /** Lets containers start again, and wakes the saved ones. */
   stayUp(): void;

@@ -9,9 +9,7 @@ import { nodeInbox } from "../../proto/contract/subjects.ts";
 import { ExpiryAlarm } from "../../shared/net/expiry-alarm.ts";
 import { type AgentConfig, readSecret } from "../config.ts";
 import type { NatsAccess } from "../stream/nats-line.ts";
-
-/** If a server does not accept the connection in this time, the next server is tried. */
-const CONNECT_WITHIN_MS = 5_000;
+import { patienceWith } from "../../shared/net/nats-patience.ts";
 
 export type NatsOptions = Pick<AgentConfig, "natsPasswordFile" | "natsTls" | "natsUrl" | "natsUser" | "node">;
 
@@ -23,6 +21,7 @@ export async function connectToNats(
   config: NatsOptions,
   name: string,
   logger: Pick<Logger, "info" | "warn">,
+  patience = patienceWith(config.natsUrl.split(",")),
 ): Promise<NatsConnection> {
   const { natsTls, natsUrl, natsUser } = config;
   const currentPassword = passwordOf(config, logger);
@@ -40,11 +39,9 @@ export async function connectToNats(
     maxReconnectAttempts: -1,
     // Without this, the client closes for good after two refusals in a row.
     ignoreAuthErrorAbort: true,
-    timeout: CONNECT_WITHIN_MS,
     reconnectTimeWait: 250,
     reconnectJitter: 100,
-    pingInterval: 5_000,
-    maxPingOut: 2,
+    ...patience,
   }).finally(() => alarm.setConnected(true));
   void tellOfChanges(connection, natsUrl, alarm, logger);
   return connection;

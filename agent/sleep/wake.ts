@@ -35,9 +35,13 @@ import { decodeSlotIndex } from "./slot-index.ts";
 import { memoryRoomBytes } from "../runtime/container/host-reserve.ts";
 import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
 import { logMissed } from "../criu/report.ts";
+import { RestoreFailed } from "../criu/criu.ts";
 
 /** This is enough for some ten million runs of pages. */
 const MAX_INDEX_BYTES = 256 * 1024 * 1024;
+
+/** CRIU needs room for deleted files that were open, and what it lacks today may be there tomorrow. */
+const LACKS = /Error .*: (No space left on device|Disk quota exceeded|Too many open files in system)$/m;
 
 interface Subject {
   readonly host: SleepHost;
@@ -125,6 +129,13 @@ export async function restoreSleeper(inputs: WakeInputs): Promise<Woken> {
       throw new GodwitError("corrupt", `its file ${path} is missing`, { cause: error });
     if (["EAGAIN", "EDQUOT", "EMFILE", "ENFILE", "ENOMEM", "ENOSPC"].includes(code))
       throw new GodwitError("exhausted", message, { cause: error });
+    const lack =
+      error instanceof RestoreFailed &&
+      LACKS.exec(readText(`${inputs.runtime.paths.images}/restore.log`))?.[1];
+    if (lack)
+      throw new GodwitError("exhausted", `it waits for room on its host or in its volumes: ${lack}`, {
+        cause: error,
+      });
     throw error;
   }
 }

@@ -25,9 +25,9 @@ import {
 } from "./line.ts";
 import { type Head, MessageReader } from "./message-reader.ts";
 
-const PING_EVERY_MS = 5_000;
+const PING_EVERY_MS = 2_000;
 /** A connection is dropped when the server has been silent for this many ping intervals. */
-const SILENT_PERIODS = 3;
+const SILENT_PERIODS = 6;
 /** Minimum and maximum of the exponential backoff for reconnecting. */
 const RETRY_MS = [100, 2_000] as const;
 

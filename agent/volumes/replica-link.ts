@@ -17,10 +17,18 @@ export class ReplicaLink {
   fault = "";
   readonly #sinceMs = performance.now();
   #confirmedAtMs: number | undefined;
+  #wholeAtMs = -Infinity;
 
-  confirm(): void {
+  /** @param beganAtMs when the round began, by performance.now() */
+  confirm(beganAtMs: number): void {
+    this.#wholeAtMs = beganAtMs;
     this.#confirmedAtMs = performance.now();
     this.fault = "";
+  }
+
+  /** A link that keeps failing owes nothing, or a host would wait for a replica whose host has gone down before it. */
+  owesWritesOf(atMs: number): boolean {
+    return this.#wholeAtMs <= atMs && (this.fault === "" || performance.now() - atMs < FOLLOWS_MS);
   }
 
   get follows(): boolean {

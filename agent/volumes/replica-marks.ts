@@ -21,6 +21,10 @@ const versionOf = async ({ files }: LocalVolume, path: string): Promise<string> 
 type TakeOne = (volume: LocalVolume, prepared?: PreparedSnapshot) => Promise<Mark>;
 
 export class ReplicaMarks {
+  /** When a change was last found, by performance.now(). */
+  changedAtMs = -Infinity;
+  /** For how long the containers were frozen for the last marks. */
+  frozenMs = 0;
   readonly #volumes: readonly LocalVolume[];
   #marks = new Map<LocalVolume, Mark>();
 
@@ -42,12 +46,14 @@ export class ReplicaMarks {
     }
     const [first] = changed;
     if (first === undefined) return;
+    [this.changedAtMs, this.frozenMs] = [performance.now(), 0];
     const areAtomic = this.#volumes.every(({ files }) => files.isAtomic);
     if (areAtomic && changed.length === 1 && (await this.#takeRunning(first))) return;
     await using stack = new AsyncDisposableStack();
     const prepared = new Map<LocalVolume, PreparedSnapshot>();
     for (const volume of this.#volumes) prepared.set(volume, stack.use(await prepareSnapshot(volume)));
     await this.#take(async (takeOne) => {
+      const beganMs = performance.now();
       await first.whileStill(async () => {
         await allSettled(
           this.#volumes.map(async (volume) => {
@@ -57,6 +63,7 @@ export class ReplicaMarks {
           }),
         );
       }, this.#volumes);
+      this.frozenMs = performance.now() - beganMs;
       return true;
     });
   }

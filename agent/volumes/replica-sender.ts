@@ -13,8 +13,12 @@ import { ReplicaMarks } from "./replica-marks.ts";
 import { ofKind } from "./snapshot-names.ts";
 import { askForSnapshots, VolumeSender } from "./volume-sender.ts";
 
-/** Pause between two rounds, and before another attempt. */
+/** Pause between two rounds of an idle volume, and before another attempt. */
 const PAUSE_MS = 2_000;
+/** The pause while a volume is being written. A lost host takes the writes of one pause and up to two rounds along. */
+const BUSY_PAUSE_MS = 400;
+/** Where marks need a freeze, the containers run at least this many times as long in between, up to PAUSE_MS. */
+const RUNS_PER_FREEZE = 10;
 /** A move fails after this many failed attempts. The first may only mean that the target has no orders yet. */
 const MOVE_ATTEMPTS = 4;
 export const IDLE_MS = 15_000;
@@ -31,6 +35,11 @@ export function endsOf(
   const { id, peerKey, peerNode } = order;
   return { role, migration: `${id}-${session}`, node: config.node, identity, peerNode, peerKey };
 }
+
+const pauseAfter = ({ changedAtMs, frozenMs }: ReplicaMarks): number =>
+  performance.now() - changedAtMs > PAUSE_MS
+    ? PAUSE_MS
+    : Math.min(PAUSE_MS, Math.max(BUSY_PAUSE_MS, RUNS_PER_FREEZE * frozenMs));
 
 const isPaused = (group: Group): boolean => group.some(({ link }) => link.isPaused);
 
@@ -87,7 +96,7 @@ async function sendSession(
       const moveId = first.isInUse() ? "" : first.order.moveId;
       await sendRound(senders, marks, signal);
       if (moveId !== "" && !signal.aborted) first.moveReport = { moveId, error: "" };
-      await delay(PAUSE_MS, undefined, { signal });
+      await delay(pauseAfter(marks), undefined, { signal });
     }
   } catch (error) {
     stream.abort(messageForPeer(error));
@@ -105,7 +114,7 @@ async function sendRound(
   for (const { volume } of senders)
     signals.push(stack.use(await volume.beginTransfer(given, { lane: "replica" })).signal);
   const signal = AbortSignal.any(signals);
-  const atMs = Date.now();
+  const [atMs, beganAtMs] = [Date.now(), performance.now()];
   await marks.renew();
   signal.throwIfAborted();
   // Without this, marks would pile up while the replica keeps failing.
@@ -127,7 +136,7 @@ async function sendRound(
   await senders.at(-1)?.confirm();
   signal.throwIfAborted();
   for (const sender of senders) {
-    sender.volume.link.confirm();
+    sender.volume.link.confirm(beganAtMs);
     await dropMarks(sender, marks);
   }
 }

@@ -122,6 +122,16 @@ export class VolumeStore implements Disposable {
     return isWhole ? members : undefined;
   }
 
+  /** Whether a replica that can be reached still lacks writes from before this moment, by performance.now(). */
+  owesWritesOf(atMs: number): boolean {
+    return this.all.some((volume) => {
+      const { link, order } = volume;
+      const isSent =
+        order.role === VolumeRole.HOME && order.peerNode !== "" && this.groupOf(volume) !== undefined;
+      return isSent && link.owesWritesOf(atMs);
+    });
+  }
+
   /** Estimates what a move has to send of a container's volumes. A replica has most of it already. */
   bytesToMove(spec: ContainerSpec | undefined, to: string): number {
     const names = new Set(spec?.volumes.filter(isVolume).map(({ name }) => name));

@@ -1,5 +1,8 @@
 /** The times that a leaving host and the leader both go by. */
 
+import type { ContainerSpec } from "../gen/godwit/v1/spec.ts";
+import { hasSharedVolume } from "./volumes.ts";
+
 /** The deadline of a shutdown in a new cluster. */
 export const USUAL_DEADLINE_SECONDS = 300;
 /** systemd forces a reboot or a power-off after 30 minutes, and the other units need time to stop as well. */
@@ -13,16 +16,32 @@ export const STOPPED_FOR_SHUTDOWN = "stopped, because its host goes down and it 
 /** These are cautious: a small cloud disk writes little more than this. */
 const SAVING = { firstMs: 3_000, eachMs: 500, bytesPerMs: 100_000 };
 
+/** The time for sending a stopped container's last writes to its replicas. */
+const LAST_WRITES_MS = 5_000;
+
+/** Describes the containers that still run on a leaving host. */
+export interface Staying {
+  readonly containers: number;
+  readonly memoryBytes: number;
+  /** The longest grace period of those that cannot be saved; 0 if there are none. */
+  readonly graceMs?: number;
+  /** None of them may be moved. */
+  readonly areFixed?: boolean;
+}
+
 /**
- * Returns how long before its end a host begins to save these containers. Moves always get half of the time, because a
- * link is rarely slower than a disk.
+ * Returns how long before its end a host begins to save or stop these containers. Moves always get half of the time,
+ * because a link is rarely slower than a disk.
  * @param totalMs the time from the announcement to the end
  */
-export const savingReserveMs = (
-  { containers, memoryBytes }: { readonly containers: number; readonly memoryBytes: number },
+export function savingReserveMs(
+  { areFixed = false, containers, graceMs = 0, memoryBytes }: Staying,
   totalMs: number,
-): number =>
-  Math.min(totalMs / 2, SAVING.firstMs + containers * SAVING.eachMs + memoryBytes / SAVING.bytesPerMs);
+): number {
+  const savingMs = SAVING.firstMs + containers * SAVING.eachMs + memoryBytes / SAVING.bytesPerMs;
+  const stoppingMs = graceMs > 0 ? graceMs + LAST_WRITES_MS : 0;
+  return Math.max(Math.min(totalMs / 2, savingMs), Math.min(areFixed ? totalMs : totalMs / 2, stoppingMs));
+}
 
 const NOTICE_MS = { least: 1_000, most: 86_400_000 };
 
@@ -34,3 +53,8 @@ export const noticeFault = (inMs: number): string | undefined =>
 
 /** A host that has said that it reboots is not failed over for this long, nor is one of a cluster that boots. */
 export const BOOT_GRACE_MS = 600_000;
+
+export const cannotBeSaved = (
+  spec: ContainerSpec | undefined,
+  blockers: readonly { readonly passing: boolean }[] = [],
+): boolean => hasSharedVolume(spec) || blockers.some(({ passing }) => !passing);

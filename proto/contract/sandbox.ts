@@ -51,6 +51,8 @@ export const Feature = {
   sleep: "sleep",
   /** The agent saves or stops its containers before its host goes down; see LeavingTerms. */
   leaving: "leaving",
+  /** The host keeps a lease of a few seconds through a restart of its agent and the loss of its nats-server. */
+  shortLease: "short-lease",
   /** The agent runs commands below a relay; see `hasRelay`. */
   relay: "attach",
   /** Limits that the host can enforce; see rates.ts. */

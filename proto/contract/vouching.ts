@@ -6,6 +6,12 @@
  */
 export const vouchMs = (leaseMs: number): number => Math.floor(leaseMs / 3);
 
+/**
+ * A third of a short lease is too little for a link that is away for seconds, so voters from 0.4 on vouch for up to this
+ * long. The leader still waits only for `vouchMs`, because a voter holds its confirmation back for the difference.
+ */
+export const LONG_VOUCH_MS = 5_000;
+
 /** Returns how many voters must vouch for a host, including the host itself if it is a voter. */
 export const quorum = (voters: number): number => Math.floor(voters / 2) + 1;
 

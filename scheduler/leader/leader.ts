@@ -22,6 +22,7 @@ import { DirectorySender } from "./hosts/directory-sender.ts";
 import { ReportService } from "./hosts/report-service.ts";
 import { Reports } from "./hosts/reports.ts";
 import { type PowerSwitch, runPowerOrders } from "./hosts/power-switch.ts";
+import type { Outage } from "./election/last-heard.ts";
 
 export interface LeaderOptions {
   readonly link: Link;
@@ -30,6 +31,7 @@ export interface LeaderOptions {
   readonly leaseMs: number;
   /** Lease of this leader: it acts for this long after it was last certain that it leads. */
   readonly leaderLeaseMs: number;
+  readonly outage: Outage;
   readonly logger: Logger;
   /** Returns the version of the log's commands that all schedulers know; see LOG_VERSION. */
   readonly logVersion: () => number;
@@ -45,6 +47,8 @@ export class Leader implements AsyncDisposable {
   readonly reports: Reports;
   /** Epoch of this leadership, which all orders carry. */
   readonly epoch: number;
+  /** The lease that it grants. Another length takes another epoch. */
+  readonly leaseMs: number;
   /** Clock for leases and time limits. */
   readonly nowMs: () => number;
   readonly #options: LeaderOptions;
@@ -68,7 +72,8 @@ export class Leader implements AsyncDisposable {
   #confirming = false;
 
   constructor(options: LeaderOptions) {
-    const { committer, leaderLeaseMs, leaseMs, link, logger, machine } = options;
+    const { committer, leaderLeaseMs, leaseMs, link, logger, machine, outage } = options;
+    this.leaseMs = leaseMs;
     // This clock starts at the time of day, but not before the last log entry, and then follows the monotonic
     // clock, which nobody can set.
     const originMs = Math.max(machine.nowMs(), committer.replica.lastAtMs) - machine.monotonicMs();
@@ -79,8 +84,9 @@ export class Leader implements AsyncDisposable {
     this.#lastTickMs = nowMs();
     this.#lastActedMs = this.#lastTickMs;
     this.reports = new Reports(leaseMs, this.#lastTickMs, this.epoch);
-    // The previous leader may have renewed leases for this long after our election, before it heard of that.
-    this.reports.grace(this.#lastTickMs + leaderLeaseMs);
+    // The previous leader may have renewed leases for as long as its own lasted.
+    const overlapMs = Math.max(0, leaderLeaseMs - outage.unledMs);
+    this.reports.grace(this.#lastTickMs + overlapMs, this.#lastTickMs - outage.lastedMs);
     this.reports.withhold(this.#cluster, this.#lastTickMs);
     this.#directory = new DirectorySender(link, this.epoch);
     this.#sender = new DesiredSender(link, this.epoch, (node, containers) => {
@@ -105,7 +111,9 @@ export class Leader implements AsyncDisposable {
         if (isNews) this.wake();
       },
     });
-    this.#tickMs = Math.max(20, Math.min(500, Math.floor(leaseMs / 5), Math.floor(leaderLeaseMs / 6)));
+    this.#tickMs = Math.floor(
+      Math.max(20, Math.min(500, leaseMs / 5, Math.max(250, leaseMs / 24), leaderLeaseMs / 6)),
+    );
     this.#ticker = machine.every(this.#tickMs, () => this.#tick());
     this.#onReconnect = link.onReconnect(() => {
       this.reports.grace(nowMs());
@@ -160,7 +168,8 @@ export class Leader implements AsyncDisposable {
     if (this.#acts) this.#lastActedMs = now;
     // While it was uncertain who leads, hosts got no answer, so their silence proves nothing.
     const idleMs = now - this.#lastActedMs;
-    if (Math.max(lateMs, idleMs) > this.#options.leaseMs / 3) this.reports.grace(now);
+    if (lateMs > this.leaseMs / 3) this.reports.grace(now);
+    else if (idleMs > this.leaseMs / 3) this.reports.grace(now, this.#lastActedMs);
     this.reports.withhold(this.#cluster, now);
     this.reports.findMuted(this.#cluster, now);
     this.#lastTickMs = now;
@@ -259,7 +268,8 @@ export class Leader implements AsyncDisposable {
         settlesPorts: this.#options.logVersion() >= SINCE.v0_3,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });
-      this.#isTick = false;
+      // Replicas take over in a round of a tick, and should do so before other containers take their room.
+      this.#isTick = commands.some(({ command }) => command?.$case === "nodeFenced");
       this.reports.fresh.clear();
       if (commands.length === 0) return;
       const logVersion = this.#options.logVersion();

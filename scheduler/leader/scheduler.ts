@@ -56,6 +56,10 @@ import { rehearsalOf } from "../resources/rehearsal.ts";
 import type { EventDraft } from "../resources/event.ts";
 import { powerWarnings } from "../plan/power/warnings.ts";
 import { controlHostsOf, type PowerSwitch } from "./hosts/power-switch.ts";
+import { LastHeard } from "./election/last-heard.ts";
+import { leaseOf } from "../resources/failover/commands.ts";
+import { WhatIfResponse } from "../../proto/gen/godwit/v1/failover.ts";
+import { whatIf } from "../resources/failover/what-if.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
@@ -66,7 +70,8 @@ export interface RunningSchedulerOptions {
   readonly machine: Machine;
   readonly id: string;
   readonly logger: Logger;
-  readonly leaseMs: number;
+  /** It overrides the cluster's setting. */
+  readonly leaseMs: number | undefined;
   readonly leaderLeaseMs: number;
   readonly addresses: readonly string[];
   readonly disks: () => readonly Disk[];
@@ -92,6 +97,7 @@ export class RunningScheduler implements Scheduler {
   readonly #snapshotter: Snapshotter;
   readonly #membership: Membership;
   readonly #context: OperationsContext;
+  readonly #lastHeard: LastHeard;
   readonly #changes = new Changes();
   readonly #cleanup = new DisposableStack();
   /** Events of the entry that is being applied, one list for each command. */
@@ -102,6 +108,7 @@ export class RunningScheduler implements Scheduler {
    */
   #hasReplayed = false;
   #leader: Leader | undefined;
+  #reelection: Promise<void> | undefined;
   #disposed: Promise<void> | undefined;
 
   constructor(options: RunningSchedulerOptions) {
@@ -109,6 +116,7 @@ export class RunningScheduler implements Scheduler {
     const { log, makeSnapshot, replica, snapshots } = opened;
     this.id = id;
     this.#options = options;
+    this.#lastHeard = new LastHeard(machine);
     this.#snapshotter = new Snapshotter({
       make: makeSnapshot,
       rescue: () => snapshots.save(takeSnapshot(replica)),
@@ -158,9 +166,15 @@ export class RunningScheduler implements Scheduler {
     };
     this.#context = context;
     Object.assign(this, operationsOf(context));
-    this.#cleanup.use(log.onForeignAppend(() => this.#committer.catchUp()));
+    this.#cleanup.use(
+      log.onForeignAppend(() => {
+        this.#lastHeard.natsWorks();
+        this.#committer.catchUp();
+      }),
+    );
     this.#cleanup.use(machine.every(LOOK_AT_LOG_MS, () => this.#committer.catchUp()));
     this.#cleanup.use(link.onReconnect(() => this.#committer.catchUp()));
+    this.#cleanup.use(link.onReconnect(() => this.#lastHeard.natsWorks()));
   }
 
   /** Replays the log; resolves once this scheduler leads or knows of one that does. */
@@ -177,17 +191,19 @@ export class RunningScheduler implements Scheduler {
   }
 
   #beginToLead(): void {
-    const { leaderLeaseMs, leaseMs, link, logger, machine, opened } = this.#options;
+    const { leaderLeaseMs, link, logger, machine, opened } = this.#options;
     // This scheduler may still have its `Leader` of an earlier epoch, if a log snapshot was loaded after the log
     // had gone on without it.
     this.#stepDownIfOvertaken();
-    if (this.#leader !== undefined || this.#disposed !== undefined) return;
+    if (this.#leader !== undefined) return this.#followLease(this.#leader);
+    if (this.#disposed !== undefined) return;
     opened.events.start(() => this.#membership.logVersion >= SINCE.v0_3);
     this.#leader = new Leader({
       link,
       machine,
       committer: this.#committer,
-      leaseMs,
+      leaseMs: this.lease().ms,
+      outage: this.#lastHeard.outage(),
       leaderLeaseMs,
       logger,
       logVersion: () => this.#membership.logVersion,
@@ -204,6 +220,39 @@ export class RunningScheduler implements Scheduler {
     this.#stepDownIfOvertaken();
   }
 
+  lease(): { ms: number; isConfigured: boolean } {
+    const { leaseMs } = this.#options;
+    return { ms: leaseMs ?? leaseOf(this.#cluster.state), isConfigured: leaseMs !== undefined };
+  }
+
+  whatIf(nodes: readonly string[]): WhatIfResponse {
+    const names = new Set(
+      nodes.flatMap((name) => [name, this.#cluster.state.nodes[name]?.info?.underlayAddress]),
+    );
+    const all = this.schedulers();
+    const heard = all.filter(({ role }) => role !== "silent");
+    const dying = heard.filter(
+      (one) => !controlHostsOf([{ ...one, server: one.id }]).isDisjointFrom(names),
+    ).length;
+    const schedulers = { all: all.length, silent: all.length - heard.length, dying };
+    return whatIf(this.#cluster, this.#seen, {
+      nodes,
+      schedulers,
+      leaseMs: this.lease().ms,
+      nowMs: this.#options.machine.nowMs(),
+    });
+  }
+
+  /** Begins a new epoch for a new lease, so that hosts ignore answers that still grant the old one. */
+  #followLease({ leaseMs }: Leader): void {
+    if (leaseMs === this.lease().ms) return;
+    this.#reelection ??= this.#committer
+      .lead()
+      .then(() => this.#beginToLead())
+      .catch((err: unknown) => this.#options.logger.warn({ err }, "cannot change the lease yet"))
+      .finally(() => (this.#reelection = undefined));
+  }
+
   get #cluster(): Cluster {
     return this.#options.opened.replica.cluster;
   }
@@ -213,6 +262,7 @@ export class RunningScheduler implements Scheduler {
   }
 
   #onApplied({ bytes, entry, outcomes, sequence }: Applied): void {
+    this.#lastHeard.applied(entry, sequence);
     // A scheduler that does not lead sends no orders, and it sends all of them again once it leads.
     if (this.#leader === undefined) forgetTouched(this.#cluster);
     const happened = this.#drafts.filter((_, position) => outcomes[position] === undefined).flat();

@@ -10,7 +10,6 @@ import { thisMachine } from "../log/machine.ts";
 import { openLog } from "../log/open.ts";
 import { RunningScheduler } from "./scheduler.ts";
 
-const LEASE_MS = 15_000;
 /** Shorter than a node's lease, which must not end while the leader changes. */
 const LEADER_LEASE_MS = 3_000;
 const SNAPSHOT_EVERY = 1_000;
@@ -28,8 +27,8 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     id,
     logger,
     replicas = 1,
-    leaseMs = LEASE_MS,
-    leaderLeaseMs = Math.min(LEADER_LEASE_MS, leaseMs),
+    leaseMs,
+    leaderLeaseMs = Math.min(LEADER_LEASE_MS, leaseMs ?? Infinity),
     addresses = [],
     disks = () => [],
     expiries = () => ({}),
@@ -43,7 +42,7 @@ export const startScheduler = async (options: SchedulerOptions): Promise<Schedul
     );
   if (![1, 3, 5].includes(replicas))
     throw new GodwitError("invalid", `invalid number of log replicas ${replicas}: use 1, 3 or 5`);
-  if (leaseMs < 100 || leaderLeaseMs < 100 || snapshotEvery < 1)
+  if ((leaseMs ?? Infinity) < 100 || leaderLeaseMs < 100 || snapshotEvery < 1)
     throw new GodwitError(
       "invalid",
       "a lease must last at least 100 ms, and a snapshot must cover at least one entry",

@@ -8,8 +8,8 @@ export const fenceMarginMs = (leaseMs: number): number =>
   Math.min(5_000, Math.max(1_000, Math.ceil(leaseMs / 3)));
 
 /**
- * How long hosts may need to reconnect after an outage: a NATS client notices only at its second unanswered
- * ping that its server is gone. Until then, a host's silence proves nothing.
+ * How long hosts may need to reconnect after an outage: a NATS client notices only by unanswered
+ * pings that its server is gone, which takes agents before 0.4 up to 15 s. Until then, a host's silence proves nothing.
  */
 export const wayBackMs = (leaseMs: number): number => Math.min(15_000, leaseMs);
 

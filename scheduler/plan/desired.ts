@@ -112,7 +112,7 @@ const checkpointOrders = (
  * The image without its import time and under the name in the spec, so that the order does not change when
  * the name later refers to another image. Unchanged orders are not sent again.
  */
-const orderedImage = (cluster: Cluster, spec: ContainerSpec): Image | undefined => {
+export const orderedImage = (cluster: Cluster, spec: ContainerSpec): Image | undefined => {
   const image = imageOf(cluster, spec);
   return image === undefined ? undefined : { ...image, name: spec.image, importedAtMs: 0 };
 };

@@ -15,7 +15,7 @@ import { isOver } from "../model/allocation-state.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isResting } from "../state/failover.ts";
 import { companionsCheck } from "../state/group-move.ts";
-import { leaveCheck, staysStopped } from "../state/move-check.ts";
+import { leaveCheck } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { sharersOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
@@ -24,6 +24,7 @@ import { blockersOf, chooseStoppedTarget, chooseTarget, stayCheck } from "./mova
 import type { ObservedMoves } from "./observed-cluster.ts";
 import type { Placement, PlannedUse } from "./placement/choose-node.ts";
 import type { Timetable } from "./timetable.ts";
+import { staysStopped } from "../state/conditions.ts";
 
 /** A container is left alone after this many aborted moves of one kind, live or cold. */
 export const MOVE_ATTEMPTS = 3;

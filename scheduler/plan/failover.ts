@@ -53,6 +53,9 @@ export const expectedUntilMs = (cluster: Cluster, observed: ObservedCluster, nam
   return isUrged ? -Infinity : observed.leaseUntilMs(name) + BOOT_GRACE_MS;
 };
 
+export const fenced = (node: string): Command =>
+  command("nodeFenced", { node, holdsWriters: true, leavesSaved: true });
+
 /** @param names nodes to check for an ended lease */
 export const planFences = (
   cluster: Cluster,
@@ -69,7 +72,7 @@ export const planFences = (
       observed.fencedFromMs(name, node.fenceMs),
       observed.withheldFromMs(name, node.fenceMs, votersOf(cluster)),
     );
-    if (nowMs >= fromMs) commands.push(command("nodeFenced", { node: name, holdsWriters: true }));
+    if (nowMs >= fromMs) commands.push(fenced(name));
   }
   return commands;
 };

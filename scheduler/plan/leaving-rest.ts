@@ -1,6 +1,6 @@
 /** Decides about the containers that cannot move off a leaving node. Pure functions. */
 
-import { LEAVING_CHECKPOINT } from "../../proto/contract/leaving.ts";
+import { LEAVING_CHECKPOINT, cannotBeSaved } from "../../proto/contract/leaving.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { hasSharedVolume } from "../../proto/contract/volumes.ts";
 import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
@@ -61,7 +61,5 @@ export function lastWayOf(
   container: Container,
 ): "save" | "stop" | "lost" {
   if (!savesContainers(cluster, container.allocation?.node ?? "")) return "lost";
-  const isSaved =
-    !hasSharedVolume(container.spec) && blockersOf(seen, container).every(({ passing }) => passing);
-  return isSaved ? "save" : "stop";
+  return cannotBeSaved(container.spec, blockersOf(seen, container)) ? "stop" : "save";
 }

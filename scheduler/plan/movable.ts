@@ -10,14 +10,7 @@ import { nameOf, type Cluster } from "../state/cluster.ts";
 import { obstaclesOf, spotOf } from "../state/fit/fit.ts";
 import { groupDemandOf } from "../state/fit/group-demand.ts";
 import { companionsCheck, companionsOf, heldBy } from "../state/group-move.ts";
-import {
-  leaveCheck,
-  modeCheck,
-  modeFor,
-  staysStopped,
-  stoppedMoveCheck,
-  targetReasons,
-} from "../state/move-check.ts";
+import { leaveCheck, modeCheck, modeFor, stoppedMoveCheck, targetReasons } from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
 import { volumesOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
@@ -28,6 +21,7 @@ import { stalledReason } from "./stalled-migration.ts";
 import { strandingOf } from "./stranded.ts";
 import { atMostCpus } from "../state/host-match.ts";
 import { observedOn, type ObservedMoves } from "./observed-cluster.ts";
+import { staysStopped } from "../state/conditions.ts";
 
 /** Empty reports, for a scheduler that does not lead. */
 export const UNSEEN: ObservedMoves = { migrations: new Map(), nodes: new Map() };

@@ -18,6 +18,7 @@ import { isStolen } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
 import type { NodeSeen } from "./node-seen.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
+import { STOPPED_FOR_SHUTDOWN } from "../../proto/contract/leaving.ts";
 
 const MAX_MESSAGE = 1024;
 
@@ -118,6 +119,17 @@ const notThere = (container: Container, node: string): Command | undefined => {
   });
 };
 
+/** A job that was cut short by its host's shutdown has failed, however politely it has taken its stop signal. */
+const withInterruption = (
+  { job }: Container,
+  observed: ObservedAllocation | undefined,
+): ObservedAllocation | undefined =>
+  job !== undefined &&
+  observed?.state === AllocationState.EXITED &&
+  observed.message.startsWith(STOPPED_FOR_SHUTDOWN)
+    ? { ...observed, state: AllocationState.FAILED }
+    : observed;
+
 /**
  * Compares a report with the log. "agreed" means that the log needs no entry, "later" that it may still need
  * one.
@@ -129,8 +141,8 @@ const compare = (
   id: string,
 ): Command | "agreed" | "later" => {
   const container = cluster.state.containers[id];
-  const observed = allocations.get(id);
   if (container === undefined) return "agreed";
+  const observed = withInterruption(container, allocations.get(id));
   if (observed === undefined) return current ? (notThere(container, node) ?? "agreed") : "later";
   const { allocation } = container;
   if (allocation?.node !== node || allocation.epoch !== observed.epoch) return "agreed";

@@ -30,6 +30,7 @@ import type { VoterPlanner } from "./voters.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { planSleepSecret } from "./sleep-orders.ts";
 import { planWakes } from "./wakes.ts";
+import { planTakeOverRoom } from "./placement/takeover-room.ts";
 
 export interface ReconcileOptions {
   readonly leaseMs: number;
@@ -55,14 +56,20 @@ export interface ReconcileOptions {
   readonly newKey: () => Uint8Array;
 }
 
-const planNodes = (
+export const planNodes = (
   cluster: Cluster,
   observed: ObservedCluster,
   disruptions: PlannedDisruptions,
-  { newId, nowMs, waiting: room = new WaitingRoom() }: ReconcileOptions,
+  {
+    isTick = true,
+    newId,
+    nowMs,
+    waiting: room = new WaitingRoom(),
+  }: Pick<ReconcileOptions, "isTick" | "newId" | "nowMs" | "waiting">,
 ): Command[] => {
   const planned = new PlannedUse(cluster);
   return [
+    ...(isTick ? planTakeOverRoom(cluster, observed, { planned, disruptions, room, newId, nowMs }) : []),
     // A client waits for a wake, so it gets free room before new containers do.
     ...planWakes(cluster, observed, { planned, newId, nowMs }),
     ...planPlacements(cluster, observed, { planned, room, nowMs }),

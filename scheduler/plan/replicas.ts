@@ -1,6 +1,6 @@
 /** Chooses nodes for the replicas of volumes, and lets replicas take over after a loss or a move. Pure functions. */
 
-import { type Command, NodeState } from "../../proto/gen/godwit/v1/log.ts";
+import { type Command, type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { newReplicaCheck, takeOverCheck } from "../resources/volumes/commands.ts";
@@ -22,7 +22,12 @@ const MAX_LOST_MS = 120_000;
 export const replicated = ({ index, state }: Cluster): Volume[] =>
   [...index.volumes.replicated].flatMap((name) => state.volumes[name] ?? []).filter(({ made }) => made);
 
-const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volume): Command | undefined => {
+/** Returns the container that should continue with this volume's replica now, if that node takes it. */
+export const dueTakeOver = (
+  cluster: Cluster,
+  observed: ObservedCluster,
+  volume: Volume,
+): { container: Container; replicaAtMs: number } | undefined => {
   const homeless = usersBeside(cluster, volume).filter(({ id }) => cluster.index.unplaced.has(id));
   // It takes the containers along that share its volumes.
   const container = homeless.find(isGivenUp) ?? homeless.find(({ allocation }) => allocation) ?? homeless[0];
@@ -33,20 +38,24 @@ const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volum
   const home = cluster.state.nodes[volume.node];
   if (home !== undefined && !isFenced(home)) return undefined;
   const replicaAtMs = allCopiedAtMs(cluster, observed, container);
-  const node = volume.replicaNode;
   // Removing the node and `start --anew` are an operator's word that a larger loss is accepted.
   const isAccepted = home === undefined || isGivenUp(container);
   const isRecent = observed.leaseUntilMs(volume.node) - replicaAtMs <= MAX_LOST_MS;
-  return replicaAtMs === 0 ||
-    !(isAccepted || isRecent) ||
-    takeOverCheck(cluster, container, node) !== undefined
-    ? undefined
-    : command("allocationPlaced", {
-        containerId: container.id,
-        node,
-        epoch: nextEpoch(container),
-        replicaAtMs,
-      });
+  return replicaAtMs > 0 && (isAccepted || isRecent) ? { container, replicaAtMs } : undefined;
+};
+
+const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volume): Command | undefined => {
+  const [{ container, replicaAtMs } = {}, node] = [
+    dueTakeOver(cluster, observed, volume),
+    volume.replicaNode,
+  ];
+  if (container === undefined || takeOverCheck(cluster, container, node) !== undefined) return undefined;
+  return command("allocationPlaced", {
+    containerId: container.id,
+    node,
+    epoch: nextEpoch(container),
+    replicaAtMs,
+  });
 };
 
 /** Whether the volume's replica should go to another node, if one can take it. */

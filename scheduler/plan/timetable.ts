@@ -5,7 +5,7 @@
  * Each round makes a new timetable, so a container's way depends on the time that is left when its turn comes.
  */
 
-import { savingReserveMs } from "../../proto/contract/leaving.ts";
+import { savingReserveMs, cannotBeSaved } from "../../proto/contract/leaving.ts";
 import { stopGraceMs } from "../../proto/contract/stop-grace.ts";
 import type { Leaving, MoveTimes } from "../../proto/gen/godwit/v1/leaving.ts";
 import { AllocationState, type Container } from "../../proto/gen/godwit/v1/log.ts";
@@ -48,6 +48,7 @@ export class Timetable {
   readonly #totalMs: number;
   /** The containers that run on the node and are not booked for a move. The host needs time to save them. */
   readonly #staying = new Set<string>();
+  readonly #unsavable: Container[] = [];
   #stayingBytes = 0;
   #bookedMs = 0;
   #checkpointsMs = 0;
@@ -71,6 +72,8 @@ export class Timetable {
         this.expectedMs.set(id, this.#bookedMs);
       } else if (container.allocation?.state === AllocationState.RUNNING) {
         this.#staying.add(id);
+        if (cannotBeSaved(container.spec, observedOn(seen.nodes.get(node), id)?.blockers))
+          this.#unsavable.push(container);
         this.#stayingBytes += this.#memoryOf(container);
       }
     }
@@ -91,7 +94,11 @@ export class Timetable {
 
   /** The time that is neither booked nor needed for saving. */
   get #freeMs(): number {
-    const staying = { containers: this.#staying.size, memoryBytes: this.#stayingBytes };
+    const graceMs = Math.max(
+      0,
+      ...this.#unsavable.filter(({ id }) => this.#staying.has(id)).map(({ spec }) => stopGraceMs(spec)),
+    );
+    const staying = { containers: this.#staying.size, memoryBytes: this.#stayingBytes, graceMs };
     return this.#leftMs - savingReserveMs(staying, this.#totalMs) - this.#bookedMs;
   }
 

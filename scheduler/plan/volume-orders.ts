@@ -9,9 +9,9 @@ import {
   VolumeRole,
 } from "../../proto/gen/godwit/v1/volume.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { migrationOf, moveIdOf, volumesOf } from "../state/sharing.ts";
+import { migrationOf, moveIdOf, volumesOf, usersOf } from "../state/sharing.ts";
 import { groupIdsOf, knowsGroups } from "../state/volumes.ts";
-import { keyOf } from "./desired.ts";
+import { keyOf, orderedImage } from "./desired.ts";
 
 const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder => {
   const { copies, generation, id, made, name, project, replicaNode, sizeBytes } = volume;
@@ -44,6 +44,10 @@ const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder =
     keptCopy: isHome ? (volume.keptCopy ?? "") : "",
     migrationId: moveIdOf(migration),
     isSwitched: migration?.state === MigrationState.SWITCHED,
+    images:
+      role === VolumeRole.REPLICA
+        ? usersOf(cluster, volume).flatMap(({ spec }) => (spec && orderedImage(cluster, spec)) ?? [])
+        : [],
     group: groupIdsOf(cluster, volume),
     moveId: isHome ? (volume.move?.id ?? "") : "",
   };

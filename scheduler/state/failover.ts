@@ -37,7 +37,11 @@ interface Waiter {
   readonly desired: Container["desired"];
   readonly service: string;
   readonly allocation?:
-    Pick<Allocation, "asleep" | "epoch" | "state" | "exitCode" | "paused" | "hasLastCheckpoint"> | undefined;
+    | Pick<
+        Allocation,
+        "asleep" | "epoch" | "state" | "exitCode" | "paused" | "hasLastCheckpoint" | "leavesSaved"
+      >
+    | undefined;
   readonly spec?: Pick<ContainerSpec, "failover" | "failoverSaid" | "restart"> | undefined;
   readonly givenUpEpoch?: number;
 }
@@ -46,6 +50,7 @@ interface Waiter {
 export const needsItsMemory = (container: Waiter): boolean =>
   container.allocation?.asleep !== undefined &&
   container.allocation.hasLastCheckpoint !== true &&
+  !(container.allocation.leavesSaved === true && container.allocation.asleep.wakesAfterBoot) &&
   !beginsAnew(container) &&
   !isGivenUp(container);
 

@@ -4,10 +4,11 @@ import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { type Cluster, nameOf } from "./cluster.ts";
 import { sharerMode } from "./fit/group-demand.ts";
-import { leaveCheck, staysStopped } from "./move-check.ts";
+import { leaveCheck } from "./move-check.ts";
 import { type Outcome, reject, type Rejection } from "./rejection.ts";
 import { sharersOf, volumesOf, volumesWith } from "./sharing.ts";
 import { movingCheck } from "./volumes.ts";
+import { staysStopped } from "./conditions.ts";
 
 /** Both hosts work on all of them at once, and each of their moves lists the others. */
 const MAX_CONTAINERS = 64;

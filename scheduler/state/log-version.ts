@@ -24,10 +24,10 @@ import type { Cluster } from "./cluster.ts";
  * The version of the log that the schedulers of each release announce. Those of 0.1 announce 0. A command or field is
  * written only when all schedulers have the version of the release that introduced it.
  */
-export const SINCE = { v0_2: 13, v0_3: 14 } as const;
+export const SINCE = { v0_2: 13, v0_3: 14, v0_4: 15 } as const;
 
 /** The version that this scheduler announces. */
-export const LOG_VERSION = SINCE.v0_3;
+export const LOG_VERSION = SINCE.v0_4;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
 
@@ -148,26 +148,28 @@ export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
 type Case = NonNullable<Command["command"]>;
 
 /** Fields without which a command still works, each with the version that first knew it. */
-const NEWER_FIELDS: { readonly [C in Case as C["$case"]]?: readonly [keyof C["value"], number] } = {
-  callBegun: ["archives", SINCE.v0_3],
-  callEnded: ["withdrawn", SINCE.v0_3],
-  migrationFinished: ["trace", SINCE.v0_2],
-  allocationObserved: ["restorePending", SINCE.v0_2],
-  migrationStarted: ["settingsAtMs", SINCE.v0_2],
-  backupEnded: ["series", SINCE.v0_3],
-  volumeChanged: ["rewound", SINCE.v0_3],
-  nodeFenced: ["holdsWriters", SINCE.v0_3],
-  imageAdded: ["keepsImages", SINCE.v0_3],
-  containerRemoved: ["keepsImages", SINCE.v0_3],
-  serviceContainerAmended: ["amendsVolumes", SINCE.v0_3],
-  containerCreated: ["checksPorts", SINCE.v0_3],
-  containerUpdated: ["checksPorts", SINCE.v0_3],
-  servicesApplied: ["checksPorts", SINCE.v0_3],
-  serviceRolloutEnded: ["failedContainer", SINCE.v0_3],
-  serviceRolledBack: ["checksPorts", SINCE.v0_3],
-  containerRestored: ["checksRoom", SINCE.v0_2],
-  containerReverted: ["checksRoom", SINCE.v0_2],
-  keptCopyRestored: ["checksRoom", SINCE.v0_2],
+const NEWER_FIELDS: {
+  readonly [C in Case as C["$case"]]?: { readonly [Field in keyof C["value"]]?: number };
+} = {
+  callBegun: { archives: SINCE.v0_3 },
+  callEnded: { withdrawn: SINCE.v0_3 },
+  migrationFinished: { trace: SINCE.v0_2 },
+  allocationObserved: { restorePending: SINCE.v0_2 },
+  migrationStarted: { settingsAtMs: SINCE.v0_2 },
+  backupEnded: { series: SINCE.v0_3 },
+  volumeChanged: { rewound: SINCE.v0_3 },
+  nodeFenced: { holdsWriters: SINCE.v0_3, leavesSaved: SINCE.v0_4 },
+  imageAdded: { keepsImages: SINCE.v0_3 },
+  containerRemoved: { keepsImages: SINCE.v0_3 },
+  serviceContainerAmended: { amendsVolumes: SINCE.v0_3 },
+  containerCreated: { checksPorts: SINCE.v0_3 },
+  containerUpdated: { checksPorts: SINCE.v0_3 },
+  servicesApplied: { checksPorts: SINCE.v0_3 },
+  serviceRolloutEnded: { failedContainer: SINCE.v0_3 },
+  serviceRolledBack: { checksPorts: SINCE.v0_3 },
+  containerRestored: { checksRoom: SINCE.v0_2 },
+  containerReverted: { checksRoom: SINCE.v0_2 },
+  keptCopyRestored: { checksRoom: SINCE.v0_2 },
 };
 
 /** Leaves out the causes of the balancer's moves, which schedulers before 0.3 would drop. */
@@ -180,12 +182,14 @@ const withoutCauses = (command: Case): Case => {
   return { ...command, value: { moves } };
 };
 
-/** Leaves out the field of a command that some scheduler would drop, which would give it another state. */
+/** Leaves out the fields of a command that some scheduler would drop, which would give it another state. */
 export const commandForAll = (given: Command, logVersion: number): Command => {
   if (given.command === undefined) return given;
   const command = logVersion < SINCE.v0_3 ? withoutCauses(given.command) : given.command;
-  const [field, since = 0] = NEWER_FIELDS[command.$case] ?? [];
-  if (field === undefined || logVersion >= since)
-    return command === given.command ? given : { ...given, command };
-  return { ...given, command: { ...command, value: { ...command.value, [field]: undefined } } as Case };
+  const unknown = Object.entries<number>(NEWER_FIELDS[command.$case] ?? {}).filter(
+    ([, since]) => logVersion < since,
+  );
+  if (unknown.length === 0) return command === given.command ? given : { ...given, command };
+  const without = Object.fromEntries(unknown.map(([field]) => [field, undefined]));
+  return { ...given, command: { ...command, value: { ...command.value, ...without } } as Case };
 };

@@ -10,28 +10,7 @@ import { groupDemandOf } from "./fit/group-demand.ts";
 import { obstaclesOf, spotOf } from "./fit/fit.ts";
 import { noSuchNode, reject, type Outcome, type Rejection } from "./rejection.ts";
 import { isAsleep } from "./sleep.ts";
-
-const notRunning = (container: Container): string => {
-  const allocation = container.allocation;
-  switch (allocation?.state) {
-    case AllocationState.EXITED:
-      return `is stopped (it exited with code ${allocation.exitCode})`;
-    case AllocationState.FAILED:
-      return `has failed${allocation.message === "" ? "" : ` (${allocation.message})`}`;
-    case AllocationState.FROZEN:
-      return "is frozen";
-    default:
-      return "has not started yet";
-  }
-};
-
-/** Whether the container does not run, and its agent will not start it again by itself. */
-export const staysStopped = ({ allocation, desired, spec }: Container): boolean => {
-  if (allocation === undefined || !isOver(allocation.state)) return false;
-  if (desired === DesiredState.STOPPED) return true;
-  const isDone = spec?.restart === RestartPolicy.ON_FAILURE && allocation.exitCode === 0;
-  return allocation.state === AllocationState.EXITED && (isDone || spec?.restart === RestartPolicy.NEVER);
-};
+import { conditionCheck } from "./conditions.ts";
 
 /** Returns why the node cannot take part in the move of a stopped container. */
 export const stoppedMoveCheck = ({ state }: Cluster, node: string): Outcome =>
@@ -39,24 +18,8 @@ export const stoppedMoveCheck = ({ state }: Cluster, node: string): Outcome =>
     ? undefined
     : reject("refused", `the agent of ${node} is too old to move stopped containers: upgrade it`);
 
-const runningCheck = (container: Container): Outcome => {
-  const name = nameOf(container);
-  if (container.allocation?.paused === true)
-    return reject("refused", `${name} is paused, and would run after a move: unpause or stop it first`);
-  const state = container.allocation?.state;
-  if (state !== AllocationState.RUNNING && state !== AllocationState.ASLEEP)
-    return reject(
-      "refused",
-      `${name} ${notRunning(container)}: ${staysStopped(container) ? "start it first, or move its files with --stopped" : "only a running container can be moved"}`,
-    );
-  return container.desired === DesiredState.RUNNING
-    ? undefined
-    : reject("refused", `${name} is being stopped`);
-};
-
 const stoppedCheck = (cluster: Cluster, container: Container): Outcome => {
   const name = nameOf(container);
-  if (!staysStopped(container)) return reject("refused", `${name} is not stopped any more`);
   if (container.allocation?.restoreFrom !== undefined)
     return reject("refused", `${name} has yet to be restored from its checkpoint: start it first`);
   return stoppedMoveCheck(cluster, container.allocation?.node ?? "");
@@ -74,29 +37,10 @@ export const leaveCheck = (
   isStopped = false,
 ): Outcome => {
   const name = nameOf(container);
-  const allocation = container.allocation;
-  if (container.removing) return reject("refused", `${name} is being removed`);
-  if (container.migrationId !== "") {
-    const to = cluster.state.migrations[container.migrationId]?.to ?? "another node";
-    return reject("refused", `${name} is already moving to ${to} (migration ${container.migrationId})`);
-  }
-  if (allocation === undefined)
-    return reject(
-      "refused",
-      `${name} has no node yet: ${container.placementFailure || "it is being placed"}`,
-    );
-  const from = cluster.state.nodes[allocation.node];
-  if (from === undefined || from.state === NodeState.LOST)
-    return reject("refused", `${name} cannot be moved: its node ${allocation.node} is lost`);
-  if (isResting(container))
-    return reject(
-      "refused",
-      `${name} is waiting for room on ${allocation.node}: ${container.placementFailure}`,
-    );
-  const refused = isStopped ? stoppedCheck(cluster, container) : runningCheck(container);
+  const refused = isStopped
+    ? (conditionCheck(cluster, container, "move --stopped") ?? stoppedCheck(cluster, container))
+    : conditionCheck(cluster, container, "move");
   if (refused !== undefined) return refused;
-  if (cluster.index.placement.preempted.has(container.id))
-    return reject("refused", `${name} is being stopped to make room for ${container.preemption?.forName}`);
   const policy = container.spec?.migration;
   if (!force && policy === MigrationPolicy.NEVER)
     return reject("refused", `${name} has the migration policy "never"`);

@@ -12,6 +12,7 @@ import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";
 import { migrationOf, moveIdOf, type User, userOf, usersOf, volumesBeside, volumesOf } from "./sharing.ts";
 import { touchVolume } from "./touched.ts";
+import { defaultCopies } from "./protection.ts";
 
 const MAX_FORMER_NODES = 4;
 
@@ -63,7 +64,13 @@ export const volumesToCreate = ({ state }: Cluster, user: User): Volume[] =>
     if (mount.sizeBytes === 0 || state.volumes[name] !== undefined) return [];
     const project = user.spec?.project || DEFAULT_PROJECT;
     const { copies, fileSystem, sizeBytes } = mount;
-    return Volume.fromPartial({ name, project, sizeBytes, copies: copies || 1, fileSystem });
+    return Volume.fromPartial({
+      name,
+      project,
+      sizeBytes,
+      copies: copies || defaultCopies(state, project),
+      fileSystem,
+    });
   });
 
 /** Whether the node's agent knows kept volumes and groups. The log says so only once all schedulers know them. */

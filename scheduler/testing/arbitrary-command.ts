@@ -124,6 +124,15 @@ const plainCommand = fc.oneof(
   fc.record({ node, fenceMs: fc.constantFrom(0, 1_000), fault: fc.constant("") }).map(make("nodeFenceSet")),
   { weight: 2, arbitrary: fc.record({ node, holdsWriters: fc.boolean() }).map(make("nodeFenced")) },
   fc.record({ enabled: fc.boolean() }).map(make("failoverSet")),
+  fc.record({ leaseMs: fc.constantFrom(0, 6_000, 60_000) }).map(make("leaseSet")),
+  fc
+    .record({
+      protection: fc.record({
+        project: fc.constantFrom("", "default"),
+        copies: fc.constantFrom(undefined, 1, 2, 3),
+      }),
+    })
+    .map(make("protectionSet")),
   fc.record({ enabled: fc.boolean() }).map(make("verifyMovesSet")),
   fc.record({ enabled: fc.boolean() }).map(make("directMovesSet")),
   fc

@@ -38,7 +38,7 @@ export class FakeObservedCluster implements ObservedCluster {
     current = true,
     rest: Pick<
       Parameters<typeof Report.fromPartial>[0],
-      "load" | "images" | "checkpoints" | "fenceClosed" | "hasJustBooted" | "leaving"
+      "load" | "images" | "checkpoints" | "fenceClosed" | "hasJustBooted" | "leaving" | "replicas"
     > = {},
   ): News {
     const full = allocations.map((allocation) => ObservedAllocation.fromPartial(allocation));

@@ -17,7 +17,6 @@ test("fills in defaults", () => {
     listen: [{ kind: "unix", path: "/run/godwit/api.sock" }],
     advertise: ["unix:/run/godwit/api.sock"],
     dataDir: "/var/lib/godwit",
-    leaseMs: 15_000,
     replicas: 1,
     snapshotEvery: 1_000,
     maxImageBytes: 32 * 2 ** 30,

@@ -61,7 +61,7 @@ export interface ApiConfig {
   readonly advertise: readonly string[];
   readonly tls?: TlsFiles;
   readonly dataDir: string;
-  readonly leaseMs: number;
+  readonly leaseMs?: number;
   readonly leaderLeaseMs?: number;
   readonly replicas: number;
   readonly snapshotEvery: number;
@@ -91,7 +91,8 @@ export const API_KEYS = {
   advertise: "List of addresses to which standby schedulers refer clients. Default: those of `listen`.",
   tls: "The API's `certFile` and `keyFile`, and the `caFile` that has signed its clients' certificates.",
   dataDir: "Folder for the files that an import needs while it runs. Required.",
-  leaseMs: "A node that does not report for this long is lost. Default: 15000.",
+  leaseMs:
+    "A node that does not report for this long is lost. Default: the cluster's setting (`godwit failover --lease`).",
   leaderLeaseMs: "A leader that is silent for this long is replaced. At most `leaseMs`. Default: 3000.",
   replicas: "How many NATS servers store the log and the images: 1 (the default), 3 or 5.",
   snapshotEvery: "Number of log entries between two snapshots of the scheduler's state. Default: 1000.",
@@ -161,7 +162,7 @@ export function parseConfig(text: string): ApiConfig {
     advertise: parseAdvertised(fields.get("advertise")) ?? reachable(listen),
     ...(tls === undefined ? {} : { tls }),
     dataDir: checkAbsolute("dataDir", read.text("dataDir")),
-    leaseMs,
+    ...(fields.has("leaseMs") && { leaseMs }),
     ...(fields.has("leaderLeaseMs")
       ? { leaderLeaseMs: read.integer("leaderLeaseMs", 3_000, 500, leaseMs) }
       : {}),

@@ -15,7 +15,7 @@ import { CertificateWatch } from "./certificate-watch.ts";
 import { parseConfig, type ApiConfig } from "./config.ts";
 import type { Counted } from "./monitoring/counted.ts";
 import { LayerStore } from "./image/layer-store.ts";
-import { servePieces } from "./image/serve-pieces.ts";
+import { servePieces, isServedBy } from "./image/serve-pieces.ts";
 import { disksOf } from "./disks.ts";
 import { HostService } from "./membership/host-service.ts";
 import { serveJoins } from "./membership/join-server.ts";
@@ -39,6 +39,9 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     ? new (await import("./monitoring/monitoring.ts")).Monitoring(config)
     : undefined;
   const provider = config.oidc && new (await import("./access/provider.ts")).Provider(config.oidc);
+  using _keys = await provider?.keys.keepIn(`${config.dataDir}/provider-keys.json`, (err) =>
+    logger.warn({ err }, "cannot refresh the keys of the login provider"),
+  );
   if ((config.oidc ?? config.hooks ?? config.tracesUrl) !== undefined) loadSystemAuthorities();
   const connection = await connectNats(config, logger, stop);
   try {
@@ -55,7 +58,13 @@ async function run(config: ApiConfig, root: Logger, logger: Logger, stop: AbortS
     const layers = await untilAvailable("the image store", logger, stop, () =>
       LayerStore.open(connection, config.replicas),
     );
-    using _ = servePieces(connection, layers, logger, (node) => isStolen(scheduler.state(), node));
+    using _ = servePieces(
+      connection,
+      layers,
+      logger,
+      (node) => isStolen(scheduler.state(), node),
+      (node) => isServedBy(node, scheduler.id, scheduler.schedulers()),
+    );
     using joining = new DisposableStack();
     const hosts = config.join && new HostService(scheduler, config.join);
     if (hosts !== undefined && config.join !== undefined && config.tls !== undefined) {

@@ -9,15 +9,25 @@ import { SCHEDULER_INBOX } from "../../proto/contract/subjects.ts";
 import { connectionOptions } from "../../scheduler/mod.ts";
 import type { ApiConfig } from "./config.ts";
 import { oneLine } from "./status.ts";
+import { patienceWith } from "../../shared/net/nats-patience.ts";
 
 const RETRY_MS = 1_000;
 /** How often the log repeats that NATS cannot be reached, in milliseconds. */
 const REPEAT_MS = 30_000;
 
+/** A scheduler that uses the server on its own machine keeps its connection when another machine dies. */
+function ownServerFirst({ advertise, natsUrl }: ApiConfig): string[] {
+  const hostOf = (address: string): string => address.replace(/^\w+:\/\/|:\d+\/?$/g, "");
+  const isOwn = (url: string): number => Number(advertise.map(hostOf).includes(hostOf(url)));
+  return natsUrl.split(",").sort((one, other) => isOwn(other) - isOwn(one));
+}
+
 /** Makes the settings of the connection. They are plain data, so that they can be passed to a thread. */
 export const natsSettings = async (config: ApiConfig): Promise<NodeConnectionOptions> => ({
   ...connectionOptions,
-  servers: config.natsUrl.split(","),
+  ...patienceWith(config.natsUrl.split(",")),
+  servers: ownServerFirst(config),
+  noRandomize: true,
   name: `godwit-api-${config.schedulerId}`,
   inboxPrefix: SCHEDULER_INBOX,
   // A restarted server may refuse clients for a moment, until it has loaded its users.

@@ -220,7 +220,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...checkpointHandlers(calls, new CheckpointService(scheduler)),
     ...containerHandlers(calls, new ContainerService(scheduler, connection)),
     ...eventHandlers(calls, scheduler),
-    ...failoverHandlers(calls, scheduler),
+    ...failoverHandlers(calls, scheduler, options.backup !== undefined),
     ...imageHandlers(calls, images),
     ...jobHandlers(calls, jobOutput),
     ...keptHandlers(calls, kept),

@@ -1,9 +1,9 @@
-/** Flags of the verbs that turn a setting of the whole cluster on or off. */
+/** Flags of the verbs about failover, and of those that turn a setting of the whole cluster on or off. */
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseDurationMs } from "./quantity.ts";
+import { parseDurationMs, parseCount } from "./quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 const parseSwitch = (text: string): boolean => {
@@ -17,11 +17,45 @@ export function addSwitchVerbs(program: Command): void {
     .command("failover")
     .description("show or set whether containers of lost nodes are restarted elsewhere")
     .argument("[on|off]", "if left out, show the present setting", parseSwitch)
+    .option(
+      "--lease <duration>",
+      "how long a host may be silent before it is lost, from 6s to 1h",
+      parseDurationMs,
+    )
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
       const { failover } = await import("./verb/failover.ts");
-      await failover(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
+      await failover(enabled, self.optsWithGlobals<{ api?: string; lease?: number; output: OutputFormat }>());
+    });
+  program
+    .command("what-if")
+    .description("show which containers would come back, where and when, if these hosts died now")
+    .argument("<node...>", "a node, or a label of nodes such as rack=a")
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (nodes: string[], _: unknown, self: Command) => {
+      const { whatIf } = await import("./verb/what-if.ts");
+      await whatIf(nodes, self.optsWithGlobals());
+    });
+  program
+    .command("protect")
+    .description("show or set the replicas and backups that volumes get by default")
+    .argument("[project]", "if left out, the whole cluster")
+    .option("--copies <count>", "2 gives new volumes a replica on another node", (text) =>
+      parseCount(text, "copies", 1),
+    )
+    .option(
+      "--backup-every <duration>",
+      "back up containers with volumes this often, such as 24h, or never",
+      (text) => (text === "never" ? 0 : parseDurationMs(text)),
+    )
+    .addOption(new Option("--reset", "remove both settings").conflicts(["copies", "backupEvery"]))
+    .addOption(outputOption())
+    .addOption(apiOption())
+    .action(async (project: string | undefined, _: unknown, self: Command) => {
+      const { protect } = await import("./verb/protect.ts");
+      await protect(project ?? "", self.optsWithGlobals());
     });
   program
     .command("drain-on-shutdown")

@@ -13,7 +13,7 @@ interface Common {
 }
 interface CreateFlags extends Common {
   readonly size: number;
-  readonly copies: number;
+  readonly copies?: number;
   readonly fs?: string;
   readonly project: string;
   readonly node: string;
@@ -36,9 +36,8 @@ export function addVolumeVerbs(program: Command): void {
     .requiredOption("--size <size>", "its size limit, such as 20g", parseBytes)
     .option(
       "--copies <count>",
-      "2 keeps a replica on another node, which is seconds old (default 1)",
+      "2 keeps a replica on another node, which is seconds old (default 1, or what 'protect' has set)",
       parseCopies,
-      1,
     )
     .option("--fs <name>", "btrfs (the default), or xfs, on which a database commits faster")
     .option("--project <name>", "the project whose containers may use it", "")
@@ -46,7 +45,7 @@ export function addVolumeVerbs(program: Command): void {
     .option("--from <path>", "fill it from a folder, a tar (also compressed), or - for standard input")
     .action(async (name: string, _: unknown, self: Command) => {
       const flags = self.optsWithGlobals<CreateFlags>();
-      const { copies, fs: fileSystem, node, project, size: sizeBytes } = flags;
+      const { copies = 0, fs: fileSystem, node, project, size: sizeBytes } = flags;
       await (await verbs()).createVolume({ name, project, sizeBytes, copies, fileSystem, node }, flags);
     });
   verb(volume, "ls", "list volumes").action(async (_: unknown, self: Command) => {

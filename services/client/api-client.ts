@@ -17,7 +17,7 @@ import { READING_CALLS, REPEATABLE_CALLS } from "../../proto/gen/godwit/v1/idemp
 import { GodwitError } from "../../shared/error.ts";
 import { apiAddress, type ApiAddress } from "./address.ts";
 import { fromApi, GRPC, isCallFailure, isUnreachable, leaderElsewhere } from "./call-failure.ts";
-import { channelCredentials, channelOptions, RETRY_MS } from "./channel.ts";
+import { channelCredentials, channelOptions, RETRY_MS, settledState } from "./channel.ts";
 import type { Environment } from "./contexts.ts";
 import type { Renewal } from "./renewal.ts";
 
@@ -27,6 +27,8 @@ const PATIENCE_MS = 30_000;
  * Time without an answer after which the other schedulers are asked who leads, because this one may be paused.
  */
 const STALL_MS = 2_000;
+/** The other schedulers are dialled too if the first has not taken the connection in this time. */
+const HEAD_START_MS = 100;
 /** Number of times that each scheduler is tried while none of them answers. */
 const ROUNDS = 4;
 /** Time in which a scheduler must acknowledge a new token. It may have to ask the provider for its keys first. */
@@ -107,6 +109,7 @@ export class ApiClient implements Disposable {
     { metadata = requestMetadata(), signal }: { metadata?: Metadata; signal?: AbortSignal } = {},
   ): Promise<Buffer> {
     const giveUpMs = performance.now() + patienceMs;
+    await this.#reachOne();
     /** True once an earlier attempt may have succeeded although its answer never arrived. */
     let ambiguous = false;
     let unanswered = 0;
@@ -164,7 +167,7 @@ export class ApiClient implements Disposable {
     for (const { target } of [...this.#endpoints]) {
       using one = new ApiClient([apiAddress(target, this.#env)], this.#env);
       try {
-        answers.push(await one.call(method, request));
+        answers.push(await one.call(method, request, STALL_MS));
       } catch (error) {
         if (!isUnreachable(error)) throw error;
       }
@@ -195,6 +198,20 @@ export class ApiClient implements Disposable {
   [Symbol.dispose](): void {
     this.renewal?.[Symbol.dispose]();
     for (const { stub } of this.#endpoints) stub.close();
+  }
+
+  /** Turns to a scheduler that takes the connection if the present one is slow to, since its machine may be off. */
+  async #reachOne(): Promise<void> {
+    if (this.#endpoints.length === 1) return;
+    const present = this.#at;
+    if ((await settledState(this.stub, HEAD_START_MS)) !== connectivityState.CONNECTING) return;
+    const attempts = this.#endpoints.map(async ({ stub }, at) =>
+      (await settledState(stub, STALL_MS)) === connectivityState.READY
+        ? at
+        : Promise.reject(new Error("not connected")),
+    );
+    const reached = await Promise.any(attempts).catch(() => present); // the call will report it
+    if (this.#at === present) this.#at = reached;
   }
 
   async #once<M extends UnaryName>(

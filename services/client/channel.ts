@@ -3,7 +3,13 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import { type ChannelCredentials, type ChannelOptions, credentials } from "@grpc/grpc-js";
+import {
+  type ChannelCredentials,
+  type ChannelOptions,
+  type Client,
+  connectivityState,
+  credentials,
+} from "@grpc/grpc-js";
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiAddress } from "./address.ts";
 
@@ -62,5 +68,16 @@ export function channelCredentials(address: ApiAddress): ChannelCredentials {
       `cannot load the files named by GODWIT_TLS_CA, GODWIT_TLS_CERT and GODWIT_TLS_KEY, or by the context: ${error instanceof Error ? error.message : String(error)}`,
       { cause: error },
     );
+  }
+}
+
+/** Connects, and returns the state in which the channel is when that has worked or failed, or when the time is up. */
+export async function settledState(client: Client, withinMs: number): Promise<connectivityState> {
+  const [channel, deadline] = [client.getChannel(), Date.now() + withinMs];
+  for (;;) {
+    const state = channel.getConnectivityState(true);
+    if (state !== connectivityState.IDLE && state !== connectivityState.CONNECTING) return state;
+    if (await new Promise((resolve) => channel.watchConnectivityState(state, deadline, resolve)))
+      return connectivityState.CONNECTING;
   }
 }

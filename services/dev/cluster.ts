@@ -16,6 +16,7 @@ import { recordedAgent } from "./namespaces.ts";
 import { launchApi, launchNats, relaunchShim, startUplink, UPLINK } from "./processes.ts";
 import { canonicalDataDir, clusterGroups, type DevRecord, processLives, readRecord } from "./record.ts";
 import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
+import { setPlugged } from "./ip.ts";
 
 const DEATH_TIMEOUT_MS = 10_000;
 /** Time without a stored entry after which nats-server counts as stuck, longer than an election of JetStream. */
@@ -146,6 +147,23 @@ export class DevCluster implements AsyncDisposable {
     const recorded = this.#record().processes[name];
     if (recorded === undefined || !signalExactly(recorded.pid, recorded.startTicks, signal))
       throw new GodwitError("not-found", `${name} is not running`);
+  }
+
+  /**
+   * Makes a machine fall silent without closing a socket, or lets it speak again. The n-th host stands for the machine of
+   * the n-th scheduler and nats-server, if there are several of those.
+   * @returns the names of the machine's parts
+   */
+  async setSilent(node: string, isSilent: boolean): Promise<string[]> {
+    const host = this.node(node);
+    const at = this.nodes.indexOf(host);
+    const control = this.servers.length > 1 ? [this.servers[at], this.schedulers[at]?.name] : [];
+    const daemons = this.processes()
+      .filter(({ lives, name }) => lives && control.includes(name))
+      .map(({ name }) => name);
+    await setPlugged(this.#plan, host.name, !isSilent);
+    for (const name of daemons) this.signal(name, isSilent ? "SIGSTOP" : "SIGCONT");
+    return [host.name, ...daemons];
   }
 
   /** Starts an API. Resolves when it is ready: a single one leads then, one of several may stand by. */

@@ -34,7 +34,8 @@ export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Pro
     plan.controlNetns,
     [
       "link set lo up",
-      "link add underlay type bridge",
+      // A bridge without an address of its own takes that of a port, and changes it when the port goes.
+      "link add underlay address 02:67:77:00:00:01 type bridge",
       ...plan.nodes.flatMap(({ name, netns }) => [
         `link add to-${name} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${netns}`,
         `link set to-${name} master underlay up`,
@@ -68,6 +69,22 @@ export async function routeOutwards({ controlNetns }: ClusterPlan): Promise<void
     }\n`;
   await mustRun("ip", ["netns", "exec", controlNetns, "nft", "-f", "-"], { input: rules });
   await mustRun("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
+}
+
+/** Takes a host off the bridge, or puts it back. Its link stays up, so its packets vanish without an error. */
+export async function setPlugged(
+  { controlNetns }: ClusterPlan,
+  node: string,
+  isPlugged: boolean,
+): Promise<void> {
+  await mustRun("ip", [
+    "-netns",
+    controlNetns,
+    "link",
+    "set",
+    `to-${node}`,
+    ...(isPlugged ? ["master", "underlay"] : ["nomaster"]),
+  ]);
 }
 
 export async function processesInNetns(name: string): Promise<number[]> {

@@ -3,6 +3,7 @@
  *   up [--nodes N] [--schedulers N] [--data DIR] [--lease-ms N] [--snapshot-every N] [--log-level L] [--no-announce]
  *      [--cpus N] [--memory SIZE] [--disk-rate RATE]
  *   start [--data DIR]: starts again what has died
+ *   cut|mend [--data DIR] NODE
  *   down [--data DIR]
  *   exec [--data DIR] NODE -- CMD…
  *   status [--data DIR] [-o table|json]
@@ -24,7 +25,7 @@ import { markerPath } from "./plan.ts";
 import { canonicalDataDir } from "./record.ts";
 import { DEFAULT_DATA_DIR, devUp } from "./up.ts";
 
-const USAGE = "usage: godwit dev up|start|down|exec|status [--data DIR] …; see 'godwit dev --help'";
+const USAGE = "usage: godwit dev up|start|down|exec|status|cut|mend [--data DIR] …; see 'godwit dev --help'";
 const HELP = `Runs a whole cluster on this machine. Each host has its own network, mount and cgroup namespaces.
 
   godwit dev up [--nodes N] [--data DIR]       start hosts n1 to nN (default 3) and wait until they are ready
@@ -38,6 +39,9 @@ const HELP = `Runs a whole cluster on this machine. Each host has its own networ
   godwit dev down [--data DIR]                 stop the cluster and remove everything that belongs to it
   godwit dev exec [--data DIR] NODE -- CMD…    run a command inside a host
   godwit dev status [--data DIR] [-o json]     show its processes and whether the API answers
+  godwit dev cut [--data DIR] NODE             make a machine fall silent, as in a power cut; with several
+                                               schedulers, nN takes the Nth and its nats-server along
+  godwit dev mend [--data DIR] NODE            connect it again
 
 DIR defaults to $GODWIT_DEV_DATA, then to the folder of the cluster in $GODWIT_API (except for 'up'), then to
 ${DEFAULT_DATA_DIR}.
@@ -149,6 +153,17 @@ async function down(args: string[]): Promise<void> {
   );
 }
 
+const silence =
+  (isSilent: boolean) =>
+  async (args: string[]): Promise<void> => {
+    const { positionals, values } = parseArgs({ args, options: data, allowPositionals: true });
+    const [node, ...more] = positionals;
+    if (node === undefined || more.length > 0)
+      throw new GodwitError("invalid", "usage: godwit dev cut|mend [--data DIR] NODE");
+    const parts = await DevCluster.open(values.data).setSilent(node, isSilent);
+    process.stdout.write(`${isSilent ? "Cut off" : "Connected"} ${parts.join(", ")}.\n`);
+  };
+
 function exec(args: string[]): never {
   // Words after "--" belong to the command. Our own options come before it.
   const at = args.indexOf("--");
@@ -196,6 +211,8 @@ const verbs: { readonly [verb: string]: (args: string[]) => Promise<void> | neve
   down,
   exec,
   status,
+  cut: silence(true),
+  mend: silence(false),
 };
 try {
   const [verb = "", ...args] = process.argv.slice(2);

@@ -8,6 +8,7 @@ import { rightsOf, SCHEDULER_USER } from "../../deploy/nats/rights.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { type ClusterPlan } from "./plan.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
+import { ROUTE_PINGS } from "../../shared/net/nats-patience.ts";
 
 /** The user as which nats-servers connect to each other. */
 const ROUTE_USER = "route";
@@ -42,6 +43,7 @@ function clusterSection(plan: ClusterPlan, own: string, password: string): strin
     name: `godwit-dev-${plan.key}`,
     listen: `${own}:${PORTS.natsRoutes}`,
     authorization: { user: ROUTE_USER, password, timeout: 5 },
+    ...ROUTE_PINGS,
     routes: others.map(({ address }) => `nats://${ROUTE_USER}:${password}@${address}:${PORTS.natsRoutes}`),
   };
   return `cluster ${JSON.stringify(section, null, 2)}\n`;

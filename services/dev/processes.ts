@@ -27,7 +27,7 @@ import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
 
 /** Settings with which the processes of a cluster are started. */
 export interface StartSettings {
-  readonly leaseMs?: number;
+  readonly leaseMs?: number | undefined;
   readonly snapshotEvery?: number;
   readonly logLevel?: string;
   /** CPU that each host says it has, in thousandths of a core. Default: all that this machine has. */
@@ -58,10 +58,12 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
   if (!existsSync(backupPasswordFile))
     writeFileSync(backupPasswordFile, randomBytes(24).toString("base64url"), { mode: 0o600 });
   const sealKey = createHash("sha256").update("seal").update(readFileSync(backupPasswordFile)).digest("hex");
-  for (const { configPath, dataDir, id, uiSocketPath, socketPath } of plan.schedulers)
+  const urls = plan.natsUrl.split(",");
+  for (const [at, { configPath, dataDir, id, uiSocketPath, socketPath }] of plan.schedulers.entries())
     writeJson(configPath, {
       schedulerId: id,
-      natsUrl: plan.natsUrl,
+      // A scheduler prefers the first server, which stands for that of its own machine.
+      natsUrl: [...urls.slice(at), ...urls.slice(0, at)].join(),
       natsUser: SCHEDULER_USER,
       natsPasswordFile: passwordFile(plan, SCHEDULER_USER),
       listen: [`unix:${socketPath}`],

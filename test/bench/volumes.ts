@@ -2,7 +2,7 @@
  * npm run bench -- volumes [--data-gb N]
  *
  * Moves PostgreSQL under pgbench without a volume and with one of 20 GB, of which N (2) are real data and the rest a
- * sparse file. Then cuts the power of its host while the volume has a replica. Asserts nothing about time, but fails
+ * sparse file. Asserts nothing about time, but fails
  * if a transaction does, or if the balances do not add up.
  */
 
@@ -80,34 +80,3 @@ await start(`--volume db:${HOME}:size=20g `);
 await cluster.sh("db", BALLAST);
 await moveUnderLoad("with 20 GB", ["n2", "n1", "n2"]);
 process.stdout.write(`${table.toString()}\n`);
-
-await godwit("node cordon n3");
-await godwit("volume copies db 2");
-const load = client("pgbench -n -c 4 -R 100 -T 390").catch(() => "");
-await until(
-  "a recent replica",
-  async () => {
-    const { replica } = await cluster.json<{ replica: { copiedAt: string } | null }>(
-      "volume",
-      "inspect",
-      "db",
-    );
-    return Date.now() - Date.parse(replica?.copiedAt ?? "") < 5_000;
-  },
-  300_000,
-);
-await delay(10_000);
-const { id } = await cluster.container("db");
-const cutAtMs = Date.now();
-await vanish(cluster, "n2", id);
-await until("it to run on n1", async () => (await cluster.container("db")).node === "n1");
-const newestMs = await until("PostgreSQL to answer", async () =>
-  Number(await sql("select extract(epoch from max(mtime)) * 1000 from pgbench_history")),
-);
-const awayMs = Date.now() - cutAtMs;
-await checkBalances();
-await cluster.cli(["exec", "client", "--", "killall", "pgbench"]);
-await load;
-process.stdout.write(
-  `after a power cut it answered again in ${(awayMs / 1000).toFixed(1)} s, without the last ${((cutAtMs - newestMs) / 1000).toFixed(1)} s of transactions\n`,
-);

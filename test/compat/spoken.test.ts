@@ -34,6 +34,9 @@ const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
   v1: [/^godwit run .*Run\.spec\.failover was "FAILOVER_POLICY_AUTO", is missing$/],
 };
 
+/** Without `--copies` the cluster's default holds, which is 1 in every release until an admin changes it. */
+const COPIES_LEFT_OPEN = /^godwit volume create (?!.*--copies).*\.copies was 1, is missing$/;
+
 const textOf = (release: Release, name: string): string =>
   readFileSync(join(spokenFolder(release), name), "utf8");
 const linesOf = (release: Release, name: string): string[] => textOf(release, name).trim().split("\n");
@@ -53,7 +56,7 @@ function notAsked(asked: Asked, now: readonly Asked[]): string[] {
 
 describe.for(RELEASES)("$name", (release) => {
   const recordings = spokenFolder(release);
-  const corrected = [REWORDED, ...(CORRECTED[release.name] ?? [])];
+  const corrected = [REWORDED, COPIES_LEFT_OPEN, ...(CORRECTED[release.name] ?? [])];
 
   test("every command can be called as before", SLOW, async () => {
     const now = new Set(await commands());

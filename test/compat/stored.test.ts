@@ -44,6 +44,8 @@ const RUNS_DOWN = /^node ls -o json\.\d+\.lease was 3600000, is 3\d{6}$/;
 const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
   // It gave up a container's files with its host, without being asked to.
   v1: [/^inspect \w+ -o json\.spec\.failover was "auto", is "checkpoint"$/],
+  // It left out the disk that the scheduler reserves for a sleeper's memory.
+  v3: [/^node ls -o json\.0\.diskReservedBytes was 268435456, is 268571450$/],
 };
 /** v1 had no volumes, backups, secrets or roles. */
 const SINCE_V2 = releasesSince("v2");

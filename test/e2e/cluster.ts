@@ -15,6 +15,7 @@ import { harmedIn } from "./logged-harm.ts";
 import { poolHasRoom, portraitOf, putIntoPool, takeFromPool, tidy } from "./pool.ts";
 import { until as poll } from "../support/until.ts";
 import { messageOf } from "../../shared/error.ts";
+import { LONG_LEASE_MS } from "../../proto/contract/lease.ts";
 
 export type { ContainerRow, MoveRow } from "./cluster-user.ts";
 export { PREFIX } from "./image-path.ts";
@@ -74,6 +75,8 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       dataDir: newDataDir(),
       announce: false,
       ownFileSystems: true,
+      // Several clusters share two cores, and tests pause daemons for seconds.
+      leaseMs: LONG_LEASE_MS,
       ...options,
       agentSettings,
     });

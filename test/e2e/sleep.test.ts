@@ -81,6 +81,22 @@ longTest("a system container has its shared memory in a verified wake", () =>
   expectRightAfter(["read", "overwrite"], "--system", "--stop-grace", "1s"),
 );
 
+longTest("a wake that lacks disk waits for it, and keeps the memory", async () => {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", "tight"])));
+  const program = "exec 3<>/data/t; rm /data/t; yes | head -c 94000000 >&3; echo ready; exec sleep 900";
+  await cluster.must(
+    ..."run --stop-signal KILL -v tight:/data:size=256m,fs=xfs tight redis -- sh -c".split(" "),
+    program,
+  );
+  await until("its file", async () => (await cluster.must("logs", "tight")) !== "");
+  await cluster.must("sleep", "tight");
+  await until("the volume to shrink", () => cluster.must("volume", "resize", "tight", "64m"));
+  expect((await cluster.cli(["wake", "tight"])).stderr).toContain("waits for room");
+  await cluster.must("volume", "resize", "tight", "256m");
+  await becomes("tight", "running");
+  expect(await cluster.must("logs", "tight")).toBe("ready\n");
+});
+
 for (const [kind, flags] of Object.entries({
   "a container with a quota and a volume": ["--disk", "300m", "--volume", "kept:/kept:size=300m"],
   "a system container": ["--system", "--stop-grace", "1s"],

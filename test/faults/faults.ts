@@ -92,6 +92,14 @@ export async function inflict(fault: PointFault, scene: Scene): Promise<void> {
       goOn();
       return await delay(PAUSE_MS);
     }
+    case "silence source":
+    case "silence target": {
+      const node = fault === "silence source" ? source : target;
+      await dev.setSilent(node, true);
+      goOn();
+      await delay(PAUSE_MS);
+      return void (await dev.setSilent(node, false));
+    }
     case "cancel":
       await cancel(scene);
       return goOn();

@@ -20,6 +20,8 @@ export const POINT_FAULTS = [
   "cut source|target",
   "cut source|scheduler",
   "cut target|scheduler",
+  "silence source",
+  "silence target",
   "cancel",
 ] as const;
 export type PointFault = (typeof POINT_FAULTS)[number];
@@ -98,7 +100,7 @@ function applies(point: Point, when: When, fault: PointFault): boolean {
   if (point.onSpoilt === true) return /^(kill|pause) agent$|^(kill|cut) .*(scheduler|nats|peer)/.test(fault);
   if (point.onAbort === true) return fault === "kill agent" || fault === "pause agent";
   // Pausing other processes is tested best while messages are under way.
-  if (fault.startsWith("pause") && fault !== "pause agent") return when === "after";
+  if (/^(pause|silence)/.test(fault) && fault !== "pause agent") return when === "after";
   return true;
 }
 

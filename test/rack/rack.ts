@@ -122,6 +122,12 @@ export class Rack implements AsyncDisposable {
     await this.switchOff(number);
   }
 
+  /** Has the switch drop the machine's packets, or pass them again. The machine runs on, and its link stays up. */
+  async setSilent({ name }: Machine, isSilent: boolean): Promise<void> {
+    const port = isSilent ? ["nomaster"] : ["master", "rack"];
+    await mustRun("ip", ["-n", `${this.#key}-switch`, "link", "set", name, ...port]);
+  }
+
   /** Cuts the machine's power: nothing is shut down, and nobody is told. */
   async switchOff(number: number, { losesDisk = false } = {}): Promise<void> {
     const name = `m${number}`;

@@ -169,6 +169,8 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "limits.set": "The default limits of containers were set.",
     "placement.default": "The default strategy of placement changed.",
     "kept.set": "The time for which replaced and removed files are kept changed.",
+    "lease.set": "The lease of hosts was changed.",
+    "protection.set": "The default copies or backups of the cluster or of a project were changed.",
     "failover.on": "Containers of lost nodes may start elsewhere.",
     "failover.off": "They stay where they are.",
     "verify-moves.on": "Moves and checkpoints are verified by default.",

@@ -79,20 +79,13 @@ export const infoOf = (machine: Machine): NodeInfo =>
       Feature.stoppedMoves,
       ...(machine.canSleep ? [Feature.sleep] : []),
       ...(canLeave(machine) ? [Feature.leaving] : []),
+      ...(context().data === undefined
+        ? []
+        : [Feature.sandbox, Feature.volumes, Feature.keptVolumes, Feature.sharedVolumes]),
+      ...(machine.isOld ? [] : [Feature.shortLease, Feature.signals]),
     ],
     streamKey: keyOf(machine),
-    ...(context().data === undefined
-      ? {}
-      : {
-          diskBytes: 2 ** 30,
-          features: [
-            Feature.stoppedMoves,
-            Feature.sandbox,
-            Feature.volumes,
-            Feature.keptVolumes,
-            Feature.sharedVolumes,
-          ],
-        }),
+    diskBytes: context().data === undefined ? 0 : 2 ** 30,
   });
 
 const hostOf = (
@@ -155,6 +148,7 @@ const hostOf = (
             hear: () => undefined,
             report: () => ({}),
             bytesToMove: () => 0,
+            owesWritesOf: () => false,
             kept: { count: 0 },
             gatheringOf: () => undefined,
           }

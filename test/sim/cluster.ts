@@ -18,6 +18,7 @@ import {
   drawKind,
   FIRST_SLEEP_SEED,
   FIRST_STORAGE_SEED,
+  hasEverything,
   kindDraws,
   savesPower,
   type SeedKind,
@@ -27,6 +28,7 @@ import { SimScheduler } from "./scheduler-process.ts";
 import { Storage } from "./storage/storage.ts";
 import { StreamHub } from "./stream-hub.ts";
 import type { World } from "./world.ts";
+import { SHORT_LEASE_MS } from "../../proto/contract/lease.ts";
 
 export const MIB = 1024 * 1024;
 /** Longest time that a client usually takes to reconnect, as a fraction of a lease. */
@@ -81,7 +83,7 @@ export class SimCluster {
           : troubles,
     );
     this.hasSleep = world.seed >= FIRST_SLEEP_SEED;
-    const hasStorage = world.seed >= FIRST_STORAGE_SEED && !this.hasSleep;
+    const hasStorage = (world.seed >= FIRST_STORAGE_SEED && !this.hasSleep) || hasEverything(world.seed);
     // With volumes, an outage of the control plane alone shows less than a time without any fault.
     this.isCalm = hasStorage && this.kind === "outage";
     if (this.isCalm) this.conditions.calm();
@@ -161,7 +163,8 @@ export class SimCluster {
     const scheduler = new SimScheduler({
       id,
       server: this.server,
-      leaseMs: this.leaseMs,
+      // Without a lease in the configuration, operators can change it.
+      leaseMs: hasEverything(this.world.seed) && this.leaseMs === SHORT_LEASE_MS ? undefined : this.leaseMs,
       leaderLeaseMs: this.#leaderLeaseMs,
       confirmBy: this.#confirmBy,
       snapshotEvery: this.#snapshotEvery,

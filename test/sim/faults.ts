@@ -28,6 +28,16 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     const losesDisk = random.chance(0.2);
     cluster.world.after(lastsMs(random), undefined, () => cluster.powerOn(machine, losesDisk));
   },
+  /** Nothing tells the others that the host and the leader on it are gone, and the log needs an election of its own. */
+  machineFallsSilent: (cluster, random, machine) => {
+    const { leader, server, world } = cluster;
+    cluster.count("machine fell silent");
+    cluster.powerOff(machine);
+    if (leader !== undefined) standStill(cluster, random, leader.process);
+    server.down = true;
+    world.after(random.between(4_000, 9_000), undefined, () => (server.down = false));
+    world.after(lastsMs(random), undefined, () => cluster.powerOn(machine, false));
+  },
   agentIsCutOff: (cluster, random, { agent, leaseThread }) => {
     if (agent !== undefined) cutOff(cluster, random, agent, leaseThread);
   },

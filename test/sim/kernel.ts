@@ -347,11 +347,11 @@ export class Kernel {
   }
 
   /** Ends whatever the host has of the container, whether it runs, is frozen or is held. Agents call this. */
-  kill(machine: Machine, containerId: string): void {
+  kill(machine: Machine, containerId: string, code = 137): void {
     const copy = machine.copies.get(containerId);
     if (copy === undefined) return;
     machine.copies.delete(containerId);
-    machine.exits.set(containerId, { initPid: copy.init.pid, code: 137 });
+    machine.exits.set(containerId, { initPid: copy.init.pid, code });
     this.#world.trace(`${machine.name} kills ${containerId} (${copy.state}, life ${copy.life})`);
     this.#gone(machine, containerId, copy.life, true);
   }

@@ -4,6 +4,7 @@
  * order.
  */
 
+import { beatEveryMs } from "../../agent/fence/beat.ts";
 import { Lease, type LeaseMemory } from "../../agent/fence/lease.ts";
 import { encodeBeat } from "../../proto/contract/lease-beat.ts";
 import { reportSubject } from "../../proto/contract/subjects.ts";
@@ -20,7 +21,6 @@ import type { Process } from "./world.ts";
  * simulation slower.
  */
 const TURN_PART = 1 / 30;
-const BEAT_EVERY_MS = 1_000;
 const BEAT_ANSWER_WITHIN_MS = 2_000;
 const STORE_AGAIN_MS = 2_000;
 
@@ -100,7 +100,7 @@ export class LeaseThread {
           });
       this.#arm(); // a host may be the only voter, and then needs nobody's answer
     }
-    if (this.#lease.isQuiet(world.nowMs) && world.nowMs - this.#beatenMs >= BEAT_EVERY_MS)
+    if (this.#lease.isQuiet(world.nowMs) && world.nowMs - this.#beatenMs >= beatEveryMs(this.#lease.leaseMs))
       void this.#beat(world.nowMs);
     void this.#store();
   }
@@ -114,7 +114,7 @@ export class LeaseThread {
       if (vouches) world.trace(`${this.#machine.name} vouches for ${from}`);
       hosts.send(from, { kind: "answer", from: this.#machine.name, round, vouches });
     } else if (packet.vouches) {
-      this.#lease.vouched(round, from);
+      this.#lease.vouched(round, from, true);
       this.#arm();
     }
   }

@@ -1,5 +1,5 @@
 /**
- * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep|--shutdowns] [--power]`: runs many seeds, or those of one
+ * `npm run sim -- --seeds 10000 [--from N] [--threads N] [--kind KIND] [--storage|--sleep|--shutdowns|--all] [--power]`: runs many seeds, or those of one
  * kind among them, and prints the first violation of each.
  * `npm run sim -- --seed S [--trace]`: runs one seed twice, and prints its trace.
  */
@@ -7,6 +7,7 @@
 import { parseArgs } from "node:util";
 import { runSeeds } from "./pool.ts";
 import {
+  FIRST_SEED_WITH_EVERYTHING,
   FIRST_SHUTDOWN_SEED,
   FIRST_SLEEP_SEED,
   FIRST_STORAGE_SEED,
@@ -25,6 +26,7 @@ const { values } = parseArgs({
     storage: { type: "boolean", default: false },
     sleep: { type: "boolean", default: false },
     shutdowns: { type: "boolean", default: false },
+    all: { type: "boolean", default: false },
     power: { type: "boolean", default: false },
     threads: { type: "string", default: "2" },
     seed: { type: "string" },
@@ -101,13 +103,15 @@ const manySeeds = async (from: number, count: number): Promise<boolean> => {
 };
 
 if (values.power && values.shutdowns) throw new Error("no seed has both --power and --shutdowns");
-const firstSeed = values.shutdowns
-  ? FIRST_SHUTDOWN_SEED
-  : values.sleep
-    ? FIRST_SLEEP_SEED
-    : values.storage
-      ? FIRST_STORAGE_SEED
-      : 1;
+const firstSeed = values.all
+  ? FIRST_SEED_WITH_EVERYTHING
+  : values.shutdowns
+    ? FIRST_SHUTDOWN_SEED
+    : values.sleep
+      ? FIRST_SLEEP_SEED
+      : values.storage
+        ? FIRST_STORAGE_SEED
+        : 1;
 const isFine =
   values.seed === undefined
     ? await manySeeds(

@@ -13,6 +13,8 @@ import { silent } from "./silent.ts";
 import { MISSED_TOO_MUCH, type SimScheduler } from "./scheduler-process.ts";
 import { SLEEP_DRAWS } from "./sleep/events.ts";
 import { storageDrawsOf } from "./storage/requests.ts";
+import { allDrawsOf } from "./everything/requests.ts";
+import { hasEverything } from "./seed-kind.ts";
 
 /** How often a request without an answer is repeated with the same id. */
 const REPEATS = 4;
@@ -41,9 +43,11 @@ export class Operator {
     this.cluster = cluster;
     this.random = cluster.world.random.fork("operator");
     this.#weights = Object.entries(
-      cluster.storage === undefined
-        ? { ...DRAWS, ...(cluster.hasSleep && SLEEP_DRAWS) }
-        : storageDrawsOf(cluster.world.seed),
+      hasEverything(cluster.world.seed)
+        ? allDrawsOf(cluster.world.seed)
+        : cluster.storage === undefined
+          ? { ...DRAWS, ...(cluster.hasSleep && SLEEP_DRAWS) }
+          : storageDrawsOf(cluster.world.seed),
     ).map(([name, [weight, draw]]) => [
       name,
       name === "run" || name === "sleep"

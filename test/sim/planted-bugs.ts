@@ -8,6 +8,7 @@ import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 import { PLANTED_IN_POWER } from "./power/planted-bugs.ts";
+import { PLANTED_IN_EVERYTHING } from "./everything/planted-bugs.ts";
 
 export const PLANTED: readonly Planted[] = [
   {
@@ -252,7 +253,7 @@ export const PLANTED: readonly Planted[] = [
       },
       {
         file: "scheduler/leader/leader.ts",
-        line: "this.reports.grace(this.#lastTickMs + leaderLeaseMs);",
+        line: "this.reports.grace(this.#lastTickMs + overlapMs, this.#lastTickMs - outage.lastedMs);",
         instead: "",
       },
     ],
@@ -263,8 +264,8 @@ export const PLANTED: readonly Planted[] = [
     rewrites: [
       {
         file: "agent/fence/lease.ts",
-        line: "if (round.vouched.size >= quorum(voters.length))",
-        instead: "if (round.vouched.size >= 1)",
+        line: "lasting[quorum(voters.length) - 1]",
+        instead: "lasting[0]",
       },
     ],
   },
@@ -279,6 +280,11 @@ export const PLANTED: readonly Planted[] = [
         instead: "return sinceMs === undefined ? 0 :",
       },
     ],
+  },
+  {
+    name: "long-vouch-forgotten",
+    what: "A voter confirms that it withholds a host while its last vouch lasts longer than the leader waits",
+    rewrites: [{ file: "agent/fence/lease.ts", line: " && !this.#isBoundByVouch", instead: "" }],
   },
   {
     name: "vouches-run-on",
@@ -400,8 +406,8 @@ export const PLANTED: readonly Planted[] = [
     rewrites: [
       {
         file: "scheduler/leader/hosts/reports.ts",
-        line: "nowMs + wayBackMs(this.#leaseMs)",
-        instead: "nowMs + 0 * wayBackMs(this.#leaseMs)",
+        line: "sinceMs + wayBackMs(this.#leaseMs)",
+        instead: "sinceMs + 0 * wayBackMs(this.#leaseMs)",
       },
     ],
   },
@@ -557,5 +563,6 @@ export const PLANTED: readonly Planted[] = [
   ...PLANTED_IN_STORAGE,
   ...PLANTED_IN_SLEEP,
   ...PLANTED_IN_SHUTDOWNS,
+  ...PLANTED_IN_EVERYTHING,
   ...PLANTED_IN_POWER,
 ];

@@ -9,8 +9,8 @@ export const PLANTED_IN_SHUTDOWNS: readonly Planted[] = [
     rewrites: [
       {
         file: "agent/supervisor/node/going-down.ts",
-        line: "return all.every(({ lastSteps }) => lastSteps.isAtRest);",
-        instead: "return true;",
+        line: "all.every(({ lastSteps }) => lastSteps.isAtRest)",
+        instead: "true",
       },
     ],
   },

@@ -10,6 +10,7 @@ import { PLANTED } from "./planted-bugs.ts";
 import { PLANTED_IN_POWER } from "./power/planted-bugs.ts";
 import { runSeeds } from "./pool.ts";
 import {
+  FIRST_SEED_WITH_EVERYTHING,
   FIRST_SHUTDOWN_SEED,
   FIRST_SLEEP_SEED,
   FIRST_STORAGE_SEED,
@@ -19,6 +20,7 @@ import {
 import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
+import { PLANTED_IN_EVERYTHING } from "./everything/planted-bugs.ts";
 
 const SEEDS = 10_000;
 /** Largest number of seeds to run for a bug. Only seeds in which it can show are counted. */
@@ -37,13 +39,15 @@ interface Found {
 }
 
 const firstSeedOf = (bug: Planted): number =>
-  PLANTED_IN_SHUTDOWNS.includes(bug)
-    ? FIRST_SHUTDOWN_SEED
-    : PLANTED_IN_SLEEP.includes(bug)
-      ? FIRST_SLEEP_SEED
-      : PLANTED_IN_STORAGE.includes(bug)
-        ? FIRST_STORAGE_SEED
-        : 1;
+  PLANTED_IN_EVERYTHING.includes(bug)
+    ? FIRST_SEED_WITH_EVERYTHING
+    : PLANTED_IN_SHUTDOWNS.includes(bug)
+      ? FIRST_SHUTDOWN_SEED
+      : PLANTED_IN_SLEEP.includes(bug)
+        ? FIRST_SLEEP_SEED
+        : PLANTED_IN_STORAGE.includes(bug)
+          ? FIRST_STORAGE_SEED
+          : 1;
 
 const seedsOf = (bug: Planted): number[] =>
   Array.from(

@@ -40,7 +40,7 @@ class NoEvents implements EventStore {
 export interface SchedulerSetup {
   readonly id: string;
   readonly server: LogServer;
-  readonly leaseMs: number;
+  readonly leaseMs: number | undefined;
   readonly leaderLeaseMs: number;
   readonly confirmBy: "read" | "append";
   readonly snapshotEvery: number;

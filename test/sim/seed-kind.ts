@@ -30,8 +30,13 @@ export const FIRST_SLEEP_SEED = 2_000_001;
 /** From this seed with sleep on, 100,000 have hosts that shut down or are given notice. */
 export const FIRST_SHUTDOWN_SEED = 2_500_001;
 export const hasShutdowns = (seed: number): boolean =>
-  seed >= FIRST_SHUTDOWN_SEED && seed < FIRST_SHUTDOWN_SEED + 100_000;
+  (seed >= FIRST_SHUTDOWN_SEED && seed < FIRST_SHUTDOWN_SEED + 100_000) || hasEverything(seed);
+
+/** From this one on, seeds have volumes, sleep, shutdowns, pauses and jobs at once, and every seventh saves power too. */
+export const FIRST_SEED_WITH_EVERYTHING = 3_000_001;
+export const hasEverything = (seed: number): boolean => seed >= FIRST_SEED_WITH_EVERYTHING;
 
 /** In the last tenth of each million, the cluster also saves power. So there are such seeds with volumes, and with sleep. */
 export const POWER_OFFSET = 900_000;
-export const savesPower = (seed: number): boolean => (seed - 1) % 1_000_000 >= POWER_OFFSET;
+export const savesPower = (seed: number): boolean =>
+  hasEverything(seed) ? seed % 7 === 0 : (seed - 1) % 1_000_000 >= POWER_OFFSET;

@@ -39,6 +39,11 @@ const containerFault = (cluster: SimCluster, container: Container): string | und
     !isRestarted(spec, allocation.exitCode)
   )
     return running.length > 0 ? `${id} has ended and runs on ${where}` : undefined;
+  if (
+    allocation.paused === true ||
+    (container.job !== undefined && allocation.state === AllocationState.FAILED)
+  )
+    return running.length > 0 ? `${id} is paused or has failed, and runs on ${where}` : undefined;
   if (allocation.state === AllocationState.ASLEEP) return sleeperFault(cluster, container);
   if (container.sleepRequests?.open === true) return `nobody answers the request for ${id} to sleep or wake`;
   if (running.length !== 1 || running[0]?.name !== allocation.node)

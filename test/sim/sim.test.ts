@@ -5,7 +5,13 @@ import { FATES, type Fate } from "./conditions.ts";
 import { plant } from "./plant.ts";
 import { PLANTED } from "./planted-bugs.ts";
 import { faultsOf, run } from "./outcomes.ts";
-import { FIRST_SHUTDOWN_SEED, FIRST_SLEEP_SEED, FIRST_STORAGE_SEED, POWER_OFFSET } from "./seed-kind.ts";
+import {
+  FIRST_SEED_WITH_EVERYTHING,
+  FIRST_SHUTDOWN_SEED,
+  FIRST_SLEEP_SEED,
+  FIRST_STORAGE_SEED,
+  POWER_OFFSET,
+} from "./seed-kind.ts";
 import type { Outcome } from "./simulation.ts";
 
 const SEEDS = 150;
@@ -13,6 +19,7 @@ const WITH_STORAGE = 30;
 const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */
 const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
+const WITH_EVERYTHING = 8;
 const WITH_POWER = 2;
 const WITH_SHUTDOWNS = 7;
 /** In this one, a sleeper wakes, exits and starts again on its target before its move has ended. */
@@ -33,6 +40,7 @@ const KINDS = {
     ...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at),
     RESTART_SEED,
   ],
+  everything: Array.from({ length: WITH_EVERYTHING }, (_, at) => FIRST_SEED_WITH_EVERYTHING + at),
   power: Array.from({ length: WITH_POWER }, (_, at) => POWER_OFFSET + 1 + at),
 };
 
@@ -144,6 +152,14 @@ describe("simulation", () => {
     expect(faultsOf(ran)).toEqual([]);
     const kinds = ran.flatMap(({ counts }) => Object.keys(counts));
     expect(kinds).toEqual(expect.arrayContaining(["host switched off", "host switched on"]));
+  });
+
+  test(`${WITH_EVERYTHING} seeds with all features break no rule`, () => {
+    const ran = outcomesOf(KINDS.everything);
+    expect(faultsOf(ran)).toEqual([]);
+    expect(ran.flatMap(({ counts }) => Object.keys(counts))).toEqual(
+      expect.arrayContaining(["jobAttemptEnded", "what-if said: waits"]),
+    );
   });
 
   test.each(PLANTED)("the planted bug $name matches existing lines, and can be loaded", async (bug) => {

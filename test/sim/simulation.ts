@@ -9,13 +9,14 @@ import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
 import { scheduleSleep } from "./sleep/events.ts";
 import { loseSleeper } from "./sleep/lost-sleeper.ts";
-import { hasShutdowns } from "./seed-kind.ts";
+import { hasEverything, hasShutdowns } from "./seed-kind.ts";
 import { scheduleShutdowns } from "./shutdowns.ts";
 import { scheduleSplits } from "./splits.ts";
 import { scheduleDeafLeaders } from "./deaf-leaders.ts";
 import { unsettled } from "./settling.ts";
 import { install, World } from "./world.ts";
 import { scheduleZones } from "./zones.ts";
+import { loseHost } from "./everything/last-scene.ts";
 
 /** Time for the cluster to settle. It is longer than all timeouts in the product. */
 const SETTLES_WITHIN_MS = 600_000;
@@ -86,6 +87,10 @@ export const simulate = async (
   let open = await settle(cluster);
   if (open === undefined && cluster.hasSleep && (await loseSleeper(cluster, operator)))
     open = await settle(cluster);
+  if (open === undefined && hasEverything(seed)) {
+    await loseHost(cluster);
+    open = await settle(cluster);
+  }
   if (open !== undefined) world.violated(`not settled after ${SETTLES_WITHIN_MS / 1_000} s: ${open}`);
   for (const { id, replica } of cluster.schedulers.values())
     if (open === undefined && replica !== undefined) cluster.referee.compare(id, replica);

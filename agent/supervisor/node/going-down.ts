@@ -1,6 +1,6 @@
 /** Saves the containers of a host that goes down, the most important ones first. */
 
-import { STOPPED_FOR_SHUTDOWN } from "../../../proto/contract/leaving.ts";
+import { STOPPED_FOR_SHUTDOWN, cannotBeSaved, type Staying } from "../../../proto/contract/leaving.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { LeavingItem } from "../../../proto/gen/godwit/v1/leaving.ts";
 import type { Deadline, LeavingContainers } from "../../leaving/host-leaving.ts";
@@ -9,6 +9,7 @@ import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import type { AgentContext } from "../agent-context.ts";
 import type { Allocation } from "../allocation/allocation.ts";
 import type { Node } from "./node.ts";
+import { MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 
 /** While one container is dumped, another can sync its files. More would only delay the important ones. */
 const SAVES_AT_A_TIME = 2;
@@ -26,11 +27,12 @@ function fateOf({ status }: ContainerRecord, stopsBecause: string | undefined): 
 }
 
 export class GoingDown implements LeavingContainers {
-  readonly #host: Pick<AgentContext, "cgroups" | "fence" | "logger">;
+  readonly #host: Pick<AgentContext, "cgroups" | "fence" | "logger" | "volumes">;
   readonly #node: Node;
   readonly #beganAtMs = performance.now();
+  #restsSinceMs: number | undefined;
 
-  constructor(host: Pick<AgentContext, "cgroups" | "fence" | "logger">, node: Node) {
+  constructor(host: Pick<AgentContext, "cgroups" | "fence" | "logger" | "volumes">, node: Node) {
     this.#host = host;
     this.#node = node;
   }
@@ -39,10 +41,22 @@ export class GoingDown implements LeavingContainers {
     return [...this.#node.containers].sort((a, b) => priorityOf(b) - priorityOf(a));
   }
 
-  running(): { containers: number; memoryBytes: number } {
+  #willBeStopped({ id, record }: Allocation): boolean {
+    return (
+      record?.status.kind === "running" &&
+      cannotBeSaved(record.spec, this.#node.findingsOf(id, record.status.init.pid)?.blockers)
+    );
+  }
+
+  running(): Staying {
     const running = [...this.#node.containers].filter(({ record }) => record?.status.kind === "running");
     const memoryBytes = running.reduce((sum, { runtime }) => sum + runtime.cgroup.memoryBytes(), 0);
-    return { containers: running.length, memoryBytes };
+    const graceMs = Math.max(
+      0,
+      ...running.filter((one) => this.#willBeStopped(one)).map(({ record }) => stopGraceMs(record?.spec)),
+    );
+    const areFixed = running.every(({ record }) => record?.spec.migration === MigrationPolicy.NEVER);
+    return { containers: running.length, memoryBytes, graceMs, areFixed };
   }
 
   goDown({ goneAtMs, totalMs }: Deadline): boolean {
@@ -51,17 +65,25 @@ export class GoingDown implements LeavingContainers {
     if (this.#host.fence.isClosed) this.#holdEach(all);
     const awaitsOrders = this.#node.revision === 0 && nowMs < this.#beganAtMs + ORDERS_PATIENCE_MS;
     let free = SAVES_AT_A_TIME - all.filter(({ lastSteps }) => lastSteps.isSaving).length;
-    for (const { lastSteps, record } of all) {
+    for (const container of all) {
+      const { lastSteps, record } = container;
       lastSteps.interrupt();
       if (!lastSteps.isOpen) continue;
       // A container whose turn has not come yet still gets time for its stop signal.
       const isLate = nowMs >= goneAtMs - Math.min(stopGraceMs(record?.spec), totalMs / 10);
-      if (free > 0 && !awaitsOrders) {
+      // A save that is refused takes no turn, and the stop that follows it needs all the time.
+      if (this.#willBeStopped(container) && !awaitsOrders) lastSteps.save();
+      else if (free > 0 && !awaitsOrders) {
         lastSteps.save();
         free -= 1;
       } else if (isLate) lastSteps.stop("there was no time left");
     }
-    return all.every(({ lastSteps }) => lastSteps.isAtRest);
+    this.#restsSinceMs = all.every(({ lastSteps }) => lastSteps.isAtRest)
+      ? (this.#restsSinceMs ?? nowMs)
+      : undefined;
+    if (this.#restsSinceMs === undefined) return false;
+    // A host whose fence has closed reaches no replica.
+    return this.#host.fence.isClosed || !this.#host.volumes.owesWritesOf(this.#restsSinceMs);
   }
 
   /**
@@ -83,6 +105,7 @@ export class GoingDown implements LeavingContainers {
 
   stayUp(): void {
     this.#node.isGoingDown = false;
+    this.#restsSinceMs = undefined;
     for (const { lastSteps } of this.#node.containers) lastSteps.undo();
   }
 

@@ -80,6 +80,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.segments]: segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,
     [Feature.leaving]: true,
+    [Feature.shortLease]: true,
     [Feature.signals]: true,
     [Feature.sleep]: true,
     [Feature.subpaths]: true,

@@ -282,9 +282,10 @@ export class Node implements AsyncDisposable {
     return [...new Set([...this.containers].flatMap(({ runtime }) => runtime.storage.silent ?? []))];
   }
 
+  readonly findingsOf = (id: string, initPid: number) => this.#inspector.findings(id, initPid);
+
   sights(): Sight[] {
-    const findings = (id: string, initPid: number) => this.#inspector.findings(id, initPid);
-    return [...this.#allocations.values()].flatMap((allocation) => allocation.sight(findings) ?? []);
+    return [...this.#allocations.values()].flatMap((allocation) => allocation.sight(this.findingsOf) ?? []);
   }
 
   /** Reports on the checkpoints that are taken here and on those that are kept here. */

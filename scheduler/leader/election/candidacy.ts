@@ -38,6 +38,7 @@ export class Candidacy implements AsyncDisposable {
   /** Ends the present pause early. */
   #hurry = new AbortController();
   #signOfLifeMs: number;
+  #mayLiveAtMs = -Infinity;
   /** Random time added to the lease, so that two schedulers rarely stand at the same moment. */
   #delayMs = 0;
   #nobody = 0;
@@ -72,9 +73,15 @@ export class Candidacy implements AsyncDisposable {
     this.#isHeard = true;
   }
 
+  /** Notes that the leader's process has spoken, or could not have been heard until now. */
+  leaderMayLive(): void {
+    this.#mayLiveAtMs = this.#options.machine.monotonicMs();
+  }
+
   heard({ epoch, leading, leaving, schedulerId }: SchedulerBeat): void {
     const { epoch: known, leaderId } = this.#options.committer.replica.cluster.state;
     if (leading && epoch >= known) this.signOfLife();
+    if (schedulerId === leaderId) this.leaderMayLive();
     if (leaving && epoch >= known && schedulerId === leaderId) {
       this.#nobody = NOBODY_TIMES;
       this.#hurry.abort();
@@ -142,8 +149,10 @@ export class Candidacy implements AsyncDisposable {
     this.#drawDelay();
     await committer.synchronize();
     // Either a living leader has written entries, or the log could not be read for a whole lease. In the second
-    // case the leader could not write either, so it gets a new lease.
-    if (replica.sequence !== sequence || machine.monotonicMs() - beganMs > leaseMs) {
+    // case the leader could not write either, so it gets a new lease if it may be alive.
+    const nowMs = machine.monotonicMs();
+    const isExcused = nowMs - beganMs > leaseMs && nowMs - this.#mayLiveAtMs < leaseMs;
+    if (replica.sequence !== sequence || isExcused) {
       this.signOfLife();
       return;
     }

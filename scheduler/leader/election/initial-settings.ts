@@ -5,6 +5,7 @@ import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { RECOMMENDED_LIMITS } from "../../resources/limits/commands.ts";
 import { SINCE } from "../../state/log-version.ts";
+import { SHORT_LEASE_MS } from "../../../proto/contract/lease.ts";
 
 export const initialSettings = (logVersion: number): Command[] =>
   logVersion < SINCE.v0_2
@@ -15,4 +16,5 @@ export const initialSettings = (logVersion: number): Command[] =>
         ...(logVersion < SINCE.v0_3
           ? []
           : [command("shutdownDrainSet", { deadlineSeconds: USUAL_DEADLINE_SECONDS })]),
+        ...(logVersion < SINCE.v0_4 ? [] : [command("leaseSet", { leaseMs: SHORT_LEASE_MS })]),
       ];

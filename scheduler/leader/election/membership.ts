@@ -39,6 +39,7 @@ export class Membership implements AsyncDisposable {
   readonly #beatMs: number;
   readonly #beats: Beats;
   readonly #candidacy: Candidacy;
+  readonly #onReconnect: Disposable;
   /**
    * Answers requests that ask for the leader. Exists only while this scheduler leads: when nobody answers
    * such requests, NATS says so at once, and the other schedulers need not wait for a timeout.
@@ -68,6 +69,7 @@ export class Membership implements AsyncDisposable {
       own: () => this.#own(),
       onHeard: (beat) => this.#candidacy.heard(beat),
     });
+    this.#onReconnect = link.onReconnect(() => this.#candidacy.leaderMayLive());
   }
 
   /** Tells the other schedulers that this one has begun or stopped leading. */
@@ -138,6 +140,7 @@ export class Membership implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#answering?.[Symbol.dispose]();
     this.#beats[Symbol.dispose]();
+    this.#onReconnect[Symbol.dispose]();
     await this.#candidacy[Symbol.asyncDispose]();
   }
 

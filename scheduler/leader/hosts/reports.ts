@@ -99,9 +99,12 @@ export class Reports implements ObservedCluster {
       cluster.altered.add(node);
     }
   }
-  /** Restarts the timeouts of all hosts, after a time in which no report could be received. */
-  grace(nowMs: number): void {
-    this.#silentFromMs = Math.max(this.#silentFromMs, nowMs + wayBackMs(this.#leaseMs));
+  /**
+   * Restarts the timeouts of all hosts, after a time in which no report could be received.
+   * @param sinceMs from when on hosts could look for a nats-server that works
+   */
+  grace(nowMs: number, sinceMs = nowMs): void {
+    this.#silentFromMs = Math.max(this.#silentFromMs, nowMs, sinceMs + wayBackMs(this.#leaseMs));
   }
 
   /** Must be called for each accepted report or beat of a node that the log calls ready. */

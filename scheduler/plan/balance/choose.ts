@@ -23,6 +23,7 @@ import type { Simulation } from "./simulate.ts";
 import { MIN_WAITING, waitingOf } from "./waiting.ts";
 import { movesAsGroup } from "../../state/group-move.ts";
 import { isAsleep } from "../../state/sleep.ts";
+import { takesReplicaRoom } from "../../state/replica-room.ts";
 
 /** Number of the coldest nodes that are considered as targets. */
 const TARGETS_LOOKED_AT = 8;
@@ -353,6 +354,8 @@ class Chooser {
     if (targetRefusals(cluster, seen, container, to.node).length > 0) return "refused by cooler nodes";
     const node = cluster.state.nodes[to.node];
     if (!isRescue && this.#crowds(container, to.node)) return "would join others of its service";
+    if (!isRescue && takesReplicaRoom(cluster, to.node, this.#planned.of(to.node), [container]))
+      return "would take the room of a failover";
     return node !== undefined && hasRoom(node, this.#planned.of(to.node), limitsOf(container))
       ? undefined
       : "without room on cooler nodes";

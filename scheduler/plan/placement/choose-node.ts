@@ -16,6 +16,7 @@ import { showInOrder } from "./node-tree.ts";
 import { PlannedUse } from "./planned-use.ts";
 import { costOf, drawbackOf, IMAGE_WEIGHT, strategyOf } from "./score.ts";
 import type { ObservedNodes } from "../observed-cluster.ts";
+import { takesReplicaRoom } from "../../state/replica-room.ts";
 
 export { PlannedUse } from "./planned-use.ts";
 
@@ -103,7 +104,7 @@ class Search {
     this.#rank = planned.crowds.rankFor(container);
   }
 
-  /** Looks at one node. Runs very often, so it allocates nothing. */
+  /** Looks at one node. Runs very often, so it allocates nothing in a cluster without replicas. */
   look(name: string): void {
     const { avoid, except, seen } = this.#options;
     const node = this.#cluster.state.nodes[name];
@@ -115,7 +116,13 @@ class Search {
     spot.planned = this.#planned.containersOn(name);
     if (firstBlocking(this.#filters, this.#demand, spot as Spot) !== undefined) return;
     const report = seen?.nodes.get(name);
-    const tier = tierOf(avoid?.has(name) === true, drawbackOf(node, report?.report) !== undefined);
+    const isKeptFree =
+      this.#cluster.index.volumes.replicated.size > 0 &&
+      takesReplicaRoom(this.#cluster, name, spot.use, [this.#demand.container]);
+    const tier = tierOf(
+      isKeptFree || avoid?.has(name) === true,
+      drawbackOf(node, report?.report) !== undefined,
+    );
     if (this.best !== undefined && tier > this.#tier) return;
     const crowd = this.#rank?.of(name, node) ?? 0;
     if (this.best !== undefined && tier === this.#tier && crowd > this.#crowd) return;
@@ -145,7 +152,7 @@ class Search {
     showInOrder(tree, this.wanted, ({ cost, isPressed, name }) => {
       if (this.best !== undefined) {
         if (isPressed && this.#tier === 0) return false;
-        const isAsPressed = isPressed === (this.#tier === 1);
+        const isAsPressed = this.#tier < 2 && isPressed === (this.#tier === 1);
         const atLeast = cost + addedAtLeast;
         const isBehind = atLeast > this.#cost || (atLeast === this.#cost && name > this.best);
         if (isAsPressed && this.#crowd <= least && isBehind) return false;

@@ -36,6 +36,8 @@ export interface RoomOptions {
   readonly leaving?: ReadonlySet<string>;
   /** Index of the node to begin with, of all nodes in the order of the state. */
   readonly from?: number;
+  /** Containers of the same priority may be moved live, too. */
+  readonly movesEquals?: boolean;
 }
 
 /** Number of nodes looked at in one call; the next call continues after them. */
@@ -117,7 +119,7 @@ const siteOf = (
   demand: Demand,
   name: string,
   node: Node,
-  { leaving, planned }: RoomOptions,
+  { leaving, movesEquals = false, planned }: RoomOptions,
 ): Site | undefined => {
   const { container, limits } = demand;
   // A container that is planned for this node in this round may be in the way. Leave the node to the next
@@ -125,7 +127,8 @@ const siteOf = (
   if (planned.containersOn(name).some((other) => conflict(container, other))) return undefined;
   const here = containersAt(cluster, name);
   const yielding = here.filter(
-    (other) => yields(cluster, other, priorityOf(container)) && leaving?.has(other.id) !== true,
+    (other) =>
+      yields(cluster, other, priorityOf(container) + Number(movesEquals)) && leaving?.has(other.id) !== true,
   );
   if (yielding.length === 0) return undefined;
   const use = planned.of(name);
@@ -232,6 +235,7 @@ class Attempt {
   /** Stops a container that may be stopped, or moves it cold if possible: it then runs again sooner. */
   #stop(victim: Container): boolean {
     if (victim.spec?.preemption !== PreemptionPolicy.STOP || isAsleep(victim)) return false;
+    if (priorityOf(victim) >= priorityOf(this.#demand.container)) return false;
     for (const known of [this.#disruptions, this.#ownDisruptions])
       if (disruptionCheck(this.#cluster, known, victim) !== undefined) return false;
     this.#ownDisruptions.add(victim);
@@ -286,6 +290,25 @@ const leastLeaving = (demand: Demand, { inTheWay, node, others, use }: Site): re
     leaving.push(victim);
   }
   return [Math.max(-Infinity, ...leaving.map(priorityOf)), leaving.length];
+};
+
+/** @param failed ids of containers that are not to be moved again */
+export const planRoomOn = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  demand: Demand,
+  name: string,
+  options: RoomOptions,
+  failed: ReadonlySet<string>,
+): RoomPlan | undefined => {
+  const node = cluster.state.nodes[name];
+  if (
+    node === undefined ||
+    firstBlocking(lastingFiltersFor(demand), demand, spotOf(cluster, name, node)) !== undefined
+  )
+    return undefined;
+  const site = siteOf(cluster, demand, name, node, options);
+  return site && new Attempt(cluster, seen, demand, site, options, failed).plan();
 };
 
 /**

@@ -16,10 +16,11 @@ import { isResting, needsItsFiles } from "../../state/failover.ts";
 import { command } from "../command.ts";
 import type { PlannedDisruptions } from "../disruption.ts";
 import { usualMode } from "../movable.ts";
-import { NODES_LOOKED_AT, planRoom } from "./make-room.ts";
+import { NODES_LOOKED_AT, planRoom, type RoomPlan } from "./make-room.ts";
 import type { PlannedUse } from "./planned-use.ts";
 import type { WaitingRoom } from "./waiting-room.ts";
 import { observedOn, type ObservedMoves, type ObservedNodes } from "../observed-cluster.ts";
+import { priorityOf } from "../../state/placement-index.ts";
 
 /** Minimum time between two searches for room for containers of the same kind. */
 const LOOK_AGAIN_MS = 1_000;
@@ -81,6 +82,52 @@ export interface PreemptionPlanning {
   readonly nowMs: number;
 }
 
+export function carryOut(
+  plan: RoomPlan,
+  container: Container,
+  reason: string,
+  { disruptions, newId, planned }: Pick<PreemptionPlanning, "disruptions" | "newId" | "planned">,
+): Command[] {
+  const commands: Command[] = [];
+  const { moves, node, stops } = plan;
+  planned.add(node, container);
+  for (const { container: victim, to } of moves) {
+    planned.add(to, victim);
+    if (usualMode(victim) === MigrationMode.COLD) disruptions.add(victim);
+    commands.push(
+      command("migrationStarted", {
+        id: newId(),
+        containerId: victim.id,
+        from: node,
+        to,
+        epoch: nextEpoch(victim),
+        mode: MigrationMode.AUTO,
+        blackoutBudgetMs: victim.spec?.blackoutBudgetMs ?? 0,
+        drainId: "",
+        bandwidthBytesPerSecond: 0,
+        reason,
+        // The log reserves room only for a more important container.
+        ...(priorityOf(victim) < priorityOf(container) && { forContainerId: container.id }),
+      }),
+    );
+  }
+  // Stop no container while moves are planned: if a move failed, it would have been stopped in vain.
+  if (moves.length > 0) return commands;
+  for (const victim of stops) {
+    disruptions.add(victim);
+    commands.push(
+      command("containerPreempted", {
+        containerId: victim.id,
+        node,
+        epoch: victim.allocation?.epoch ?? 0,
+        forContainerId: container.id,
+        ...(isOver(victim.allocation?.state ?? AllocationState.PENDING) ? { hadEnded: true } : {}),
+      }),
+    );
+  }
+  return commands;
+}
+
 export const planPreemptions = (
   cluster: Cluster,
   seen: ObservedMoves,
@@ -113,43 +160,9 @@ export const planPreemptions = (
       kind.preemptFrom += NODES_LOOKED_AT;
       continue;
     }
-    const { moves, node, stops } = plan;
-    planned.add(node, container);
-    for (const { container: victim, to } of moves) {
-      planned.add(to, victim);
-      leaving.add(victim.id);
-      if (usualMode(victim) === MigrationMode.COLD) disruptions.add(victim);
-      commands.push(
-        command("migrationStarted", {
-          id: newId(),
-          containerId: victim.id,
-          from: node,
-          to,
-          epoch: nextEpoch(victim),
-          mode: MigrationMode.AUTO,
-          blackoutBudgetMs: victim.spec?.blackoutBudgetMs ?? 0,
-          drainId: "",
-          bandwidthBytesPerSecond: 0,
-          reason: "preemption",
-          forContainerId: container.id,
-        }),
-      );
-    }
-    // Stop no container while moves are planned: if a move failed, it would have been stopped in vain.
-    if (moves.length > 0) continue;
-    for (const victim of stops) {
-      disruptions.add(victim);
-      leaving.add(victim.id);
-      commands.push(
-        command("containerPreempted", {
-          containerId: victim.id,
-          node,
-          epoch: victim.allocation?.epoch ?? 0,
-          forContainerId: container.id,
-          ...(isOver(victim.allocation?.state ?? AllocationState.PENDING) ? { hadEnded: true } : {}),
-        }),
-      );
-    }
+    for (const { id } of plan.moves.length > 0 ? plan.moves.map((move) => move.container) : plan.stops)
+      leaving.add(id);
+    commands.push(...carryOut(plan, container, "preemption", { disruptions, newId, planned }));
   }
   return commands;
 };

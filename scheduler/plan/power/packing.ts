@@ -27,6 +27,8 @@ import {
 } from "./room.ts";
 import type { Scene } from "./scene.ts";
 import { whyStaysOn } from "./stays-on.ts";
+import { takesReplicaRoom } from "../../state/replica-room.ts";
+import { useOf } from "../../state/capacity.ts";
 
 export interface Packing {
   /** Undefined means that every host of the zone stays on. */
@@ -139,6 +141,16 @@ function tryHost(
   if (stuck !== undefined) return `${stuck.container}: ${stuck.reason}`;
   const service = crowdedService(cluster, host.name, view.departures, settings.spareHosts);
   if (service !== undefined) return `the service ${service} would be spread less well`;
+  for (const [to, moves] of Map.groupBy(view.departures, (one) => one.to))
+    if (
+      takesReplicaRoom(
+        cluster,
+        to,
+        useOf(cluster, to),
+        moves.map(({ container }) => container),
+      )
+    )
+      return `${to} must keep room for a failover to its replicas`;
   const targetOf = new Map(view.departures.map(({ container, to }) => [container.id, to]));
   const arriving = Map.groupBy(host.items, ({ container }) => targetOf.get(container.id));
   const rest = zone.hosts

@@ -5,12 +5,12 @@ import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { someNodeStays } from "../../state/leaving.ts";
-import { staysStopped } from "../../state/move-check.ts";
 import { isInReserve, isSavingPower, phaseOf } from "../../state/power.ts";
 import type { Course } from "../drain-course.ts";
 import { findTarget, stayCheck } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import type { PlannedUse } from "../placement/choose-node.ts";
+import { staysStopped } from "../../state/conditions.ts";
 
 /** Hosts are taken in this order. One that has ignored its command is trusted less than one that is off. */
 const ORDER: readonly PowerPhase[] = [

@@ -4,10 +4,10 @@ import { CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
-import { staysStopped } from "../../state/move-check.ts";
 import { dutyOf } from "../../state/power.ts";
 import { isAsleep } from "../../state/sleep.ts";
 import type { Scene } from "./scene.ts";
+import { staysStopped } from "../../state/conditions.ts";
 
 /** A host waits to be switched off until checkpoints that are taken this often have been replaced elsewhere. */
 const REPLACED_WITHIN_SECONDS = 900;

@@ -6,15 +6,21 @@ import { AllocationState, type Container } from "../../../proto/gen/godwit/v1/lo
 import { someOf } from "../../model/quantity.ts";
 import { healthAfter } from "./commands.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
+import { backupSecondsOf } from "../../state/protection.ts";
 
 const RETRY_MS = 600_000;
 const VERIFY_RETRY_MS = 3_600_000;
 
-const backedUp = ({ index, state }: Cluster): Container[] =>
-  [...index.backedUp].flatMap((id) => state.containers[id] ?? []);
+function backedUp({ index, state }: Cluster): Container[] {
+  const byDefault = state.protections === undefined ? [] : index.volumes.users.values().flatMap((ids) => ids);
+  return [...new Set([...index.backedUp, ...byDefault])].flatMap((id) => state.containers[id] ?? []);
+}
 
-function isDue({ allocation, lastBackup, migrationId, removing, spec }: Container, nowMs: number): boolean {
-  const everyMs = (spec?.backupEverySeconds ?? 0) * 1_000;
+function isDue(
+  { allocation, lastBackup, migrationId, removing }: Container,
+  everyMs: number,
+  nowMs: number,
+): boolean {
   if (everyMs === 0 || removing || migrationId !== "" || allocation === undefined) return false;
   if (lastBackup === undefined) return allocation.state !== AllocationState.PENDING;
   return nowMs - lastBackup.endedAtMs >= (lastBackup.error === "" ? everyMs : Math.min(everyMs, RETRY_MS));
@@ -23,7 +29,7 @@ function isDue({ allocation, lastBackup, migrationId, removing, spec }: Containe
 /** Returns the container that has waited longest for its scheduled backup. */
 export const nextBackup = (cluster: Cluster, nowMs: number): string | undefined =>
   backedUp(cluster)
-    .filter((container) => isDue(container, nowMs))
+    .filter((container) => isDue(container, backupSecondsOf(cluster.state, container) * 1_000, nowMs))
     .sort((a, b) => (a.lastBackup?.endedAtMs ?? 0) - (b.lastBackup?.endedAtMs ?? 0))[0]?.id;
 
 /** If a verification is due, returns the time since which an earlier one of a backup still counts. */

@@ -40,6 +40,7 @@ import { zoneOf, zoneWords } from "../../state/zones.ts";
 import { verificationOf } from "../../state/verification.ts";
 import { closeRequest, isAsleep } from "../../state/sleep.ts";
 import { isDown } from "../../state/power.ts";
+import { conditionCheck } from "../../state/conditions.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -104,16 +105,12 @@ export const checkpointStarted = (
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   const name = nameOf(container);
   const { allocation } = container;
-  if (container.removing) return reject("refused", `${name} is being removed`);
   if (container.spec?.volumes[0] !== undefined) return reject("refused", NO_CHECKPOINTS);
-  if (container.migrationId !== "")
-    return reject("refused", `${name} is being moved: try again after the move`);
-  if (isAsleep(container)) return reject("refused", `${name} is asleep: wake it first`);
-  if (allocation?.epoch !== epoch || allocation.state !== AllocationState.RUNNING)
+  const unfit = conditionCheck(cluster, container, "checkpoint");
+  if (unfit !== undefined) return unfit;
+  const source = state.nodes[allocation?.node ?? ""];
+  if (allocation?.epoch !== epoch || source?.info === undefined)
     return reject("refused", `${name} is not running, so no checkpoint of it can be taken`);
-  const source = state.nodes[allocation.node];
-  if (source?.state !== NodeState.READY || source.info === undefined)
-    return reject("refused", `${name} is on a lost node`);
   const before = ofContainer(cluster, containerId);
   if (before.some((one) => one.state === CheckpointState.TAKING))
     return reject("refused", `a checkpoint of ${name} is being taken already`);

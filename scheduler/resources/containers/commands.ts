@@ -53,6 +53,7 @@ import { rememberZone } from "../../state/zones.ts";
 import { presentVersion, withVersions } from "../../state/secret-versions.ts";
 import { closeRequest } from "../../state/sleep.ts";
 import { observeSleep } from "../sleep/commands.ts";
+import { conditionCheck } from "../../state/conditions.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
 
@@ -151,14 +152,10 @@ export const containerDesiredSet = (
 ): Outcome => {
   const container = cluster.state.containers[set.id];
   if (container === undefined) return missing(set.id);
-  if (container.removing) return reject("refused", `${nameOf(container)} is being removed`);
-  if (container.retiring && set.desired !== DesiredState.STOPPED)
-    return reject(
-      "refused",
-      `${nameOf(container)} is being removed: its service ${container.service} no longer needs it`,
-    );
-  if (container.job !== undefined && (set.desired !== DesiredState.STOPPED || set.restartGeneration > 0))
-    return reject("refused", `${nameOf(container)} runs only once: use "godwit job run ${container.job}"`);
+  const isStop =
+    set.desired === DesiredState.STOPPED && (container.job === undefined || set.restartGeneration === 0);
+  const refused = conditionCheck(cluster, container, isStop ? "stop" : "start");
+  if (refused !== undefined) return refused;
   if (set.desired === DesiredState.UNSPECIFIED) return reject("invalid", "no desired state given");
   if (set.restartGeneration < container.restartGeneration)
     return reject("refused", `${nameOf(container)} was restarted by somebody else just now: try again`);

@@ -11,6 +11,7 @@ import {
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { isAsleep } from "../../state/sleep.ts";
+import { conditionCheck } from "../../state/conditions.ts";
 
 /** Returns why the container's node would ignore a pause, a kill or a signal. */
 export const signalsCheck = ({ state }: Cluster, { allocation }: Container): Outcome =>
@@ -21,25 +22,14 @@ export const signalsCheck = ({ state }: Cluster, { allocation }: Container): Out
         `the agent of ${allocation.node} is too old to pause, kill or signal containers: upgrade it`,
       );
 
-const pauseCheck = (cluster: Cluster, container: Container): Outcome => {
-  const { allocation, desired, migrationId, removing, retiring } = container;
-  const name = nameOf(container);
-  if (migrationId !== "") return reject("refused", `${name} is moving: pause it when it has arrived`);
-  if (isAsleep(container)) return reject("refused", `${name} is asleep: wake it first`);
-  const isUp = allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.FROZEN;
-  if (!isUp || desired !== DesiredState.RUNNING || removing || retiring)
-    return reject("refused", `${name} is not running`);
-  if (cluster.state.nodes[allocation.node]?.state !== NodeState.READY)
-    return reject("refused", `${name} cannot be paused: its node ${allocation.node} is lost`);
-  return signalsCheck(cluster, container);
-};
-
 export const containerPauseSet = (cluster: Cluster, { id, paused }: ContainerPauseSet): Outcome => {
   const container = cluster.state.containers[id];
   if (container === undefined) return reject("not-found", `there is no container ${id}`);
   const { allocation } = container;
   if (!paused && allocation?.paused !== true) return reject("refused", `${nameOf(container)} is not paused`);
-  const refused = paused ? pauseCheck(cluster, container) : undefined;
+  const refused = paused
+    ? (conditionCheck(cluster, container, "pause") ?? signalsCheck(cluster, container))
+    : undefined;
   if (refused !== undefined || allocation === undefined) return refused;
   reindex(cluster, container, () => (allocation.paused = paused || undefined));
   return undefined;

@@ -20,20 +20,7 @@ import { missingFeatures } from "../../state/host-match.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
-
-const stateCheck = (container: Container): Outcome => {
-  const name = nameOf(container);
-  if (container.service !== "")
-    return reject(
-      "refused",
-      `${name} belongs to the service ${container.service}: change that with "godwit apply"`,
-    );
-  if (container.job !== undefined)
-    return reject("refused", `${name} belongs to the job ${container.job}: change that with "godwit apply"`);
-  if (container.removing) return reject("refused", `${name} is being removed`);
-  if (container.migrationId !== "") return reject("refused", `${name} is being moved: try again afterwards`);
-  return undefined;
-};
+import { conditionCheck } from "../../state/conditions.ts";
 
 const specCheck = ({ index }: Cluster, before: ContainerSpec, after: ContainerSpec): Outcome => {
   const invalid = outcomeOf(() => checkSpec(after));
@@ -106,7 +93,7 @@ export const containerUpdated = (
   const atStart = changedSettings(before, after, "restart");
   const hasOtherNetworks = atStart.includes("networks");
   const refused =
-    stateCheck(container) ??
+    conditionCheck(cluster, container, "update") ??
     specCheck(cluster, before, after) ??
     quotaCheck(cluster, after, before) ??
     (checksPorts ? portsCheck(cluster, publisherOf(container), after) : undefined) ??

@@ -7,6 +7,7 @@ import {
   type Container,
   type DataGivenUp,
   type FailoverSet,
+  type LeaseSet,
   type Migration,
   type NodeFenced,
   type NodeFenceSet,
@@ -17,6 +18,7 @@ import { endMigration, isHeldBySource, isLostWithSource, returnToSource } from "
 import { nameOf, reindex, reindexNode, type Cluster } from "../../state/cluster.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { movesWith } from "../../state/sharing.ts";
+import { LONG_LEASE_MS, SHORT_LEASE_MS, LONGEST_LEASE_MS } from "../../../proto/contract/lease.ts";
 
 export const nodeFenceSet = (cluster: Cluster, { node: name, fenceMs, fault }: NodeFenceSet): Outcome => {
   const node = cluster.state.nodes[name];
@@ -114,7 +116,7 @@ export const leavesFencedNode = (cluster: Cluster, container: Container, holdsWr
 
 export const nodeFenced = (
   cluster: Cluster,
-  { holdsWriters = false, node: name }: NodeFenced,
+  { holdsWriters = false, leavesSaved = false, node: name }: NodeFenced,
   { atMs }: ApplyContext,
 ): Outcome => {
   const node = cluster.state.nodes[name];
@@ -129,8 +131,13 @@ export const nodeFenced = (
     isForGood: false,
     goesOn: (container) => leavesFencedNode(cluster, container, holdsWriters),
   });
+  const here = [...(cluster.index.onNode.get(name) ?? [])].flatMap(
+    (id) => cluster.state.containers[id] ?? [],
+  );
   reindexNode(cluster, name, () => {
     node.fenced = true;
+    for (const { allocation } of here)
+      if (leavesSaved && allocation?.asleep?.wakesAfterBoot === true) allocation.leavesSaved = true;
   });
   return undefined;
 };
@@ -176,5 +183,18 @@ export const failoverSet = (cluster: Cluster, { enabled }: FailoverSet): Outcome
     if (node.fenced) reindexNode(cluster, name, forget);
     else forget();
   }
+  return undefined;
+};
+
+export const leaseOf = ({ leaseMs = LONG_LEASE_MS }: { readonly leaseMs?: number | undefined }): number =>
+  leaseMs;
+
+export const leaseSet = ({ state }: Cluster, { leaseMs }: LeaseSet): Outcome => {
+  if (leaseMs < SHORT_LEASE_MS || leaseMs > LONGEST_LEASE_MS)
+    return reject("invalid", "a lease must be between 6 s and one hour");
+  // A host may have been granted the lease that held until now, and not have reported that yet.
+  for (const node of Object.values(state.nodes))
+    if (node.fenceMs > 0) node.fenceMs = Math.max(node.fenceMs, leaseOf(state));
+  state.leaseMs = leaseMs;
   return undefined;
 };

@@ -49,6 +49,8 @@ export const events: Events = {
     return event("node.stood-still", node, `${what} frozen for ${formatSeconds(lastedMs)}: ${reason}`);
   },
   votersSet: ({ nodes }) => event("voters.set", "cluster", nodes.join(", ")),
+  leaseSet: ({ leaseMs }) => event("lease.set", "cluster", formatSeconds(leaseMs)),
+  protectionSet: ({ protection }) => event("protection.set", protection?.project || "cluster"),
   failoverSet: ({ enabled }) => event(enabled ? "failover.on" : "failover.off", "cluster"),
   startHeldBack({ containerId }, cluster) {
     const container = cluster.state.containers[containerId];

@@ -13,10 +13,16 @@ import { sharersOf, volumesNeededBy } from "../../state/sharing.ts";
 import { replaceCheck } from "../checkpoints/commands.ts";
 import { Operations } from "../operations.ts";
 import { replicaFitCheck } from "../volumes/commands.ts";
-import { dataGivenUp, failoverSet, nodeFenced, nodeFenceSet } from "./commands.ts";
+import { dataGivenUp, failoverSet, leaseSet, nodeFenced, nodeFenceSet } from "./commands.ts";
 import { events } from "./events.ts";
 import { nodeStoodStill } from "./standstill.ts";
 import { previousVotersDropped, votersSet } from "./voters.ts";
+import { ProtectionSet } from "../../../proto/gen/godwit/v1/failover.ts";
+import { SINCE } from "../../state/log-version.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import { LONG_LEASE_MS } from "../../../proto/contract/lease.ts";
+import { someOf } from "../../model/quantity.ts";
+import { protectionSet } from "../../state/protection.ts";
 
 const STOP_POLL_MS = 100;
 const MAX_STOP_POLLS = 150;
@@ -101,12 +107,29 @@ export class FailoverOperations extends Operations {
   async set(enabled: boolean): Promise<void> {
     await this.propose(command("failoverSet", { enabled }));
   }
+
+  async setProtection(set: ProtectionSet): Promise<void> {
+    this.requires(SINCE.v0_4);
+    await this.propose(command("protectionSet", set));
+  }
+
+  async setLease(leaseMs: number): Promise<void> {
+    this.requires(SINCE.v0_4);
+    const old = Object.keys(this.cluster.state.nodes).filter(
+      (name) => this.cluster.state.nodes[name]?.info?.features.includes(Feature.shortLease) !== true,
+    );
+    if (leaseMs < LONG_LEASE_MS && old.length > 0)
+      throw new GodwitError("refused", `a lease below 15 s needs newer agents: upgrade ${someOf(old)} first`);
+    await this.propose(command("leaseSet", { leaseMs }));
+  }
 }
 
 export const failover = {
   commands: {
     dataGivenUp,
     failoverSet,
+    leaseSet,
+    protectionSet,
     nodeFenced,
     nodeFenceSet,
     nodeStoodStill,

@@ -23,6 +23,8 @@ import { trafficNotices } from "../../plan/through-traffic.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { priorityOf } from "../../state/placement-index.ts";
 import { isAsleep } from "../../state/sleep.ts";
+import { replicated } from "../../plan/replicas.ts";
+import { faultOf } from "../../plan/volume-health.ts";
 
 const itemOf = (container: Container, rest: Partial<LeavingItem>): LeavingItem =>
   LeavingItem.create({ container: nameOf(container), priority: priorityOf(container), ...rest });
@@ -113,6 +115,10 @@ export function leavingStatusOf(
     ],
     notices: [
       ...trafficNotices(cluster, seen, node),
+      ...replicated(cluster).flatMap((volume) => {
+        const fault = volume.node === node && faultOf(seen, volume)?.replication;
+        return fault ? `the replica of ${volume.name} lacks its last writes: ${fault}` : [];
+      }),
       ...(volumes.length > 0 ? [`unused volumes stay on ${node}: ${someOf(volumes)}`] : []),
       ...(savesContainers(cluster, node) ? [] : [`the agent of ${node} is too old to save containers`]),
     ],

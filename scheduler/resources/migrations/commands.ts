@@ -17,12 +17,12 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isStolen } from "../../state/removed-hosts.ts";
 import { insertEnded, keptName, reindex, type Cluster } from "../../state/cluster.ts";
 import { followOrigin } from "../../state/evacuation.ts";
-import { staysStopped } from "../../state/move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { carryVolumes } from "../../state/volumes.ts";
 import { movesWith } from "../../state/sharing.ts";
 import { closeRequest, isAsleep, isWaking, request } from "../../state/sleep.ts";
 import { sleepSupportCheck } from "../sleep/commands.ts";
+import { staysStopped } from "../../state/conditions.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
 const ENDED_MIGRATIONS_KEPT = 500;

@@ -10,7 +10,7 @@ import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { companionsCheck } from "../../state/group-move.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { leaveCheck, modeFor, resolveMode, staysStopped, stoppedMoveCheck } from "../../state/move-check.ts";
+import { leaveCheck, modeFor, resolveMode, stoppedMoveCheck } from "../../state/move-check.ts";
 import { sharersOf } from "../../state/sharing.ts";
 import { isAsleep } from "../../state/sleep.ts";
 import { verificationOf, verifyCheck, type Verification, verifyMovesSet } from "../../state/verification.ts";
@@ -27,6 +27,7 @@ import {
 } from "./commands.ts";
 import { events } from "./events.ts";
 import { migrationStarted } from "./start.ts";
+import { staysStopped } from "../../state/conditions.ts";
 
 export interface MoveRequest {
   readonly containerId: string;

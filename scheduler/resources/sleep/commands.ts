@@ -15,6 +15,7 @@ import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { closeRequest, isAsleep, openRequestOf, request } from "../../state/sleep.ts";
 import { touchContainer } from "../../state/touched.ts";
+import { conditionCheck } from "../../state/conditions.ts";
 
 const SECRET_BYTES = 32;
 
@@ -35,26 +36,9 @@ export const sleepSupportCheck = ({ state }: Cluster, node: string): Outcome =>
     : reject("refused", `the agent of ${node} is too old to put containers to sleep: upgrade it`);
 
 /** Returns why the container cannot be asked to sleep, or to wake. */
-export const requestCheck = (cluster: Cluster, container: Container, wake: boolean): Outcome => {
-  const { allocation, desired, job, migrationId, removing, retiring } = container;
-  const name = nameOf(container);
-  if (!wake && job !== undefined) return reject("refused", `${name} belongs to a job, and jobs do not sleep`);
-  if (!wake && container.spec?.volumes.some(({ shared }) => shared) === true)
-    return reject("refused", `${name} has a shared volume, which others could change while it sleeps`);
-  if (allocation?.paused === true) return reject("refused", `${name} is paused: unpause it first`);
-  if (!wake && migrationId !== "")
-    return reject("refused", `${name} is moving: put it to sleep when it has arrived`);
-  const isUp = allocation?.state === AllocationState.RUNNING || isAsleep(container);
-  const isEnding = removing || retiring || cluster.index.placement.preempted.has(container.id);
-  if (allocation === undefined || !isUp || desired !== DesiredState.RUNNING || isEnding)
-    return reject("refused", `${name} is neither running nor asleep`);
-  if (cluster.state.nodes[allocation.node]?.state !== NodeState.READY)
-    return reject(
-      "refused",
-      `${name} cannot ${wake ? "wake" : "sleep"}: its node ${allocation.node} is lost`,
-    );
-  return sleepSupportCheck(cluster, allocation.node);
-};
+export const requestCheck = (cluster: Cluster, container: Container, wake: boolean): Outcome =>
+  conditionCheck(cluster, container, wake ? "wake" : "sleep") ??
+  sleepSupportCheck(cluster, container.allocation?.node ?? "");
 
 export const sleepRequested = (cluster: Cluster, { containerId, wake }: SleepRequested): Outcome => {
   const container = cluster.state.containers[containerId];

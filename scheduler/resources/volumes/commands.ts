@@ -207,12 +207,16 @@ export const replicaFitCheck = (cluster: Cluster, container: Container, name: st
   return restartCheck(cluster, container, name, node);
 };
 
-/** Returns why the container and its sharers could not start on a node that has their volumes. */
-export const restartCheck = (cluster: Cluster, container: Container, name: string, node: Node): Outcome => {
+/** Returns what the container and its sharers need of a node that has their volumes. */
+export const restartDemand = (cluster: Cluster, container: Container): Demand => {
   const coldDemand = (one: Container): Demand => demandOf(cluster, one, { mode: MigrationMode.COLD });
   const sharers = sharersOf(cluster, container).filter(({ removing }) => !removing);
-  const demand = { ...jointDemand(coldDemand(container), sharers.map(coldDemand)), volumes: [] };
-  const [obstacle] = obstaclesOf(demand, spotOf(cluster, name, node));
+  return { ...jointDemand(coldDemand(container), sharers.map(coldDemand)), volumes: [] };
+};
+
+/** Returns why the container and its sharers could not start on a node that has their volumes. */
+export const restartCheck = (cluster: Cluster, container: Container, name: string, node: Node): Outcome => {
+  const [obstacle] = obstaclesOf(restartDemand(cluster, container), spotOf(cluster, name, node));
   return obstacle === undefined ? undefined : reject(obstacle.code, obstacle.message);
 };
 

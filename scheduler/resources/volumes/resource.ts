@@ -19,6 +19,7 @@ import { holderCheck, volumeChanged, volumeCreated, volumeRemoved, volumeReplica
 import { events } from "./events.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./move.ts";
 import { volumeRestored, volumeTakenOver } from "./rescue.ts";
+import { defaultCopies } from "../../state/protection.ts";
 
 export class VolumeOperations extends Operations {
   protected override readonly since = SINCE.v0_2;
@@ -30,7 +31,13 @@ export class VolumeOperations extends Operations {
     if (request.fileSystem !== undefined) this.requires(SINCE.v0_3);
     const node = request.node || (importing ? this.#roomiest(request) : "");
     const id = this.context.newId();
-    const volume = Volume.fromPartial({ ...request, copies: request.copies || 1, id, node, importing });
+    const volume = Volume.fromPartial({
+      ...request,
+      copies: request.copies || defaultCopies(this.cluster.state, request.project),
+      id,
+      node,
+      importing,
+    });
     await this.propose(command("volumeCreated", { volume }));
   }
 

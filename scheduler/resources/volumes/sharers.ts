@@ -5,10 +5,10 @@ import { FailoverPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../../model/allocation-state.ts";
 import { type Cluster, nameOf, nextEpoch, reindex } from "../../state/cluster.ts";
 import { isGivenUp, unfencedStorage, whyItWaits } from "../../state/failover.ts";
-import { staysStopped } from "../../state/move-check.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { sharersOf } from "../../state/sharing.ts";
 import { beginOn } from "../checkpoints/commands.ts";
+import { staysStopped } from "../../state/conditions.ts";
 
 /** A container that ends with its host counts as killed. */
 const KILLED = 137;

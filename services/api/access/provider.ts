@@ -1,23 +1,15 @@
 /** Checks ID tokens of the company's OpenID Connect provider. */
 
-import {
-  createRemoteJWKSet,
-  customFetch,
-  errors,
-  type JWTPayload,
-  type JWTVerifyGetKey,
-  jwtVerify,
-} from "jose";
+import { errors, type JWTPayload, jwtVerify } from "jose";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { fetchOutside } from "../../../shared/net/outbound.ts";
 import type { LoginProvider } from "../../../proto/gen/godwit/v1/login.ts";
-import { discover, type OidcConfig } from "../../web/oidc.ts";
+import type { OidcConfig } from "../../web/oidc.ts";
 import type { Credential } from "./credential.ts";
+import { type Keys, ProviderKeys } from "./provider-keys.ts";
 
 const MAX_GROUPS = 1_000;
-/** jose reports these when it cannot get the provider's keys. */
-const FETCH_FAULTS = new Set(["ERR_JOSE_GENERIC", "ERR_JWKS_TIMEOUT", "ERR_JWKS_INVALID"]);
 
 /** Returns undefined if the token only points to the groups, as Entra's does for more than 200. */
 function groupsIn(payload: JWTPayload, claim: string): string[] | undefined {
@@ -31,10 +23,11 @@ function groupsIn(payload: JWTPayload, claim: string): string[] | undefined {
 
 export class Provider {
   readonly #config: OidcConfig;
-  #found: Promise<{ issuer: string; keys: JWTVerifyGetKey }> | undefined;
+  readonly keys: ProviderKeys;
 
   constructor(config: OidcConfig) {
     this.#config = config;
+    this.keys = new ProviderKeys(config);
   }
 
   get forCommandLine(): LoginProvider {
@@ -42,26 +35,21 @@ export class Provider {
     return { issuer, clientId: cliClientId ?? clientId, clientSecret: cliClientSecret, scope };
   }
 
-  /** The provider is asked at the first login, so that the API starts without it. */
-  async #find(): Promise<{ issuer: string; keys: JWTVerifyGetKey }> {
-    try {
-      const { issuer, jwks_uri: url = "" } = (await discover(this.#config)).serverMetadata();
-      return { issuer, keys: createRemoteJWKSet(new URL(url), { [customFetch]: fetchOutside }) };
-    } catch (error) {
-      this.#found = undefined;
-      throw error;
-    }
-  }
-
   async verify(token: string): Promise<Credential> {
     const { allowUnverifiedEmail, clientId, groupsClaim, nameClaim } = this.#config;
-    const { issuer, keys } = await (this.#found ??= this.#find());
-    const options = { issuer, audience: [clientId, this.forCommandLine.clientId], requiredClaims: ["exp"] };
-    const { payload } = await jwtVerify(token, keys, options).catch((cause: unknown) => {
-      throw cause instanceof errors.JOSEError && !FETCH_FAULTS.has(cause.code)
-        ? new GodwitError("unauthenticated", `the login is not valid (${cause.message}); log in again`)
-        : new GodwitError("refused", `cannot get the keys of ${issuer}: ${messageOf(cause)}`, { cause });
-    });
+    const audience = [clientId, this.forCommandLine.clientId];
+    const check = ({ find, issuer }: Keys) =>
+      jwtVerify(token, find, { issuer, audience, requiredClaims: ["exp"] });
+    const { payload } = await check(await this.keys.get())
+      .catch(async (error: unknown) => {
+        if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
+        return await check(await this.keys.get(true));
+      })
+      .catch((cause: unknown) => {
+        throw cause instanceof GodwitError
+          ? cause
+          : new GodwitError("unauthenticated", `the login is not valid (${messageOf(cause)}); log in again`);
+      });
     const name = payload[nameClaim];
     if (typeof name !== "string" || !/^[^\p{C}]{1,200}$/u.test(name))
       throw new GodwitError(

@@ -9,6 +9,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { withFullNames } from "../access/own-names.ts";
 import type { Pass } from "./pass.ts";
 import { namedMounts, type WantedPart } from "./wanted.ts";
+import { defaultCopies } from "../../../scheduler/mod.ts";
 
 type Part = WantedPart<ApplicationVolume>;
 type Present = DeepReadonlyState["volumes"][string];
@@ -22,9 +23,12 @@ export async function convergeVolumes(pass: Pass): Promise<void> {
     });
 }
 
-const requestOf = ({ wanted }: Pass, { name, spec }: Part, node: string): CreateVolumeRequest => ({
+const requestOf = ({ target, wanted }: Pass, { name, spec }: Part, node: string): CreateVolumeRequest => ({
   ...{ name, project: wanted.project, node, fileSystem: spec.fileSystem },
-  ...{ sizeBytes: spec.sizeBytes || DEFAULT_VOLUME_BYTES, copies: spec.copies || 1 },
+  ...{
+    sizeBytes: spec.sizeBytes || DEFAULT_VOLUME_BYTES,
+    copies: spec.copies || defaultCopies(target.state(), wanted.project),
+  },
 });
 
 async function create(pass: Pass, part: Part): Promise<void> {

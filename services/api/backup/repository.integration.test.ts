@@ -1,10 +1,11 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { BackupInfo } from "../../../proto/gen/godwit/v1/backup.ts";
+import { until } from "../../../test/support/until.ts";
 import { FILES, IMAGE, MANIFEST, type ResticSnapshot } from "./catalog.ts";
 import { Damage, Repository } from "./repository.ts";
 
@@ -53,6 +54,13 @@ test("a damaged file costs only its own backup, and nothing is deleted because o
   });
   expect(await text(repository.read("web", FILES, signal))).toBe(`web${FILES}`);
   expect(await text(repository.read("db", FILES, signal))).toBe(`db${FILES}`);
+
+  const interrupted = text(repository.read("web", FILES, signal)).catch(String);
+  await until(
+    "restic to be killed",
+    () => spawnSync("pkill", ["-KILL", "-P", `${process.pid}`, "-x", "restic"]).status === 0,
+  );
+  expect(await interrupted).toContain("was interrupted");
 
   // Without the damaged file, the rest of its backup is what an interrupted one leaves.
   rmSync(`${config.repository}/snapshots/${id}`);

@@ -30,12 +30,18 @@ export class Damage extends GodwitError {
 const isOfIndex = (error: unknown): boolean =>
   /index.*(invalid data returned|ciphertext verification failed)/.test(messageOf(error));
 
+const isInterruption = (error: unknown): boolean =>
+  /it was killed|signal \w+ received|context canceled|connection (refused|reset)|timeout|no route to host/.test(
+    messageOf(error),
+  );
+
 export class Repository {
   readonly isAppendOnly: boolean;
   readonly passwordFile: string;
   readonly #restic: Restic;
   /** The parts in the last listing. restic's own search by tags fails if any other snapshot is damaged. */
   #parts = new Map<string, ResticSnapshot[]>();
+  #prunedAtMs = -Infinity;
 
   constructor(config: BackupConfig, cacheFolder: string) {
     this.#restic = new Restic(config, cacheFolder);
@@ -135,9 +141,26 @@ export class Repository {
         if (mayRetry && isOfIndex(error)) await this.#rebuildIndex(error, signal);
         else {
           await this.#restic.run(["cat", "config", "--no-lock"], signal); // throws if the fault is not the backup's
+          if (isInterruption(error) || !(await this.#failsAgain(args, signal)))
+            throw new GodwitError(
+              "refused",
+              `the reading of the backup ${id} was interrupted (${messageOf(error)}): try again`,
+              { cause: error },
+            );
           throw new Damage(id, `its ${part} cannot be read (${messageOf(error)})`);
         }
       }
+    }
+  }
+
+  /** Damage is there at every reading, while an outage of the store may have ended just now. */
+  async #failsAgain(args: readonly string[], signal: AbortSignal): Promise<boolean> {
+    try {
+      for await (const _ of this.#restic.output(args, signal));
+      return false;
+    } catch (error) {
+      if (GodwitError.from(error).code !== "refused") throw error;
+      return !isInterruption(error);
     }
   }
 
@@ -168,16 +191,22 @@ export class Repository {
   async forget(snapshots: readonly ResticSnapshot[], freesRoom: boolean, signal: AbortSignal): Promise<void> {
     const args = ["forget", ...(freesRoom ? ["--prune"] : []), ...snapshots.map(({ id }) => id)];
     await this.#restic.run(args, signal, LONGEST_REWRITE_MS);
+    // Before 0.18.1, restic succeeds although the store has refused.
+    const left = await this.#restic.run(["list", "snapshots", "--no-lock"], signal);
+    if (snapshots.some(({ id }) => left.includes(id)))
+      throw new GodwitError("refused", "the backup repository has refused to delete");
   }
 
   /**
    * Deletes backups, and the parts that interrupted ones have left. Returns the backups that stay.
    * @param choose returns the ids of the backups to delete
+   * @param pruneEveryMs If room was freed less than this long ago, a later removal frees that of these backups.
    */
   async remove(
     choose: (catalog: Catalog) => readonly string[],
     nowMs: number,
     signal: AbortSignal,
+    pruneEveryMs = 0,
   ): Promise<Catalog> {
     const listing = await this.listing(signal);
     const catalog = catalogOf(listing);
@@ -186,12 +215,17 @@ export class Repository {
     // The manifests go first, so that an interruption leaves no backup that is listed and lacks a part.
     if (manifests.length > 0) await this.forget(manifests, false, signal);
     // restic frees no room while it cannot tell what an unreadable snapshot needs.
+    const prunes =
+      others.length > 0 &&
+      listing.unreadable.length === 0 &&
+      Math.abs(nowMs - this.#prunedAtMs) >= pruneEveryMs;
     if (others.length > 0)
-      await this.forget(others, listing.unreadable.length === 0, signal).catch((cause: unknown) => {
+      await this.forget(others, prunes, signal).catch((cause: unknown) => {
         if (manifests.length === 0 || signal.aborted) throw cause;
         const message = `${ids.join(", ")} cannot be restored any more, but the room was not freed: ${messageOf(cause)}`;
         throw new GodwitError("refused", message, { cause });
       });
+    if (prunes) this.#prunedAtMs = nowMs;
     return { ...catalog, backups: catalog.backups.filter(({ id }) => !ids.includes(id)) };
   }
 }

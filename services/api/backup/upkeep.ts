@@ -10,6 +10,9 @@ import { BackupReader } from "./parts.ts";
 import type { Repository } from "./repository.ts";
 import { verifyBackup } from "./verify.ts";
 
+/** Pruning locks the repository and reads all of its snapshots, and restores wait meanwhile. */
+const PRUNE_EVERY_MS = 3_600_000;
+
 /** The caller runs one of these jobs at a time. */
 export class Upkeep {
   readonly #copying: Copying;
@@ -85,6 +88,6 @@ export class Upkeep {
         ? []
         : expiredBy(listed, backups, keep).map(({ id }) => id);
     };
-    await this.#repository.remove(choose, this.#copying.settings.nowMs(), signal);
+    await this.#repository.remove(choose, this.#copying.settings.nowMs(), signal, PRUNE_EVERY_MS);
   }
 }

@@ -67,3 +67,16 @@ export function emptiestNode(
     (a, b) => labels.map((label) => crowd(a, label) - crowd(b, label)).find(Boolean) ?? 0,
   )[0];
 }
+
+/** Returns the newest sound backup of a shared volume, whichever of its containers it was taken of, if that is newer than `own`. */
+export function newerWith(
+  volume: string,
+  own: BackupInfo,
+  backups: readonly BackupInfo[],
+): BackupInfo | undefined {
+  const idsOf = ({ identity }: BackupInfo): Set<string> => new Set(identity.match(/[0-9a-f]{16}/g));
+  return backups
+    .filter((one) => one.takenAtMs > own.takenAtMs && one.damage === "" && one.project === own.project)
+    .filter((one) => one.volumes.includes(volume) && !idsOf(one).isDisjointFrom(idsOf(own)))
+    .sort((a, b) => b.takenAtMs - a.takenAtMs)[0];
+}

@@ -28,7 +28,7 @@ import {
 import { importImage } from "../image/import.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { replicaNames } from "./content.ts";
-import { backupsByReplica, emptiestNode, replicaBackups } from "./replicas.ts";
+import { backupsByReplica, emptiestNode, replicaBackups, newerWith } from "./replicas.ts";
 import type { StoredDefinitions } from "./store.ts";
 
 export interface Restoring extends Copying {
@@ -129,7 +129,7 @@ async function restoreFiles(
 async function restoreVolumes(
   work: Work,
   name: string,
-  reader: BackupReader,
+  backup: BackupInfo,
   saved: ContainerSpec,
 ): Promise<boolean> {
   const { scheduler, signal, volumes } = work;
@@ -150,10 +150,19 @@ async function restoreVolumes(
   const fitting = scheduler.containers.plan(spec).nodes.flatMap(({ fits, node }) => (fits ? node : []));
   const place = (node: string, label: string) => placeOf(node, nodes[node] as Node | undefined, label);
   const node = emptiestNode(fitting, work.nodes, work.spec.spread, place) ?? "";
-  const parts = saved.volumes.map(volumePart);
+  const sources = new Map<number, () => AsyncIterable<Buffer>>();
+  for (const [at, mount] of saved.volumes.entries()) {
+    if (!mounts.includes(mount)) continue;
+    const newer = mount.shared ? newerWith(mount.name, backup, work.backups) : undefined;
+    sources.set(at, () => work.open(newer ?? backup).part(volumePart(mount)));
+    if (newer !== undefined)
+      work.notes.push(
+        `the shared volume ${mount.name} gets its files from the newer backup ${newer.id} of ${newer.container}`,
+      );
+  }
   await volumes.fillFor(
     { ...spec, node },
-    (at) => (kept.some((one) => one === saved.volumes[at]) ? undefined : reader.part(parts[at] ?? "")),
+    (at) => sources.get(at)?.(),
     signal,
     async () => undefined,
   );
@@ -180,7 +189,7 @@ async function restoreReplica(work: Work, name: string, backup: BackupInfo, runs
     (one) => one.container !== name && one.volumes.some((volume) => backup.volumes.includes(volume)),
   );
   if (!runs && heir !== undefined) return `the volumes of ${name} went to ${heir.container}`;
-  if (!(await restoreVolumes(work, name, reader, saved)))
+  if (!(await restoreVolumes(work, name, backup, saved)))
     return `${name} keeps the volumes that exist, and does not get those of ${source}`;
   const passed = newer.findLast(({ container }) => container === backup.container);
   const but =

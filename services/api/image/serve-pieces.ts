@@ -3,12 +3,14 @@
  * answers to any subject that a request names. With such a request, a host could write into the log.
  */
 
+import { crc32 } from "node:zlib";
 import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError } from "../../../shared/error.ts";
 import type { Piece } from "../../../proto/contract/image-pieces.ts";
 import { ALL_IMAGE_QUESTIONS_SUBJECT, isInbox, nodeOf } from "../../../proto/contract/subjects.ts";
 import { ImageAnswer, ImageQuestion } from "../../../proto/gen/godwit/v1/agent.ts";
+import type { SchedulerMember } from "../../../scheduler/mod.ts";
 
 /** Name under which an object's pieces are in the store, and their number. */
 export interface ObjectPieces {
@@ -22,8 +24,19 @@ export interface PieceSource {
   piece(pieces: string, from: number): Promise<Piece | undefined>;
 }
 
-/** APIs share the questions through this queue group, so each question is answered once. */
-const QUEUE = "godwit-images";
+/**
+ * Divides the hosts among the schedulers that are heard. A queue group would hand questions to a silent member for
+ * minutes. Schedulers of other versions divide all hosts among themselves.
+ */
+export function isServedBy(
+  node: string,
+  id: string,
+  members: readonly Pick<SchedulerMember, "id" | "role" | "version">[],
+): boolean {
+  const { version } = members.find((one) => one.id === id) ?? {};
+  const heard = members.filter((one) => one.role !== "silent" && one.version === version);
+  return heard[crc32(node) % heard.length]?.id === id;
+}
 
 /** Answers hosts until it is disposed of. */
 export function servePieces(
@@ -32,9 +45,10 @@ export function servePieces(
   logger: Pick<Logger, "debug" | "error">,
   /** Returns true when the node's host is marked as stolen, which gets no more images. */
   isRefused: (node: string) => boolean = () => false,
+  isServed: (node: string) => boolean = () => true,
 ): Disposable {
   const answer = async (message: Msg): Promise<void> => {
-    if (!isInbox(message.reply)) return;
+    if (!isInbox(message.reply) || !isServed(nodeOf(message.subject))) return;
     let answered: Partial<ImageAnswer>;
     try {
       const node = nodeOf(message.subject);
@@ -50,7 +64,6 @@ export function servePieces(
       message.respond(ImageAnswer.encode(ImageAnswer.fromPartial(answered)).finish());
   };
   const subscription = connection.subscribe(ALL_IMAGE_QUESTIONS_SUBJECT, {
-    queue: QUEUE,
     callback: (error, message) => {
       if (error === null) void answer(message);
       else logger.error({ err: error }, "cannot receive requests for images");

@@ -83,8 +83,8 @@ export function serveNatsGate(
         : { jwt: await encodeUser(agentUser(node ?? ""), user, issuer, permissions, { aud: ACCOUNT }) };
     message.respond(await encodeAuthorizationResponse(user, server.id, issuer, verdict, {}));
   }
+  // Every API answers, and the first counts. A queue group would hand questions to a silent member for minutes.
   const subscription = connection.subscribe(AUTH_SUBJECT, {
-    queue: "godwit",
     callback: (error, message) => {
       if (error === null)
         answer(message).catch((cause: unknown) =>

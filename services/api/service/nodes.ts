@@ -112,6 +112,7 @@ export class NodeService {
       servers: servers.map((server) => ({ ...server })),
       answeredBy: this.#scheduler.id,
       failoverOff: state.failoverOff,
+      leaseMs: this.#scheduler.lease().ms,
       verifyMoves: state.verifyMoves,
       directMoves: state.directMoves,
       shutdownDeadlineSeconds: state.shutdownDeadlineSeconds,

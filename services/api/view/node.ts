@@ -11,6 +11,8 @@ import {
   type NodeRuntime,
   powerFaultOf,
 } from "../../../scheduler/mod.ts";
+import { roomOf } from "../../../scheduler/mod.ts";
+import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 
 export type NodeRecord = DeepReadonlyState["nodes"][string];
 export type NodeStateName = "ready" | "lost" | "draining" | "drained" | "stopping" | "off" | "waking";
@@ -56,9 +58,10 @@ export function nodeSummary(
   for (const container of candidates) {
     if (container.allocation?.node !== name) continue;
     containers += 1;
-    memoryReservedBytes += container.spec?.limits?.memoryBytes ?? 0;
-    cpuReservedMillis += container.spec?.limits?.cpuMillis ?? 0;
-    diskReservedBytes += container.spec?.limits?.diskBytes ?? 0;
+    const room = roomOf(container as Container);
+    memoryReservedBytes += room.memoryBytes;
+    cpuReservedMillis += room.cpuMillis;
+    diskReservedBytes += room.diskBytes;
   }
   return {
     name,

@@ -4,15 +4,20 @@ import type { OutputFormat } from "../output.ts";
 import { printJson } from "../output.ts";
 import { connectApi } from "../session.ts";
 import { say } from "../say.ts";
+import { formatDuration } from "../quantity.ts";
 
 export async function failover(
   enabled: boolean | undefined,
-  options: { readonly api?: string; readonly output: OutputFormat },
+  options: { readonly api?: string; readonly lease?: number; readonly output: OutputFormat },
 ): Promise<void> {
   using api = await connectApi(options.api);
+  if (options.lease !== undefined)
+    await api.call("setLease", { leaseMs: Math.min(options.lease, 2 ** 32 - 1) });
   if (enabled !== undefined) await api.call("setFailover", { enabled });
-  const { failoverOff } = await api.call("status", {});
-  if (options.output === "json") printJson({ failover: !failoverOff });
+  const { failoverOff, leaseMs } = await api.call("status", {});
+  if (options.output === "json") printJson({ failover: !failoverOff, leaseMs });
+  else if (options.lease !== undefined && enabled === undefined)
+    say(`a host is lost after ${formatDuration(options.lease)} of silence`);
   else
     say(
       failoverOff

@@ -7,6 +7,7 @@ import { API_SOCKET } from "../../client/address.ts";
 import { NATS_DIR, pairOf } from "../files.ts";
 import type { ControlPlane, Member } from "./plane.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
+import { ROUTE_PINGS } from "../../../shared/net/nats-patience.ts";
 
 /** Where systemd provides the API's credentials; see deploy/systemd/godwit-api.service. */
 const CREDENTIALS = "/run/credentials/godwit-api.service";
@@ -37,6 +38,7 @@ export function natsConfig({ address, name }: Place, plane: Plane): object {
   const cluster = {
     name: `godwit-${plane.generation}`,
     listen: `${address}:${PORTS.natsRoutes}`,
+    ...ROUTE_PINGS,
     routes: addressesOf(plane).map((one) => `nats://route:${routePassword}@${one}:${PORTS.natsRoutes}`),
     authorization: { user: "route", password: routePassword, timeout: PATIENCE_SECONDS },
     tls,

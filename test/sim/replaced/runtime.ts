@@ -157,11 +157,12 @@ export class ContainerRuntime {
     return this.#machine.copies.get(this.id)?.init.pid === init.pid;
   }
 
-  async halt(_record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
+  async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     const { random } = context();
     this.cgroup.thaw();
     if (this.isRunning(init)) await sleep(random.between(1, 300), signal).catch(() => undefined);
-    context().kernel.kill(this.#machine, this.id);
+    // Jobs take their stop signal politely.
+    context().kernel.kill(this.#machine, this.id, /-run\d/.test(record.spec.name) ? 0 : undefined);
   }
 
   async tearDown(): Promise<void> {

@@ -11,7 +11,10 @@ import { FailoverPolicy, MigrationMode } from "../../../proto/gen/godwit/v1/spec
 import type { SimCluster } from "../cluster.ts";
 
 const mayBeginAnew = ({ allocation, givenUpEpoch, service, spec }: Container): boolean =>
-  service !== "" || spec?.failover === FailoverPolicy.AUTO || givenUpEpoch === allocation?.epoch;
+  service !== "" ||
+  spec?.failover === FailoverPolicy.AUTO ||
+  givenUpEpoch === allocation?.epoch ||
+  allocation?.asleep?.wakesAfterBoot === true;
 
 /** Returns the resource of which the node lacks enough for the container beside those that are awake and wanted there. */
 function lackOf(

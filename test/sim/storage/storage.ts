@@ -44,8 +44,7 @@ export class Storage {
     repeat(
       () => random.pick([5, 15, 30, 1_500]) * random.next(),
       () => {
-        for (const machine of machines)
-          for (const id of machine.volumes.mounts.keys()) this.#write(machine, id);
+        for (const machine of machines) this.writeOn(machine);
       },
     );
     repeat(
@@ -62,6 +61,22 @@ export class Storage {
       },
     );
     scheduleBackups(this.#cluster, untilMs);
+  }
+
+  writeOn(machine: Machine): void {
+    for (const id of machine.volumes.mounts.keys()) this.#write(machine, id);
+  }
+
+  /** Checks that the replicas of a host's volumes have every write. */
+  checkReplicasOf({ name }: Machine): void {
+    const { referee, world } = this.#cluster;
+    for (const volume of Object.values(referee.state.volumes).filter(({ node }) => node === name)) {
+      const [live, replica] = [this.referee.liveOf(volume), this.#replicaOf(volume)];
+      if (live === undefined || replica === undefined) continue;
+      this.#cluster.count("last writes checked");
+      if (!covers(replica, live))
+        world.violated(`${name} may be switched off, and the replica of ${volume.name} lacks writes`);
+    }
   }
 
   #write(machine: Machine, id: string): void {

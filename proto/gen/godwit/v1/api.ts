@@ -90,6 +90,7 @@ import {
   RestoreDefinitionsRequest,
   SaveDefinitionsRequest,
 } from "./definitions.ts";
+import { ListProtectionsRequest, Protections, ProtectionSet, WhatIfRequest, WhatIfResponse } from "./failover.ts";
 import {
   ApplyJobsRequest,
   ApplyJobsResponse,
@@ -212,6 +213,10 @@ export interface ClusterStatus {
   /** Id of the scheduler that answered. */
   answeredBy?: string | undefined;
   failoverOff: boolean;
+  /** A host that is silent for this long is lost. */
+  leaseMs?:
+    | number
+    | undefined;
   /** How long nats-server has answered without storing anything. 0: it stores entries. */
   logStuckMs?:
     | number
@@ -769,6 +774,13 @@ export interface SetFailoverRequest {
 }
 
 export interface SetFailoverResponse {
+}
+
+export interface SetLeaseRequest {
+  leaseMs: number;
+}
+
+export interface SetLeaseResponse {
 }
 
 export interface SetVerifyMovesRequest {
@@ -1583,6 +1595,7 @@ function createBaseClusterStatus(): ClusterStatus {
     servers: [],
     answeredBy: undefined,
     failoverOff: false,
+    leaseMs: undefined,
     logStuckMs: undefined,
     verifyMoves: undefined,
     directMoves: undefined,
@@ -1646,6 +1659,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     }
     if (message.failoverOff !== false) {
       writer.uint32(1200).bool(message.failoverOff);
+    }
+    if (message.leaseMs !== undefined) {
+      writer.uint32(28000).uint32(message.leaseMs);
     }
     if (message.logStuckMs !== undefined) {
       writer.uint32(1920).uint32(message.logStuckMs);
@@ -1822,6 +1838,14 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
             message.failoverOff = reader.bool();
             continue;
           }
+          case 3500: {
+            if (tag !== 28000) {
+              break;
+            }
+
+            message.leaseMs = reader.uint32();
+            continue;
+          }
           case 240: {
             if (tag !== 1920) {
               break;
@@ -1948,6 +1972,11 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
         : isSet(object.failover_off)
         ? globalThis.Boolean(object.failover_off)
         : false,
+      leaseMs: isSet(object.leaseMs)
+        ? globalThis.Number(object.leaseMs)
+        : isSet(object.lease_ms)
+        ? globalThis.Number(object.lease_ms)
+        : undefined,
       logStuckMs: isSet(object.logStuckMs)
         ? globalThis.Number(object.logStuckMs)
         : isSet(object.log_stuck_ms)
@@ -2032,6 +2061,9 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     if (message.failoverOff !== false) {
       obj.failoverOff = message.failoverOff;
     }
+    if (message.leaseMs !== undefined) {
+      obj.leaseMs = Math.round(message.leaseMs);
+    }
     if (message.logStuckMs !== undefined) {
       obj.logStuckMs = Math.round(message.logStuckMs);
     }
@@ -2073,6 +2105,7 @@ export const ClusterStatus: MessageFns<ClusterStatus> = {
     message.servers = object.servers?.map((e) => LogServerInfo.fromPartial(e)) || [];
     message.answeredBy = object.answeredBy ?? undefined;
     message.failoverOff = object.failoverOff ?? false;
+    message.leaseMs = object.leaseMs ?? undefined;
     message.logStuckMs = object.logStuckMs ?? undefined;
     message.verifyMoves = object.verifyMoves ?? undefined;
     message.directMoves = object.directMoves ?? undefined;
@@ -8690,6 +8723,131 @@ export const SetFailoverResponse: MessageFns<SetFailoverResponse> = {
   },
   fromPartial(_: DeepPartial<SetFailoverResponse>): SetFailoverResponse {
     const message = createBaseSetFailoverResponse();
+    return message;
+  },
+};
+
+function createBaseSetLeaseRequest(): SetLeaseRequest {
+  return { leaseMs: 0 };
+}
+
+export const SetLeaseRequest: MessageFns<SetLeaseRequest> = {
+  encode(message: SetLeaseRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.leaseMs !== 0) {
+      writer.uint32(8).uint32(message.leaseMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetLeaseRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetLeaseRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.leaseMs = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SetLeaseRequest {
+    return {
+      leaseMs: isSet(object.leaseMs)
+        ? globalThis.Number(object.leaseMs)
+        : isSet(object.lease_ms)
+        ? globalThis.Number(object.lease_ms)
+        : 0,
+    };
+  },
+
+  toJSON(message: SetLeaseRequest): unknown {
+    const obj: any = {};
+    if (message.leaseMs !== 0) {
+      obj.leaseMs = Math.round(message.leaseMs);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SetLeaseRequest>): SetLeaseRequest {
+    return SetLeaseRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SetLeaseRequest>): SetLeaseRequest {
+    const message = createBaseSetLeaseRequest();
+    message.leaseMs = object.leaseMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseSetLeaseResponse(): SetLeaseResponse {
+  return {};
+}
+
+export const SetLeaseResponse: MessageFns<SetLeaseResponse> = {
+  encode(_: SetLeaseResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetLeaseResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetLeaseResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(_: any): SetLeaseResponse {
+    return {};
+  },
+
+  toJSON(_: SetLeaseResponse): unknown {
+    const obj: any = {};
+    return obj;
+  },
+
+  create(base?: DeepPartial<SetLeaseResponse>): SetLeaseResponse {
+    return SetLeaseResponse.fromPartial(base ?? {});
+  },
+  fromPartial(_: DeepPartial<SetLeaseResponse>): SetLeaseResponse {
+    const message = createBaseSetLeaseResponse();
     return message;
   },
 };
@@ -18982,6 +19140,46 @@ export const GodwitService = {
     responseSerialize: (value: SetFailoverResponse): Buffer => Buffer.from(SetFailoverResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetFailoverResponse => SetFailoverResponse.decode(value),
   },
+  /** Says what would become of the containers if these nodes died now. */
+  whatIf: {
+    path: "/godwit.v1.Godwit/WhatIf" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: WhatIfRequest): Buffer => Buffer.from(WhatIfRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): WhatIfRequest => WhatIfRequest.decode(value),
+    responseSerialize: (value: WhatIfResponse): Buffer => Buffer.from(WhatIfResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): WhatIfResponse => WhatIfResponse.decode(value),
+  },
+  /** Sets the replicas and backups that volumes get by default. */
+  setProtection: {
+    path: "/godwit.v1.Godwit/SetProtection" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ProtectionSet): Buffer => Buffer.from(ProtectionSet.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ProtectionSet => ProtectionSet.decode(value),
+    responseSerialize: (value: Protections): Buffer => Buffer.from(Protections.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Protections => Protections.decode(value),
+  },
+  listProtections: {
+    path: "/godwit.v1.Godwit/ListProtections" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ListProtectionsRequest): Buffer =>
+      Buffer.from(ListProtectionsRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListProtectionsRequest => ListProtectionsRequest.decode(value),
+    responseSerialize: (value: Protections): Buffer => Buffer.from(Protections.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Protections => Protections.decode(value),
+  },
+  /** Sets for how long a host may be silent before it is lost. */
+  setLease: {
+    path: "/godwit.v1.Godwit/SetLease" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: SetLeaseRequest): Buffer => Buffer.from(SetLeaseRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SetLeaseRequest => SetLeaseRequest.decode(value),
+    responseSerialize: (value: SetLeaseResponse): Buffer => Buffer.from(SetLeaseResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SetLeaseResponse => SetLeaseResponse.decode(value),
+  },
   /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
   setVerifyMoves: {
     path: "/godwit.v1.Godwit/SetVerifyMoves" as const,
@@ -19689,6 +19887,13 @@ export interface GodwitServer extends UntypedServiceImplementation {
   removeCheckpoint: handleUnaryCall<RemoveCheckpointRequest, RemoveCheckpointResponse>;
   /** Sets whether containers of lost nodes are started elsewhere, for the whole cluster. */
   setFailover: handleUnaryCall<SetFailoverRequest, SetFailoverResponse>;
+  /** Says what would become of the containers if these nodes died now. */
+  whatIf: handleUnaryCall<WhatIfRequest, WhatIfResponse>;
+  /** Sets the replicas and backups that volumes get by default. */
+  setProtection: handleUnaryCall<ProtectionSet, Protections>;
+  listProtections: handleUnaryCall<ListProtectionsRequest, Protections>;
+  /** Sets for how long a host may be silent before it is lost. */
+  setLease: handleUnaryCall<SetLeaseRequest, SetLeaseResponse>;
   /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
   setVerifyMoves: handleUnaryCall<SetVerifyMovesRequest, SetVerifyMovesResponse>;
   /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
@@ -20765,6 +20970,69 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetFailoverResponse) => void,
+  ): ClientUnaryCall;
+  /** Says what would become of the containers if these nodes died now. */
+  whatIf(
+    request: WhatIfRequest,
+    callback: (error: ServiceError | null, response: WhatIfResponse) => void,
+  ): ClientUnaryCall;
+  whatIf(
+    request: WhatIfRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: WhatIfResponse) => void,
+  ): ClientUnaryCall;
+  whatIf(
+    request: WhatIfRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: WhatIfResponse) => void,
+  ): ClientUnaryCall;
+  /** Sets the replicas and backups that volumes get by default. */
+  setProtection(
+    request: ProtectionSet,
+    callback: (error: ServiceError | null, response: Protections) => void,
+  ): ClientUnaryCall;
+  setProtection(
+    request: ProtectionSet,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Protections) => void,
+  ): ClientUnaryCall;
+  setProtection(
+    request: ProtectionSet,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Protections) => void,
+  ): ClientUnaryCall;
+  listProtections(
+    request: ListProtectionsRequest,
+    callback: (error: ServiceError | null, response: Protections) => void,
+  ): ClientUnaryCall;
+  listProtections(
+    request: ListProtectionsRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: Protections) => void,
+  ): ClientUnaryCall;
+  listProtections(
+    request: ListProtectionsRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: Protections) => void,
+  ): ClientUnaryCall;
+  /** Sets for how long a host may be silent before it is lost. */
+  setLease(
+    request: SetLeaseRequest,
+    callback: (error: ServiceError | null, response: SetLeaseResponse) => void,
+  ): ClientUnaryCall;
+  setLease(
+    request: SetLeaseRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SetLeaseResponse) => void,
+  ): ClientUnaryCall;
+  setLease(
+    request: SetLeaseRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SetLeaseResponse) => void,
   ): ClientUnaryCall;
   /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
   setVerifyMoves(

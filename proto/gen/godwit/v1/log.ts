@@ -27,6 +27,7 @@ import {
   CheckpointStored,
   ContainerRestored,
 } from "./checkpoint.ts";
+import { Protections, ProtectionSet } from "./failover.ts";
 import {
   Job,
   JobAttemptCreated,
@@ -560,6 +561,8 @@ export interface Command {
     | { $case: "nodeFenceSet"; value: NodeFenceSet }
     | { $case: "nodeFenced"; value: NodeFenced }
     | { $case: "failoverSet"; value: FailoverSet }
+    | { $case: "leaseSet"; value: LeaseSet }
+    | { $case: "protectionSet"; value: ProtectionSet }
     | { $case: "balanceSet"; value: BalanceSet }
     | { $case: "balancePaused"; value: BalancePaused }
     | { $case: "balanceMeasured"; value: BalanceMeasured }
@@ -747,7 +750,11 @@ export interface NodeFenceSet {
 export interface NodeFenced {
   node: string;
   /** A container that was switched to this node, and writes to storage that is not fenced, does not go back to its source. */
-  holdsWriters?: boolean | undefined;
+  holdsWriters?:
+    | boolean
+    | undefined;
+  /** Containers that were saved for the host's shutdown fail over as if they had been running. */
+  leavesSaved?: boolean | undefined;
 }
 
 /**
@@ -756,6 +763,10 @@ export interface NodeFenced {
  */
 export interface FailoverSet {
   enabled: boolean;
+}
+
+export interface LeaseSet {
+  leaseMs: number;
 }
 
 /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
@@ -1333,6 +1344,11 @@ export interface State {
    */
   recentRequests: string[];
   failoverOff: boolean;
+  /** The lease of hosts. Absent means 15 s. */
+  leaseMs?: number | undefined;
+  protections?:
+    | Protections
+    | undefined;
   /** See KeepSet. */
   keepSeconds: number;
   /** by id */
@@ -1838,7 +1854,11 @@ export interface Allocation {
    * A checkpoint was stored because its host has been given notice. It continues from that if the host does not come
    * back, although it has been saved there since.
    */
-  hasLastCheckpoint?: boolean | undefined;
+  hasLastCheckpoint?:
+    | boolean
+    | undefined;
+  /** Memory that was saved for a shutdown does not make it wait for its host; see NodeFenced. */
+  leavesSaved?: boolean | undefined;
 }
 
 export interface Service {
@@ -2274,6 +2294,12 @@ export const Command: MessageFns<Command> = {
         break;
       case "failoverSet":
         FailoverSet.encode(message.command.value, writer.uint32(1218).fork()).join();
+        break;
+      case "leaseSet":
+        LeaseSet.encode(message.command.value, writer.uint32(28002).fork()).join();
+        break;
+      case "protectionSet":
+        ProtectionSet.encode(message.command.value, writer.uint32(28010).fork()).join();
         break;
       case "balanceSet":
         BalanceSet.encode(message.command.value, writer.uint32(1122).fork()).join();
@@ -2951,6 +2977,22 @@ export const Command: MessageFns<Command> = {
             }
 
             message.command = { $case: "failoverSet", value: FailoverSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 3500: {
+            if (tag !== 28002) {
+              break;
+            }
+
+            message.command = { $case: "leaseSet", value: LeaseSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 3501: {
+            if (tag !== 28010) {
+              break;
+            }
+
+            message.command = { $case: "protectionSet", value: ProtectionSet.decode(reader, reader.uint32()) };
             continue;
           }
           case 140: {
@@ -3751,6 +3793,14 @@ export const Command: MessageFns<Command> = {
         ? { $case: "failoverSet", value: FailoverSet.fromJSON(object.failoverSet) }
         : isSet(object.failover_set)
         ? { $case: "failoverSet", value: FailoverSet.fromJSON(object.failover_set) }
+        : isSet(object.leaseSet)
+        ? { $case: "leaseSet", value: LeaseSet.fromJSON(object.leaseSet) }
+        : isSet(object.lease_set)
+        ? { $case: "leaseSet", value: LeaseSet.fromJSON(object.lease_set) }
+        : isSet(object.protectionSet)
+        ? { $case: "protectionSet", value: ProtectionSet.fromJSON(object.protectionSet) }
+        : isSet(object.protection_set)
+        ? { $case: "protectionSet", value: ProtectionSet.fromJSON(object.protection_set) }
         : isSet(object.balanceSet)
         ? { $case: "balanceSet", value: BalanceSet.fromJSON(object.balanceSet) }
         : isSet(object.balance_set)
@@ -4132,6 +4182,10 @@ export const Command: MessageFns<Command> = {
       obj.nodeFenced = NodeFenced.toJSON(message.command.value);
     } else if (message.command?.$case === "failoverSet") {
       obj.failoverSet = FailoverSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "leaseSet") {
+      obj.leaseSet = LeaseSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "protectionSet") {
+      obj.protectionSet = ProtectionSet.toJSON(message.command.value);
     } else if (message.command?.$case === "balanceSet") {
       obj.balanceSet = BalanceSet.toJSON(message.command.value);
     } else if (message.command?.$case === "balancePaused") {
@@ -4629,6 +4683,18 @@ export const Command: MessageFns<Command> = {
       case "failoverSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "failoverSet", value: FailoverSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "leaseSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "leaseSet", value: LeaseSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "protectionSet": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "protectionSet", value: ProtectionSet.fromPartial(object.command.value) };
         }
         break;
       }
@@ -6341,7 +6407,7 @@ export const NodeFenceSet: MessageFns<NodeFenceSet> = {
 };
 
 function createBaseNodeFenced(): NodeFenced {
-  return { node: "", holdsWriters: undefined };
+  return { node: "", holdsWriters: undefined, leavesSaved: undefined };
 }
 
 export const NodeFenced: MessageFns<NodeFenced> = {
@@ -6351,6 +6417,9 @@ export const NodeFenced: MessageFns<NodeFenced> = {
     }
     if (message.holdsWriters !== undefined) {
       writer.uint32(4160).bool(message.holdsWriters);
+    }
+    if (message.leavesSaved !== undefined) {
+      writer.uint32(28000).bool(message.leavesSaved);
     }
     return writer;
   },
@@ -6384,6 +6453,14 @@ export const NodeFenced: MessageFns<NodeFenced> = {
             message.holdsWriters = reader.bool();
             continue;
           }
+          case 3500: {
+            if (tag !== 28000) {
+              break;
+            }
+
+            message.leavesSaved = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6404,6 +6481,11 @@ export const NodeFenced: MessageFns<NodeFenced> = {
         : isSet(object.holds_writers)
         ? globalThis.Boolean(object.holds_writers)
         : undefined,
+      leavesSaved: isSet(object.leavesSaved)
+        ? globalThis.Boolean(object.leavesSaved)
+        : isSet(object.leaves_saved)
+        ? globalThis.Boolean(object.leaves_saved)
+        : undefined,
     };
   },
 
@@ -6415,6 +6497,9 @@ export const NodeFenced: MessageFns<NodeFenced> = {
     if (message.holdsWriters !== undefined) {
       obj.holdsWriters = message.holdsWriters;
     }
+    if (message.leavesSaved !== undefined) {
+      obj.leavesSaved = message.leavesSaved;
+    }
     return obj;
   },
 
@@ -6425,6 +6510,7 @@ export const NodeFenced: MessageFns<NodeFenced> = {
     const message = createBaseNodeFenced();
     message.node = object.node ?? "";
     message.holdsWriters = object.holdsWriters ?? undefined;
+    message.leavesSaved = object.leavesSaved ?? undefined;
     return message;
   },
 };
@@ -6492,6 +6578,79 @@ export const FailoverSet: MessageFns<FailoverSet> = {
   fromPartial(object: DeepPartial<FailoverSet>): FailoverSet {
     const message = createBaseFailoverSet();
     message.enabled = object.enabled ?? false;
+    return message;
+  },
+};
+
+function createBaseLeaseSet(): LeaseSet {
+  return { leaseMs: 0 };
+}
+
+export const LeaseSet: MessageFns<LeaseSet> = {
+  encode(message: LeaseSet, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.leaseMs !== 0) {
+      writer.uint32(8).uint32(message.leaseMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LeaseSet {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLeaseSet();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.leaseMs = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): LeaseSet {
+    return {
+      leaseMs: isSet(object.leaseMs)
+        ? globalThis.Number(object.leaseMs)
+        : isSet(object.lease_ms)
+        ? globalThis.Number(object.lease_ms)
+        : 0,
+    };
+  },
+
+  toJSON(message: LeaseSet): unknown {
+    const obj: any = {};
+    if (message.leaseMs !== 0) {
+      obj.leaseMs = Math.round(message.leaseMs);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<LeaseSet>): LeaseSet {
+    return LeaseSet.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LeaseSet>): LeaseSet {
+    const message = createBaseLeaseSet();
+    message.leaseMs = object.leaseMs ?? 0;
     return message;
   },
 };
@@ -13567,6 +13726,8 @@ function createBaseState(): State {
     jobs: {},
     recentRequests: [],
     failoverOff: false,
+    leaseMs: undefined,
+    protections: undefined,
     keepSeconds: 0,
     checkpoints: {},
     projects: {},
@@ -13647,6 +13808,12 @@ export const State: MessageFns<State> = {
     }
     if (message.failoverOff !== false) {
       writer.uint32(1200).bool(message.failoverOff);
+    }
+    if (message.leaseMs !== undefined) {
+      writer.uint32(28000).uint32(message.leaseMs);
+    }
+    if (message.protections !== undefined) {
+      Protections.encode(message.protections, writer.uint32(28010).fork()).join();
     }
     if (message.keepSeconds !== 0) {
       writer.uint32(1840).uint32(message.keepSeconds);
@@ -13892,6 +14059,22 @@ export const State: MessageFns<State> = {
             }
 
             message.failoverOff = reader.bool();
+            continue;
+          }
+          case 3500: {
+            if (tag !== 28000) {
+              break;
+            }
+
+            message.leaseMs = reader.uint32();
+            continue;
+          }
+          case 3501: {
+            if (tag !== 28010) {
+              break;
+            }
+
+            message.protections = Protections.decode(reader, reader.uint32());
             continue;
           }
           case 230: {
@@ -14307,6 +14490,12 @@ export const State: MessageFns<State> = {
         : isSet(object.failover_off)
         ? globalThis.Boolean(object.failover_off)
         : false,
+      leaseMs: isSet(object.leaseMs)
+        ? globalThis.Number(object.leaseMs)
+        : isSet(object.lease_ms)
+        ? globalThis.Number(object.lease_ms)
+        : undefined,
+      protections: isSet(object.protections) ? Protections.fromJSON(object.protections) : undefined,
       keepSeconds: isSet(object.keepSeconds)
         ? globalThis.Number(object.keepSeconds)
         : isSet(object.keep_seconds)
@@ -14685,6 +14874,12 @@ export const State: MessageFns<State> = {
     if (message.failoverOff !== false) {
       obj.failoverOff = message.failoverOff;
     }
+    if (message.leaseMs !== undefined) {
+      obj.leaseMs = Math.round(message.leaseMs);
+    }
+    if (message.protections !== undefined) {
+      obj.protections = Protections.toJSON(message.protections);
+    }
     if (message.keepSeconds !== 0) {
       obj.keepSeconds = Math.round(message.keepSeconds);
     }
@@ -14923,6 +15118,10 @@ export const State: MessageFns<State> = {
     );
     message.recentRequests = object.recentRequests?.map((e) => e) || [];
     message.failoverOff = object.failoverOff ?? false;
+    message.leaseMs = object.leaseMs ?? undefined;
+    message.protections = (object.protections !== undefined && object.protections !== null)
+      ? Protections.fromPartial(object.protections)
+      : undefined;
     message.keepSeconds = object.keepSeconds ?? 0;
     message.checkpoints = (globalThis.Object.entries(object.checkpoints ?? {}) as [string, Checkpoint][]).reduce(
       (acc: { [key: string]: Checkpoint }, [key, value]: [string, Checkpoint]) => {
@@ -20322,6 +20521,7 @@ function createBaseAllocation(): Allocation {
     asleep: undefined,
     sleepFailure: undefined,
     hasLastCheckpoint: undefined,
+    leavesSaved: undefined,
   };
 }
 
@@ -20377,6 +20577,9 @@ export const Allocation: MessageFns<Allocation> = {
     }
     if (message.hasLastCheckpoint !== undefined) {
       writer.uint32(22400).bool(message.hasLastCheckpoint);
+    }
+    if (message.leavesSaved !== undefined) {
+      writer.uint32(28000).bool(message.leavesSaved);
     }
     return writer;
   },
@@ -20530,6 +20733,14 @@ export const Allocation: MessageFns<Allocation> = {
             message.hasLastCheckpoint = reader.bool();
             continue;
           }
+          case 3500: {
+            if (tag !== 28000) {
+              break;
+            }
+
+            message.leavesSaved = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20593,6 +20804,11 @@ export const Allocation: MessageFns<Allocation> = {
         : isSet(object.has_last_checkpoint)
         ? globalThis.Boolean(object.has_last_checkpoint)
         : undefined,
+      leavesSaved: isSet(object.leavesSaved)
+        ? globalThis.Boolean(object.leavesSaved)
+        : isSet(object.leaves_saved)
+        ? globalThis.Boolean(object.leaves_saved)
+        : undefined,
     };
   },
 
@@ -20649,6 +20865,9 @@ export const Allocation: MessageFns<Allocation> = {
     if (message.hasLastCheckpoint !== undefined) {
       obj.hasLastCheckpoint = message.hasLastCheckpoint;
     }
+    if (message.leavesSaved !== undefined) {
+      obj.leavesSaved = message.leavesSaved;
+    }
     return obj;
   },
 
@@ -20676,6 +20895,7 @@ export const Allocation: MessageFns<Allocation> = {
       : undefined;
     message.sleepFailure = object.sleepFailure ?? undefined;
     message.hasLastCheckpoint = object.hasLastCheckpoint ?? undefined;
+    message.leavesSaved = object.leavesSaved ?? undefined;
     return message;
   },
 };

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { Image } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
 
@@ -240,7 +241,11 @@ export interface VolumeOrder {
   project: string;
   /** The move has been switched, and may still be taken back. */
   isSwitched: boolean;
-  fileSystem?: string | undefined;
+  fileSystem?:
+    | string
+    | undefined;
+  /** For REPLICA: the images of the containers that would fail over to it. */
+  images: Image[];
 }
 
 /** Says what is wrong with a volume on its node. At least one of the two texts is set. */
@@ -1936,6 +1941,7 @@ function createBaseVolumeOrder(): VolumeOrder {
     project: "",
     isSwitched: false,
     fileSystem: undefined,
+    images: [],
   };
 }
 
@@ -1991,6 +1997,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     }
     if (message.fileSystem !== undefined) {
       writer.uint32(138).string(message.fileSystem);
+    }
+    for (const v of message.images) {
+      Image.encode(v!, writer.uint32(146).fork()).join();
     }
     return writer;
   },
@@ -2144,6 +2153,14 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
             message.fileSystem = reader.string();
             continue;
           }
+          case 18: {
+            if (tag !== 146) {
+              break;
+            }
+
+            message.images.push(Image.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2217,6 +2234,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
         : isSet(object.file_system)
         ? globalThis.String(object.file_system)
         : undefined,
+      images: globalThis.Array.isArray(object?.images)
+        ? object.images.map((e: any) => Image.fromJSON(e))
+        : [],
     };
   },
 
@@ -2273,6 +2293,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     if (message.fileSystem !== undefined) {
       obj.fileSystem = message.fileSystem;
     }
+    if (message.images?.length) {
+      obj.images = message.images.map((e) => Image.toJSON(e));
+    }
     return obj;
   },
 
@@ -2298,6 +2321,7 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     message.project = object.project ?? "";
     message.isSwitched = object.isSwitched ?? false;
     message.fileSystem = object.fileSystem ?? undefined;
+    message.images = object.images?.map((e) => Image.fromPartial(e)) || [];
     return message;
   },
 };

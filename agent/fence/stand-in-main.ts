@@ -1,0 +1,56 @@
+/**
+ * Renews the host's lease between two agents, because an upgrade or a start on a busy host can take longer than a short
+ * lease. It idles until its standard input ends, which is when the agent that has started it is gone.
+ */
+
+import { on } from "node:events";
+import { connect } from "node:net";
+import { json } from "node:stream/consumers";
+import { setTimeout as delay } from "node:timers/promises";
+
+import { IMPATIENT } from "../../shared/net/nats-patience.ts";
+import { connectToNats } from "../nats/connection.ts";
+import { bootTimeNs } from "../native/clocks.ts";
+import { beatEveryMs, sendBeat } from "./beat.ts";
+import { LeaseFile } from "./lease-file.ts";
+import { NS_PER_MS } from "./messages.ts";
+import type { StandInOrder } from "./stand-in.ts";
+import { decodeAnswers, encodeOrder, Order, type OrderWord } from "./wire.ts";
+
+/** A host whose agent does not come back is lost after this time and one more lease. */
+const AT_MOST_MS = 30_000;
+
+const { incarnation, nats, stateDir } = (await json(process.stdin)) as StandInOrder;
+setTimeout(() => process.exit(), AT_MOST_MS);
+const { leaderEpoch = 0, leaseMs = 0 } = new LeaseFile(stateDir).read()?.memory ?? {};
+
+// Without a fence, nothing would freeze the containers at the end of a lease, so the host must not ask for one.
+const fence = connect(`${stateDir}/fence.sock`)
+  .on("error", () => process.exit())
+  .on("close", () => process.exit());
+const answers = on(fence, "data");
+
+/** Returns the fence's deadline; undefined if it has closed. */
+async function tell(what: OrderWord, untilNs = 0n): Promise<bigint | undefined> {
+  fence.write(encodeOrder(what, untilNs));
+  const [answer] = decodeAnswers((await answers.next()).value?.[0] as Buffer).answers;
+  return answer?.state === "open" ? answer.untilNs : undefined;
+}
+
+let deadlineNs = await tell(Order.query);
+const connection = await connectToNats(
+  nats,
+  "stand-in",
+  { info: () => undefined, warn: () => undefined },
+  IMPATIENT,
+);
+while (deadlineNs !== undefined) {
+  const sentNs = bootTimeNs();
+  const reply = await sendBeat(connection, nats.node, { incarnation, known: undefined });
+  // Another deadline shows that the next agent has taken over.
+  if ((await tell(Order.query)) !== deadlineNs || reply?.fencing === false || leaseMs === 0) break;
+  if (reply !== undefined && reply.leaderEpoch >= leaderEpoch)
+    deadlineNs = await tell(Order.extend, sentNs + BigInt(Math.min(leaseMs, reply.leaseMs) * NS_PER_MS));
+  await delay(beatEveryMs(leaseMs));
+}
+process.exit();

@@ -1,0 +1,48 @@
+/** Remembers when an outage began, so that a new leader need not wait for what has ended during its election. */
+
+import type { LogEntry } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Machine } from "../../log/machine.ts";
+
+export interface Outage {
+  /** No earlier leader has made sure that it leads for at least this long. */
+  readonly unledMs: number;
+  /** Hosts have had at least this long to find a nats-server that works. */
+  readonly lastedMs: number;
+}
+
+export class LastHeard {
+  readonly #machine: Machine;
+  #workedAtMs: number;
+  #last = { sequence: 0, epoch: 0, atMs: 0, confirmsByEntries: false };
+  /** When the previous leader's last entry was applied. Undefined if it may have made sure later that it leads. */
+  #confirmedAtMs: number | undefined;
+
+  constructor(machine: Machine) {
+    this.#machine = machine;
+    this.#workedAtMs = machine.monotonicMs();
+  }
+
+  /** Call this at each reconnect, and at each sign of the leader: an outage has begun no earlier, or ends only now. */
+  natsWorks(): void {
+    this.#workedAtMs = this.#machine.monotonicMs();
+  }
+
+  applied({ commands, epoch }: LogEntry, sequence: number): void {
+    const last = this.#last;
+    const isSame = epoch === last.epoch;
+    // A leader with a single nats-server confirms itself by reading, and a snapshot may have hidden entries.
+    if (!isSame)
+      this.#confirmedAtMs = last.confirmsByEntries && sequence === last.sequence + 1 ? last.atMs : undefined;
+    const confirmsByEntries = commands.length === 0 || (isSame && last.confirmsByEntries);
+    this.#last = { sequence, epoch, atMs: this.#machine.monotonicMs(), confirmsByEntries };
+  }
+
+  /** Call this after the election. */
+  outage(): Outage {
+    const nowMs = this.#machine.monotonicMs();
+    return {
+      unledMs: Math.floor(nowMs - (this.#confirmedAtMs ?? nowMs)),
+      lastedMs: Math.floor(nowMs - this.#workedAtMs),
+    };
+  }
+}

@@ -1,0 +1,50 @@
+/** `protect`: shows or sets the replicas and backups that volumes get by default. */
+
+import type { Protection } from "../../../proto/gen/godwit/v1/failover.ts";
+import { type Column, type OutputFormat, printList } from "../output.ts";
+import { formatDuration } from "../quantity.ts";
+import { remark, say } from "../say.ts";
+import { connectApi } from "../session.ts";
+
+interface ProtectOptions {
+  readonly api?: string;
+  readonly output: OutputFormat;
+  readonly copies?: number;
+  /** In milliseconds. */
+  readonly backupEvery?: number;
+  readonly reset?: boolean;
+}
+
+const COLUMNS: readonly Column<Protection>[] = [
+  { title: "PROJECT", cell: ({ project }) => project || "(all)" },
+  { title: "COPIES", cell: ({ copies }) => String(copies ?? "-") },
+  {
+    title: "BACKUPS",
+    cell: ({ backupEverySeconds: seconds }) =>
+      seconds === undefined ? "-" : seconds === 0 ? "never" : `every ${formatDuration(seconds * 1_000)}`,
+  },
+];
+
+export async function protect(
+  project: string,
+  { api: address, backupEvery, copies, output, reset }: ProtectOptions,
+): Promise<void> {
+  using api = await connectApi(address);
+  const backupEverySeconds = backupEvery && Math.min(Math.ceil(backupEvery / 1_000), 2 ** 32 - 1);
+  const { list } = await ((copies ?? backupEvery ?? reset) === undefined
+    ? api.call("listProtections", {})
+    : api.call("setProtection", { protection: { project, copies, backupEverySeconds } }));
+  if (list.length === 0 && output !== "json")
+    return say("volumes get no replica and no backups unless they ask for them");
+  await printList(output, list, COLUMNS, (one) => ({
+    project: one.project || null,
+    copies: one.copies ?? null,
+    backupEverySeconds: one.backupEverySeconds ?? null,
+  }));
+  if (project !== "" && !(await api.call("listProjects", {})).projects.some(({ name }) => name === project))
+    remark(`notice: there is no project ${project} yet`);
+  if (copies !== undefined)
+    remark(
+      `notice: volumes that exist keep their copies; 'godwit volume copies NAME ${copies}' changes those`,
+    );
+}

@@ -1,0 +1,16 @@
+/** Says how long a client of NATS waits for a silent server. A machine without power closes none of its sockets. */
+
+/** Giving up costs the messages that are on their way, so a client that has no other server to turn to waits longer. */
+export const patienceWith = (servers: readonly string[]) =>
+  servers.length > 1
+    ? { pingInterval: 1_000, maxPingOut: 5, timeout: 3_000 }
+    : { pingInterval: 5_000, maxPingOut: 2, timeout: 5_000 };
+
+/**
+ * A connection that only renews a lease has nothing to lose. After a link was away, a new one works sooner than the old
+ * one, whose TCP has doubled its pauses meanwhile.
+ */
+export const IMPATIENT = { pingInterval: 500, maxPingOut: 3, timeout: 3_000 };
+
+/** These go into the `cluster` section of nats-server, which sends requests to a silent server for 90 s by default. */
+export const ROUTE_PINGS = { ping_interval: "1s", ping_max: 5 };
