@@ -15,6 +15,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
+import { longTest } from "../../test/ci/test-if.ts";
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
 import { leftovers } from "./fixture/leftovers.ts";
 import { DevCluster, devDown, devUp } from "./mod.ts";
@@ -182,7 +183,7 @@ describe("an up that fails or is interrupted", () => {
     }
   });
 
-  test("killed: the next up cleans up first", async () => {
+  longTest("killed: the next up cleans up first", async () => {
     const child = await startUpTo("starting the scheduler");
     await kill(child);
     const steps: string[] = [];
@@ -210,7 +211,7 @@ describe("an up that fails or is interrupted", () => {
     expect(leftovers(dataDir)).toEqual([]);
   });
 
-  test("stopped by its caller: leaves nothing behind", async () => {
+  longTest("stopped by its caller: leaves nothing behind", async () => {
     const stop = new AbortController();
     const starting = up({
       agentMain: failing,

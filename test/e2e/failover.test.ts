@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { cutOff } from "../faults/partition.ts";
 import { signal } from "../faults/faults.ts";
 import { CONTROL_ADDRESS, netnsPrefix } from "../../services/dev/plan.ts";
@@ -210,7 +211,7 @@ describe("lost hosts", () => {
     await until("nothing to be kept", () => ["n1", "n2", "n3"].every((node) => kept(node).length === 0));
   });
 
-  test("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
+  longTest("shared memory is stored once, and later checkpoints add what has changed in it", async () => {
     await cluster.importImages("python");
     await cluster.must(
       "run",

@@ -71,10 +71,10 @@ async function expectRightAfter(deeds: readonly string[], ...flags: string[]): P
 }
 
 test("shared memory is right although the container runs before it has it", () =>
-  expectRightAfter(["read", "overwrite", "remove", "forget", "duplicate"], "--no-verify-moves"));
+  expectRightAfter(["overwrite", "remove"], "--no-verify-moves"));
 
 longTest("shared memory is right whatever a woken program does with its mapping", () =>
-  expectRightAfter(["pipe", "protect", "move", "regrow", "unmap", "withhold"], "--no-verify-moves"),
+  expectRightAfter(["read", "forget", "duplicate", "pipe", "protect", "move", "regrow", "unmap", "withhold"], "--no-verify-moves"),
 );
 
 longTest("a system container has its shared memory in a verified wake", () =>

@@ -2,6 +2,7 @@
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { attachmentOf } from "../../agent/runtime/network/attachment.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
@@ -86,7 +87,7 @@ test(
   LIMIT_MS,
 );
 
-test(
+longTest(
   "a sleeper is heard by the next agent, also if its link and namespace are gone as after a boot",
   async () => {
     const [, client] = await Promise.all([runPeer(cluster, "app", "n1"), runPeer(cluster, "client", "n2")]);

@@ -147,7 +147,7 @@ test("a volume is converted to XFS, and is copied, moved and replicated while it
   });
 });
 
-test("a full volume without a container moves with its snapshots, and back", async () => {
+longTest("a full volume without a container moves with its snapshots, and back", async () => {
   await run("first", `--node n1 --volume data:/data:size=100m${FS}`);
   await cluster.sh("first", "echo old >/data/file");
   await godwit("volume snapshot create data old");
@@ -433,5 +433,5 @@ test("a replica changes places with its volume in a move, and takes over when th
 test("the replicas of two volumes follow during a slow move, and take over with files of one moment", () =>
   expectGroupToFollowInMove(cluster));
 
-test("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
+longTest("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
   expectHolesAndFullVolume(cluster));

@@ -36,8 +36,7 @@ const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
   files: ["n2", "n1"],
   network: IS_LONG_RUN ? ["n2", "n1", "n2"] : ["n2", "n1"],
   sockets: ONCE_IN_CI,
-  // test:hosts moves this one unverified.
-  crowds: ONCE_IN_CI,
+  crowds: ["n2", "n1"],
   many: ["n2"],
 };
 
@@ -61,8 +60,9 @@ const MIN_PIECES: Record<string, number> = {
 
 const MIN_IN_CROWD: Record<string, number> = { threads: 120, siblings: 20, connections: 400 };
 
-/** The move of "many" takes over a minute. */
-const USUAL = ["refused", ...GROUPS.filter((group) => IS_LONG_RUN || group !== "many")];
+/** The moves of these two take a minute each. In CI, test:hosts moves the first. */
+const COSTLY: readonly string[] = ["crowds", "many"];
+const USUAL = ["refused", ...GROUPS.filter((group) => IS_LONG_RUN || !COSTLY.includes(group))];
 const only = process.env["GODWIT_KINDS"]?.split(",") ?? USUAL;
 const chosen = GROUPS.map((group) => ({
   group,

@@ -114,7 +114,7 @@ describe("faults around a move", () => {
     expect(await cluster.container("cache")).toMatchObject({ node: "n2" });
   });
 
-  test.each(IS_LONG_RUN ? ["n1", "n2"] : ["n1"])(
+  test.each(IS_LONG_RUN ? ["n1", "n2"] : [])(
     "the agent of %s is killed between the restore and the switch: exactly one copy runs",
     async (node) => {
       const { migration, api } = await holdRestored();

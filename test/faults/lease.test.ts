@@ -9,6 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { CONTROL_ADDRESS } from "../../services/dev/plan.ts";
 import { type ContainerRow, TestCluster, until } from "../e2e/cluster.ts";
 import { signal } from "./faults.ts";
@@ -134,7 +135,7 @@ describe("nobody answers for longer than a lease", () => {
     await expectAllAsBefore();
   });
 
-  test("a host that is cut off from all others freezes its containers, and reports it when it is back", async () => {
+  longTest("a host that is cut off from all others freezes its containers, and reports it when it is back", async () => {
     const others = ["n1", "n2"].map((host) => cluster.dev.node(host).underlayAddress);
     const still = await standstills(async () => {
       await cluster.dev.killApi();

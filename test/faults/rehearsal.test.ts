@@ -5,6 +5,7 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 
+import { IS_LONG_RUN } from "../ci/test-if.ts";
 import { until } from "../e2e/cluster.ts";
 import { signal } from "./faults.ts";
 import { heldAt } from "./held-at.ts";
@@ -13,8 +14,8 @@ import type { When } from "./points.ts";
 
 const POINTS: readonly (readonly [string, When])[] = [
   ["status frozen:no", "after"],
-  ["criu network-lock", "after"],
   ["criu post-dump", "before"],
+  ["criu network-lock", "after"],
   ["criu post-dump", "after"],
 ];
 
@@ -57,7 +58,7 @@ describe("a rehearsal that is disturbed", () => {
 
   // The container does not move in between, because slow moves on a busy machine would teach the host not to
   // rehearse.
-  test.each(POINTS)("does not harm the container when the agent dies at %s (%s)", async (point, when) => {
+  test.each(IS_LONG_RUN ? POINTS : POINTS.slice(0, 2))("does not harm the container when the agent dies at %s (%s)", async (point, when) => {
     await rehearse(point, when, (agent) => {
       signal(agent, "SIGKILL");
       laboratory.agentDied(source);

@@ -168,9 +168,9 @@ test("a container runs on all CPUs again after a checkpoint, a move that is abor
 });
 
 test("a connection wakes a sleeper, which runs before it has its shared memory", async () => {
-  await using sharer = await runSharer(cluster, "sharer", "--stop-signal", "KILL");
+  await using sharer = await runSharer(cluster, "sharer", "--stop-signal", "KILL", "--env", "MEBIBYTES=52");
   await godwit("sleep sharer");
-  expect(await sharer.say("read")).toBe("ok");
+  expect(await sharer.say("overwrite")).toBe("ok");
   expect(JSON.stringify(loggedOf(cluster, sharer.container, "woke"))).toContain(SHARING_STEP);
 });
 

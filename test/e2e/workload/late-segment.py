@@ -1,10 +1,10 @@
-"""Has 96 MiB of anonymous shared memory, and does with it what a line on port 7000 says. Then it checks every page.
+"""Has anonymous shared memory, and does with it what a line on port 7000 says. Then it checks every page.
 
 Right after a wake the end of the memory is still missing, so that is where each deed happens.
 """
 import ctypes, mmap, os, socket, traceback
 
-PAGE, PAGES = 4096, 24576
+PAGE, PAGES = 4096, int(os.environ.get("MEBIBYTES", 96)) * 256
 SIZE = PAGE * PAGES
 MADV_DONTNEED, MADV_REMOVE, MADV_DONTFORK, MADV_DOFORK, MREMAP_MAYMOVE, MREMAP_FIXED = 4, 9, 10, 11, 1, 2
 libc = ctypes.CDLL(None, use_errno=True)
