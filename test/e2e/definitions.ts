@@ -31,6 +31,7 @@ const REPLICAS = ["store-1", "store-2"];
 
 export async function define(sh: Shell): Promise<void> {
   await sh(`godwit project set shop --containers 5
+    godwit protect shop --copies 1
     godwit network create back --project shop --range 10.1.0.0/24
     printf ${SECRET} | godwit secret set --project shop key
     printf hello | godwit config set --project shop motd
@@ -54,6 +55,7 @@ export async function expectDefined(sh: Shell, said: string): Promise<void> {
     "service store",
     "job once.seed",
     "application seed.seed",
+    "protection shop",
   ];
   const withOutcome = (output: string, outcome: string) =>
     [...output.matchAll(new RegExp(`^(.*) ${outcome}`, "gm"))].map(([, thing]) => thing);

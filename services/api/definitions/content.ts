@@ -51,6 +51,7 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
   return Definitions.fromPartial({
     formatVersion: FORMAT_VERSION,
     projects: inOrder(state.projects),
+    protections: [...(state.protections?.list ?? [])],
     applications: inOrder(state.applications).map(({ down, name, parts, project }) => ({
       ...{ name, project, down },
       parts: parts.toSorted((a, b) => (partKey(a) < partKey(b) ? -1 : 1)),
@@ -123,6 +124,7 @@ export function merged<S extends { readonly definitions: Definitions }>(sources:
   const nameOf = ({ name }: { name: string }): string => name;
   return {
     projects: firsts((all) => all.projects, nameOf),
+    protections: firsts((all) => all.protections, ({ project }) => project || "(all)"),
     applications: firsts((all) => all.applications, applicationKey),
     networks: firsts((all) => all.networks, nameOf),
     secrets: firsts((all) => all.secrets, secretKey),

@@ -10,6 +10,7 @@ import {
   type Definitions,
   type SavedService,
 } from "../../../proto/gen/godwit/v1/definitions.ts";
+import type { Protection } from "../../../proto/gen/godwit/v1/failover.ts";
 import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Network } from "../../../proto/gen/godwit/v1/network.ts";
@@ -50,6 +51,17 @@ function ofProject({ scheduler }: Restoring, saved: Project): Step {
       demand(undefined, "admin", "a project's limits");
       const set = Object.entries(limits).filter(([, value]) => value !== undefined);
       await scheduler.placement.setProject(name, Object.fromEntries(set), noOutbound);
+    },
+  };
+}
+
+function ofProtection({ scheduler }: Restoring, saved: Protection): Step {
+  const present = scheduler.state().protections?.list.find(({ project }) => project === saved.project);
+  return {
+    isSame: present && sameValue(present, saved),
+    async create() {
+      demand(undefined, "admin", "the defaults for replicas and backups");
+      await scheduler.failover.setProtection({ protection: saved });
     },
   };
 }
@@ -151,7 +163,7 @@ export async function* restoreDefinitions(
       return { ...outcome, result: DefinitionResult.FAILED, notes: [messageOf(error)] };
     }
   }
-  const { applications, jobs, networks, projects, secrets, services } = merged(sources);
+  const { applications, jobs, networks, projects, protections, secrets, services } = merged(sources);
   for (const { name, saved, source } of projects)
     yield await take("project", name, source, ofProject(restoring, saved));
   for (const { name, saved, source } of networks)
@@ -181,4 +193,7 @@ export async function* restoreDefinitions(
   }
   for (const { name, saved, source } of applications)
     yield await take("application", name, source, ofApplication(restoring, saved, strangers));
+  // These come last, so that no backup is scheduled for a service that has yet to get its data.
+  for (const { name, saved, source } of protections)
+    yield await take("protection", name, source, ofProtection(restoring, saved));
 }

@@ -155,8 +155,8 @@ export class DefinitionService {
   async saveWithBackup(signal: AbortSignal): Promise<void> {
     const state = this.#copying.scheduler.state();
     const definitions = definitionsOf(state);
-    if (state.definitions === undefined && Object.values(countsOf(definitions)).every((count) => count === 0))
-      return;
+    const counts = [...Object.values(countsOf(definitions)), definitions.protections.length];
+    if (state.definitions === undefined && counts.every((count) => count === 0)) return;
     await this.#save(definitions, signal).catch((error: unknown) =>
       this.#copying.settings.logger.warn({ reason: messageOf(error) }, "the definitions were not stored"),
     );
