@@ -44,6 +44,14 @@ test("an unknown key is ignored, with a warning that suggests the nearest key", 
   ]);
 });
 
+test("the name of a former shortcut is accepted, and a misspelt one is not", () => {
+  const needed = { node: "n1", stateDir: "/a", dataDir: "/b", natsUrl: "c", underlayAddress: "192.0.2.1" };
+  const without = (name: string) => () =>
+    parseAgentConfig({ ...needed, withoutShortcuts: [name] }, "agent.json", () => undefined);
+  expect(without("own-maps")).not.toThrow();
+  expect(without("own-map")).toThrow("withoutShortcuts");
+});
+
 test.for(["v1", "v2"])("no key of the release %s gets a warning", (release) => {
   const warn = vi.fn<(message: string) => void>();
   readAgentConfig(join(import.meta.dirname, `../test/compat/spoken/${release}/agent.json`), warn);

@@ -8,7 +8,7 @@ import { nearestWord } from "../shared/text/suggest.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
 import { toolsFolder } from "./native/own-tools.ts";
-import { type Shortcut, SHORTCUTS } from "./criu/changes.ts";
+import { FORMER_SHORTCUTS, type Shortcut, SHORTCUTS } from "./criu/changes.ts";
 
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
 
@@ -146,7 +146,7 @@ export function parseAgentConfig(
     withoutShortcuts !== undefined &&
     !(
       Array.isArray(withoutShortcuts) &&
-      withoutShortcuts.every((one) => SHORTCUTS.some((name) => name === one))
+      withoutShortcuts.every((one) => [...SHORTCUTS, ...FORMER_SHORTCUTS].some((name) => name === one))
     )
   )
     throw wrong("withoutShortcuts", `a list with some of ${SHORTCUTS.join(", ")}`);

@@ -192,7 +192,6 @@ class FileSink implements ImageSender {
   readonly takesSegments: boolean;
   /** Optional dump formats are off, because any host may have to restore the checkpoint. */
   readonly takesArchive = false;
-  readonly takesEarlyFiles = false;
   readonly takesCrowd = false;
   readonly takesInherited = false;
 

@@ -60,16 +60,12 @@ export const CORRECTIONS = {
 // prettier-ignore
 export const SHORTCUT_TABLE = {
   "smaps": { during: "dump", intercepts: "fstatat64 ioctl openat64", answers: "the kernel counts every page to show the flags of mappings; BPF lists them instead" },
-  "mapped-files": { during: "dump", intercepts: "close openat64", answers: "a library is opened for each of its mappings; this needs `smaps`" },
-  "fdinfo": { during: "dump", intercepts: "close openat64 read", answers: "CRIU asks twice for more of each descriptor's description" },
   "epoll": { during: "dump", intercepts: "syscall", answers: "the kernel searches all files that an instance watches for each of them" },
   "waits": { during: "both", intercepts: "ptrace wait4", answers: "the kernel searches all threads for the one that has stopped" },
   "answers": { during: "dump", intercepts: "recv send write", answers: "CRIU waits for the agent at each process, and names its pages one run at a time" },
   "scan": { during: "dump", intercepts: "ioctl", answers: "CRIU lists all pages, although the agent has done so" },
   "conntrack": { during: "dump", intercepts: "recvmsg sendmsg", answers: "the kernel searches all tracked connections of the host" },
   "in-place": { during: "restore", intercepts: "openat64 protobuf_c_message_unpack", answers: "mappings without pages of their own are made elsewhere first, and then moved" },
-  "own-maps": { during: "restore", intercepts: "openat64 protobuf_c_message_unpack", answers: "each process lists its mappings to find a gap for CRIU's code" },
-  "forks": { during: "restore", intercepts: "mmap64 munmap openat64 protobuf_c_message_free_unpacked protobuf_c_message_unpack syscall", answers: "a child of another program first gets a copy of its parent's memory" },
   "archive": { intercepts: "close openat64", answers: "each thread and TCP connection has a file of its own in the dump" },
   "no-breakpoints": { intercepts: "", answers: "setting a hardware breakpoint takes longer than following a thread's system calls" },
   "threads": { intercepts: "openat64 ptrace readdir64 write", answers: "CRIU takes 0.4 ms for each thread; they join the crowd" },
@@ -77,7 +73,6 @@ export const SHORTCUT_TABLE = {
   "siblings": { intercepts: "openat64 ptrace write", answers: "CRIU takes 7 ms for each process; those that differ little join the crowd" },
   "connections": { intercepts: "openat64 readdir64 write", answers: "CRIU takes 0.1 ms for each TCP connection; they join the crowd" },
   "inherited": { intercepts: "", answers: "a page that a process shares with the one before it is sent again" },
-  "early-files": { intercepts: "", answers: "the target reads the dump of each process only when all are dumped" },
   "one-core": { intercepts: "", answers: "CRIU and a process wake each other slowly on two CPUs; from six processes on and without a crowd, they share one" },
   "late-segments": { intercepts: "", answers: "a wake waits for all anonymous shared memory; the pager fills it in instead" },
 } as const satisfies Record<string, Change>;
@@ -88,6 +83,8 @@ export type ChangeName = Correction | Shortcut;
 
 export const CHANGES: Readonly<Record<ChangeName, Change>> = { ...CORRECTIONS, ...SHORTCUT_TABLE };
 export const SHORTCUTS = Object.keys(SHORTCUT_TABLE) as Shortcut[];
+/** Earlier releases had these too, so agent.json may still name them. */
+export const FORMER_SHORTCUTS = ["mapped-files", "fdinfo", "own-maps", "forks", "early-files"];
 /** The kinds of crowd, which Godwit moves instead of CRIU (agent/c/crowd). */
 export const CROWD_KINDS = ["threads", "stacks", "siblings", "connections"] as const;
 

@@ -72,8 +72,7 @@ test("no shortcut changes what a dump says", async () => {
   const plain = dumpWithout(CRIU_SHORTCUTS, pid, `${folder}/plain`);
   expect(dumpWithout([], pid, `${folder}/all`)).toEqual(plain);
   for (const shortcut of CRIU_SHORTCUTS) {
-    const needed = shortcut === "mapped-files" ? [shortcut, "smaps"] : [shortcut];
-    const others = CRIU_SHORTCUTS.filter((one) => !needed.includes(one));
+    const others = CRIU_SHORTCUTS.filter((one) => one !== shortcut);
     expect(dumpWithout(others, pid, `${folder}/${shortcut}`), shortcut).toEqual(plain);
   }
 });

@@ -22,7 +22,6 @@ export class SleepSink implements ImageSender {
   /** Optional formats are off. Any host may have to wake the container, and may have to try more than once. */
   readonly takesSegments = false;
   readonly takesArchive = false;
-  readonly takesEarlyFiles = false;
   readonly takesCrowd = false;
   /** A page that forked processes share is stored once. */
   readonly takesInherited = true;

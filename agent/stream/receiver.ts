@@ -32,7 +32,6 @@ export interface ReceiverOptions {
   /** Tells the sender that the dump may have an archive. */
   readonly takesArchive?: boolean;
   readonly takesCrowd?: boolean;
-  readonly takesEarlyFiles?: boolean;
   readonly takesInherited?: boolean;
 }
 
@@ -82,7 +81,7 @@ class StreamReceiver implements ImageReceiver {
   readonly #signal: AbortSignal;
   readonly #offers: Pick<
     Credit,
-    "offersPages" | "takesArchive" | "takesCrowd" | "takesEarlyFiles" | "takesInherited" | "takesSegments"
+    "offersPages" | "takesArchive" | "takesCrowd" | "takesInherited" | "takesSegments"
   >;
   /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
   readonly #arrivals = new InOrder((error) => this.#fail(error));
@@ -108,15 +107,8 @@ class StreamReceiver implements ImageReceiver {
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    const {
-      offersPages = false,
-      takesArchive,
-      takesCrowd,
-      takesEarlyFiles,
-      takesInherited,
-      takesSegments,
-    } = options;
-    this.#offers = { offersPages, takesArchive, takesCrowd, takesEarlyFiles, takesInherited, takesSegments };
+    const { offersPages = false, takesArchive, takesCrowd, takesInherited, takesSegments } = options;
+    this.#offers = { offersPages, takesArchive, takesCrowd, takesInherited, takesSegments };
     this.#heardAtMs = this.#clock.nowMs();
     this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {

@@ -76,7 +76,6 @@ export interface ImageSender extends AsyncDisposable {
   /** True when the receiver has said that the dump may have an archive. */
   readonly takesArchive: boolean;
   readonly takesCrowd: boolean;
-  readonly takesEarlyFiles: boolean;
   readonly takesInherited: boolean;
 }
 
@@ -215,10 +214,6 @@ class StreamSender implements LinkedSender {
 
   get takesInherited(): boolean {
     return this.#said?.takesInherited === true;
-  }
-
-  get takesEarlyFiles(): boolean {
-    return this.#said?.takesEarlyFiles === true;
   }
 
   get takesArchive(): boolean {

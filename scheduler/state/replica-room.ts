@@ -15,16 +15,14 @@ export function standingBy(cluster: Cluster, node: string): Container[] {
 }
 
 const plus = (use: Readonly<NodeUse>, containers: readonly Container[]): NodeUse =>
-  containers
-    .map(roomOf)
-    .reduce<NodeUse>(
-      (sum, { cpuMillis, memoryBytes }) => ({
-        ...sum,
-        cpuMillis: sum.cpuMillis + cpuMillis,
-        memoryBytes: sum.memoryBytes + memoryBytes,
-      }),
-      { ...use },
-    );
+  containers.map(roomOf).reduce<NodeUse>(
+    (sum, { cpuMillis, memoryBytes }) => ({
+      ...sum,
+      cpuMillis: sum.cpuMillis + cpuMillis,
+      memoryBytes: sum.memoryBytes + memoryBytes,
+    }),
+    { ...use },
+  );
 
 /** Whether the containers of some one host could no longer fail over to this node once the others have arrived. */
 export function takesReplicaRoom(

@@ -1,7 +1,8 @@
 """Serves a few redis commands, with many of something else: crowded.py MEGABYTES_EACH KIND COUNT.
 
 The first process answers; it gets its memory from the client. Further processes hold as much, and sleep. Threads sleep
-too. Files are small, and closed. Connections are made by the client, and pairs have both ends here.
+too. Files are small, and closed. Connections are made by the client, and pairs have both ends here. Epoll watches those
+of the kind "watched".
 """
 
 import os
@@ -15,9 +16,9 @@ import time
 megabytes, kind, count = int(sys.argv[1]), sys.argv[2], int(sys.argv[3])
 resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 threading.stack_size(64 << 10)
-inner, pairs = socket.create_server(("127.0.0.1", 0)) if kind == "pairs" else None, []
+inner, pairs = socket.create_server(("127.0.0.1", 0)) if kind in ("pairs", "watched") else None, []
 for number in range(1, count):
-    if kind == "pairs":
+    if inner:
         pairs.append((socket.create_connection(inner.getsockname()), inner.accept()))
     if kind == "processes" and os.fork() == 0:
         memory = [os.urandom(1 << 20) for _ in range(megabytes)]
@@ -73,6 +74,8 @@ listener = socket.create_server(("0.0.0.0", 6379), backlog=1024)
 clients = {}
 waiting = select.epoll()
 waiting.register(listener, select.EPOLLIN)
+for _, (accepted, _) in pairs if kind == "watched" else []:
+    waiting.register(accepted, select.EPOLLIN)
 while True:
     for descriptor, _ in waiting.poll():
         if descriptor == listener.fileno():

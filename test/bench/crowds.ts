@@ -15,7 +15,7 @@ import { printRows, type RowOptions, type Rows } from "./rows.ts";
 const importImage = (cluster: TestCluster, name: string): Promise<string> =>
   cluster.must("image", "import", name, `${PREFIX}/images/${name}.tar`);
 
-async function python(
+export async function python(
   cluster: TestCluster,
   kind: string,
   count: number,

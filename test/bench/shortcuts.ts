@@ -13,7 +13,7 @@ import { CROWD_KINDS, type Shortcut, SHORTCUTS } from "../../agent/criu/changes.
 import { AS_IN_PRODUCTION, type MoveRow, TestCluster } from "../e2e/cluster.ts";
 import { runSharer } from "../e2e/sleepers.ts";
 import { Random } from "../soak/random.ts";
-import { crowdRows } from "./crowds.ts";
+import { crowdRows, python } from "./crowds.ts";
 import { redis, type Subject } from "./database-subjects.ts";
 import { median } from "./statistics.ts";
 
@@ -24,7 +24,6 @@ const { values } = parseArgs({
     moves: { type: "string", default: "32" },
   },
 });
-const PATTERNS = 32;
 const unproven = new Set(SHORTCUTS.filter((name) => values.only?.split(",").includes(name) ?? true));
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const mean = (all: readonly number[]): number => all.reduce((sum, one) => sum + one, 0) / all.length;
@@ -35,6 +34,8 @@ await using cluster = await TestCluster.start(3, {
   agentMain: `${import.meta.dirname}/switching-agent.ts`,
 });
 await cluster.importImages("python");
+// Without a crowd, forked processes are charged for more memory right after their restore.
+cluster.mayGrow.add("db");
 
 async function turnOff(names: readonly Shortcut[]): Promise<void> {
   for (const node of cluster.dev.nodes) {
@@ -61,7 +62,7 @@ function judge(name: Shortcut, gainMs: number, errorMs: number, usualMs: number)
 async function measureAlone(name: Shortcut, measure: (off: Shortcut[]) => Promise<number>): Promise<void> {
   if (!unproven.has(name)) return;
   const pairs: [number, number][] = [];
-  while (pairs.length < 4) pairs.push([await measure([]), await measure([name])]);
+  while (pairs.length < 10) pairs.push([await measure([]), await measure([name])]);
   const gains = pairs.map(([on, off]) => off - on);
   const errorMs = Math.sqrt(mean(gains.map((gain) => (gain - mean(gains)) ** 2)) / (gains.length - 1));
   judge(name, mean(gains), errorMs, median(pairs.map(([on]) => on)));
@@ -72,9 +73,10 @@ async function measureTogether(alwaysOff: readonly Shortcut[]): Promise<void> {
   if (names.length === 0) return;
   const signOf = (pattern: number, at: number): number =>
     (pattern & (at + 1)).toString(2).replaceAll("0", "").length % 2 === 1 ? 1 : -1;
+  const patterns = 2 ** Math.ceil(Math.log2(names.length + 1));
   const random = new Random(1);
   const moves = Array.from(
-    { length: PATTERNS * Math.ceil(Number(values.moves) / PATTERNS) },
+    { length: patterns * Math.ceil(Number(values.moves) / patterns) },
     (_, pattern) => ({ pattern, turn: random.below(1e9), ms: 0 }),
   );
   for (const move of moves.toSorted((one, other) => one.turn - other.turn))
@@ -103,6 +105,7 @@ const rows: (readonly [string, () => Promise<Subject>, (readonly Shortcut[])?])[
   ...crowds
     .filter(([name]) => name in CROWDS)
     .map(([name, start]) => [`${name}, without a crowd as in a checkpoint`, start, CROWD_KINDS] as const),
+  ["5,000 connections in an epoll, without a crowd", () => python(cluster, "watched", 5000), CROWD_KINDS],
 ];
 for (const [name, start, alwaysOff = []] of rows.filter(([one]) => new RegExp(values.rows).test(one))) {
   say(name);

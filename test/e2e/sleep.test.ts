@@ -74,7 +74,10 @@ test("shared memory is right although the container runs before it has it", () =
   expectRightAfter(["overwrite", "remove"], "--no-verify-moves"));
 
 longTest("shared memory is right whatever a woken program does with its mapping", () =>
-  expectRightAfter(["read", "forget", "duplicate", "pipe", "protect", "move", "regrow", "unmap", "withhold"], "--no-verify-moves"),
+  expectRightAfter(
+    ["read", "forget", "duplicate", "pipe", "protect", "move", "regrow", "unmap", "withhold"],
+    "--no-verify-moves",
+  ),
 );
 
 longTest("a system container has its shared memory in a verified wake", () =>

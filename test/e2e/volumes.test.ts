@@ -434,4 +434,5 @@ test("the replicas of two volumes follow during a slow move, and take over with 
   expectGroupToFollowInMove(cluster));
 
 longTest("a punched hole stays a hole in the replica, and a full volume is replicated", () =>
-  expectHolesAndFullVolume(cluster));
+  expectHolesAndFullVolume(cluster),
+);

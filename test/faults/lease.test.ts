@@ -135,29 +135,32 @@ describe("nobody answers for longer than a lease", () => {
     await expectAllAsBefore();
   });
 
-  longTest("a host that is cut off from all others freezes its containers, and reports it when it is back", async () => {
-    const others = ["n1", "n2"].map((host) => cluster.dev.node(host).underlayAddress);
-    const still = await standstills(async () => {
-      await cluster.dev.killApi();
-      {
-        await using _ = await cutOff(cluster, "n3", [CONTROL_ADDRESS, ...others]);
-        await until(
-          "n3 to stop",
-          () => cluster.runningOn(ids.get("n3") ?? "").length === 0,
-          LEASE_MS + 60_000,
-        );
-        await delay(PAUSE_MS);
-      }
-      await cluster.dev.startApi();
-      await until("n3 to go on", () => cluster.runningOn(ids.get("n3") ?? "").join() === "n3", 60_000);
-    });
-    expect([...still].filter(([, ms]) => ms > PAUSE_MS).map(([host]) => host)).toEqual(["n3"]);
-    const told = await until("an event to say so", async () =>
-      (await cluster.json<{ kind: string; subject: string; message: string }[]>("events")).find(
-        ({ kind, subject }) => kind === "node.stood-still" && subject === "n3",
-      ),
-    );
-    expect(told.message).toContain("no leader had answered");
-    await expectAllAsBefore();
-  });
+  longTest(
+    "a host that is cut off from all others freezes its containers, and reports it when it is back",
+    async () => {
+      const others = ["n1", "n2"].map((host) => cluster.dev.node(host).underlayAddress);
+      const still = await standstills(async () => {
+        await cluster.dev.killApi();
+        {
+          await using _ = await cutOff(cluster, "n3", [CONTROL_ADDRESS, ...others]);
+          await until(
+            "n3 to stop",
+            () => cluster.runningOn(ids.get("n3") ?? "").length === 0,
+            LEASE_MS + 60_000,
+          );
+          await delay(PAUSE_MS);
+        }
+        await cluster.dev.startApi();
+        await until("n3 to go on", () => cluster.runningOn(ids.get("n3") ?? "").join() === "n3", 60_000);
+      });
+      expect([...still].filter(([, ms]) => ms > PAUSE_MS).map(([host]) => host)).toEqual(["n3"]);
+      const told = await until("an event to say so", async () =>
+        (await cluster.json<{ kind: string; subject: string; message: string }[]>("events")).find(
+          ({ kind, subject }) => kind === "node.stood-still" && subject === "n3",
+        ),
+      );
+      expect(told.message).toContain("no leader had answered");
+      await expectAllAsBefore();
+    },
+  );
 });

@@ -58,13 +58,16 @@ describe("a rehearsal that is disturbed", () => {
 
   // The container does not move in between, because slow moves on a busy machine would teach the host not to
   // rehearse.
-  test.each(IS_LONG_RUN ? POINTS : POINTS.slice(0, 2))("does not harm the container when the agent dies at %s (%s)", async (point, when) => {
-    await rehearse(point, when, (agent) => {
-      signal(agent, "SIGKILL");
-      laboratory.agentDied(source);
-    });
-    await expect(laboratory.checkUnharmed(source)).resolves.toBeUndefined();
-  });
+  test.each(IS_LONG_RUN ? POINTS : POINTS.slice(0, 2))(
+    "does not harm the container when the agent dies at %s (%s)",
+    async (point, when) => {
+      await rehearse(point, when, (agent) => {
+        signal(agent, "SIGKILL");
+        laboratory.agentDied(source);
+      });
+      await expect(laboratory.checkUnharmed(source)).resolves.toBeUndefined();
+    },
+  );
 
   test("does not delay an order to stop", async () => {
     await rehearse("criu network-lock", "before", async (agent) => {

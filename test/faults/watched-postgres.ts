@@ -45,7 +45,9 @@ export class WatchedPostgres {
       `run --memory 1g -u postgres -e PGDATA=${HOME}/data -v db:${HOME}:size=2g,copies=2,fs=${fs} db postgres -- sh -c`,
       POSTGRES,
     );
-    await until("PostgreSQL to answer", () => this.#client("psql -c 'create table commits (at timestamptz)'"));
+    await until("PostgreSQL to answer", () =>
+      this.#client("psql -c 'create table commits (at timestamptz)'"),
+    );
     await this.#client("echo 'insert into commits values (now())' >/insert");
   }
 

@@ -49,8 +49,7 @@ static int open_in_dump(int folder, const char *path, int flags, int mode)
 		errno = ENOENT;
 		return -1;
 	}
-	const int mapped = open_mapped_file(folder, path, flags);
-	return note_fdinfo(path, mapped >= 0 ? mapped : NEXT(openat64)(folder, without_cgroups(path), flags, mode));
+	return NEXT(openat64)(folder, without_cgroups(path), flags, mode);
 }
 
 static void note_dump_file(int folder, const char *name)
@@ -61,10 +60,8 @@ static void note_dump_file(int folder, const char *name)
 		join_ipc();
 	else if (strncmp(name, "mm-", 3) == 0)
 		note_layout_file(folder, atoi(name + 3));
-	else if (strncmp(name, "pagemap-", 8) == 0 && atoi(name + 8) == getpid()) {
-		note_own_pagemap();
+	else if (strncmp(name, "pagemap-", 8) == 0 && atoi(name + 8) == getpid())
 		begin_comparisons();
-	}
 }
 
 static int open_in_restore(int folder, const char *path, int flags, int mode)
@@ -86,8 +83,6 @@ static int open_in_restore(int folder, const char *path, int flags, int mode)
 	/* The kernel notes this flag in open(2), but acts on it only when it is set later. */
 	if (flags & O_ASYNC && is_on(SIGNALLING_FILES))
 		fcntl(opened, F_SETFL, flags);
-	if (strcmp(path, "maps") == 0)
-		return shorten_own_maps(opened);
 	return as_nameless(folder, path, flags, with_pressure_trigger(path, flags, opened));
 }
 
@@ -122,9 +117,6 @@ REPLACED int unlink(const char *path)
 
 REPLACED int close(int descriptor)
 {
-	forget_fdinfo();
-	if (takes_back(descriptor))
-		return 0;
 	end_part(descriptor);
 	return NEXT(close)(descriptor);
 }
@@ -164,7 +156,7 @@ REPLACED ssize_t read(int descriptor, void *buffer, size_t bytes)
 {
 	if (reads_terminal(descriptor, bytes))
 		return read_terminal(descriptor, buffer, bytes);
-	const ssize_t length = read_unless_at_end(descriptor, buffer, bytes);
+	const ssize_t length = NEXT(read)(descriptor, buffer, bytes);
 	if (length == (ssize_t)bytes)
 		feign_soft_dirty_bits(descriptor, buffer, bytes);
 	return length;
@@ -267,15 +259,7 @@ REPLACED void *mmap64(void *address, size_t bytes, int access, int flags, int de
 	 */
 	if (mapped == MAP_FAILED && errno == ENOMEM && (flags & MAP_PRIVATE) && (flags & MAP_ANONYMOUS) && is_on(RESERVATIONS))
 		mapped = NEXT(mmap64)(address, bytes, access, flags | MAP_NORESERVE, descriptor, offset);
-	if (mapped != MAP_FAILED && address == NULL && access == PROT_NONE)
-		note_reserved(mapped, bytes);
 	return mapped;
-}
-
-REPLACED int munmap(void *start, size_t bytes)
-{
-	note_unmapped(start);
-	return NEXT(munmap)(start, bytes);
 }
 
 REPLACED int memcmp(const void *one, const void *other, size_t bytes)
@@ -297,12 +281,6 @@ REPLACED int shmget(key_t key, size_t bytes, int flags)
 REPLACED void *protobuf_c_message_unpack(const void *kind, void *allocator, size_t bytes, const uint8_t *data)
 {
 	return examine_layout(kind, NEXT(protobuf_c_message_unpack)(kind, allocator, bytes, data));
-}
-
-REPLACED void protobuf_c_message_free_unpacked(void *message, void *allocator)
-{
-	if (!is_cheaper_to_keep(message))
-		NEXT(protobuf_c_message_free_unpacked)(message, allocator);
 }
 
 /* --- tasks --- */
@@ -363,8 +341,8 @@ REPLACED long syscall(long number, ...)
 	WORDS_AFTER(number, given, 6);
 	if (number == SYS_kcmp && is_known_equal(given))
 		return 0;
-	if (number == SYS_clone3 && given[0] != 0)
-		return (is_first_process((void *)given[0]) ? fork_into_namespaces : fork_lightly)((void *)given[0], (size_t)given[1]);
+	if (number == SYS_clone3 && given[0] != 0 && is_first_process((void *)given[0]))
+		return fork_into_namespaces((void *)given[0], (size_t)given[1]);
 	if (number == SYS_userfaultfd && is_in_user_namespace())
 		return userfaultfd_by_device(given[0]);
 	if (number == SYS_open_tree && is_in_user_namespace())

@@ -19,8 +19,7 @@
 	X(PERSONALITIES, "personalities") X(EXIT_CODES, "exit-codes") X(EARLY_ENDS, "early-ends") X(CALLS, "calls") \
 	X(SEQUENCES, "sequences") X(DUE_TIMERS, "due-timers") X(ATTRIBUTES, "attributes") X(ROBUST_LISTS, "robust-lists") \
 	X(SEMAPHORES, "semaphores") X(SIGNALLING_FILES, "signalling-files") X(THREAD_TIMERS, "thread-timers") X(REMOVED_SEGMENTS, "removed-segments") \
-	X(SHORT_SMAPS, "smaps") X(MAPPED_FILES, "mapped-files") X(FDINFO, "fdinfo") \
-	X(EPOLL, "epoll") X(WAITS, "waits") X(IN_PLACE, "in-place") X(OWN_MAPS, "own-maps") X(FORKS, "forks") \
+	X(SHORT_SMAPS, "smaps") X(EPOLL, "epoll") X(WAITS, "waits") X(IN_PLACE, "in-place") \
 	X(ANSWERS, "answers") X(SCAN, "scan") X(CONNTRACK, "conntrack")
 
 /* Each kind of entry with its name in the file and its numbers. Tasks have the ids that they have inside the container. */

@@ -18,6 +18,5 @@ const char *find_private_symbols(void)
 	NEED(inherit_fd_lookup_id);
 	NEED(__userns_call);
 	FIND(mm_entry__descriptor);
-	FIND(seccomp_entry__descriptor);
 	return lacking;
 }

@@ -18,7 +18,7 @@ extern struct criu {
 	int (*inherit_fd_add)(int descriptor, char *name);
 	int (*inherit_fd_lookup_id)(const char *name);
 	int (*__userns_call)(const char *name, int (*function)(void *, int, pid_t), int flags, void *argument, size_t bytes, int descriptor);
-	const void *mm_entry__descriptor, *seccomp_entry__descriptor;
+	const void *mm_entry__descriptor;
 } criu;
 
 /* Returns the name of a symbol that a correction needs and this program lacks, or NULL. */

@@ -26,7 +26,7 @@ import { askStorage } from "../../volumes/storage-process.ts";
 import { checkImage } from "./check-image.ts";
 import { adaptCovers } from "./covers.ts";
 import { type HostRules, hostRules, labelIn, mountRule, type RuntimeConfig } from "./host-rules.ts";
-import { type Image, isImageFile, messagesIn, readImage } from "./image.ts";
+import { type Image, isImageFile, readImage } from "./image.ts";
 import { familiesToSeparate } from "./inheritance.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
 import type { LookAt } from "./open-files.ts";
@@ -45,7 +45,6 @@ export class Admission {
    */
   readonly #passesUnknown: boolean;
   readonly #storagePaths: readonly string[];
-  readonly #readAhead = new Map<string, unknown[] | undefined>();
 
   private constructor(paths: ContainerPaths, rules: HostRules, passesUnknown: boolean, spec: ContainerSpec) {
     this.#spec = spec;
@@ -89,16 +88,6 @@ export class Admission {
     return [...this.#rules.mounts].flatMap(([path, { source = "/dev/null", type }]) =>
       type === undefined ? [{ path, source }] : [],
     );
-  }
-
-  /** Reads a file before the rest of its dump is here. The file must not change any more. */
-  readAhead(name: string): void {
-    const read = (): Buffer => readFileSync(`${this.#paths.images}/${name}`);
-    try {
-      this.#readAhead.set(name, messagesIn(name, read, this.#passesUnknown));
-    } catch {
-      // `admit` reads it again and refuses it. By then there may be a better reason, such as a newer CRIU.
-    }
   }
 
   /**
@@ -172,12 +161,7 @@ export class Admission {
     if (twice !== undefined) refuse(`'${twice}' is both a file and a part of the archive`);
     // Archived TCP streams are not checked: their data goes only into the container's sockets.
     const threads = archived.filter((name) => name.startsWith("core-"));
-    const image = readImage(
-      [...names.filter(isImageFile), ...threads],
-      read,
-      this.#passesUnknown,
-      this.#readAhead,
-    );
+    const image = readImage([...names.filter(isImageFile), ...threads], read, this.#passesUnknown);
     const check = (lookOnStorage: LookAt): void =>
       checkImage(image, this.#rules, {
         networkKey,

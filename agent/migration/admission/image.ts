@@ -108,7 +108,7 @@ export function isImageFile(name: string): boolean {
  * Returns the messages in a file, or undefined for one that is not checked.
  * @throws GodwitError `refused` when there is anything unknown
  */
-export function messagesIn(
+function messagesIn(
   name: string,
   read: (name: string) => Uint8Array,
   passesUnknown: boolean,
@@ -123,19 +123,17 @@ export function messagesIn(
  * @param names files of the dump
  * @param read returns the content of a file
  * @param passesUnknown whether unknown fields are accepted
- * @param known what `messagesIn` has returned for some files before
  * @throws GodwitError `refused` when there is anything unknown
  */
 export function readImage(
   names: Iterable<string>,
   read: (name: string) => Uint8Array,
   passesUnknown = false,
-  known: ReadonlyMap<string, unknown[] | undefined> = new Map(),
 ): Image {
   const found = Object.fromEntries(Object.keys(KINDS).map((kind) => [kind, new Map<string, unknown[]>()]));
   for (const name of names) {
     const { kind, number } = partsOf(name) ?? { kind: name, number: "" };
-    const messages = known.get(name) ?? messagesIn(name, read, passesUnknown);
+    const messages = messagesIn(name, read, passesUnknown);
     if (messages !== undefined) found[kind]?.set(number, messages);
   }
   const [inventory] = within(INVENTORY, () => entriesOf(read(INVENTORY), [INVENTORY_MAGIC], "one"));

@@ -34,7 +34,6 @@ export interface DumpToServe extends DumpSocket {
   /** See Freeze. The socket is served even before this resolves: a CRIU that fails early waits for an answer there. */
   readonly seized: Promise<void>;
   readonly inTurn: InTurn;
-  readonly processesDone?: Freeze["processesDone"];
   readonly signal: AbortSignal;
 }
 
@@ -104,7 +103,6 @@ export class LastRound {
         inTurn(async () => {
           for (const [space, runs] of named) pages += await this.#complete(space, runs, late, signal);
           if (end !== undefined) await sender.write(end);
-          else await dump.processesDone?.(spaces.flatMap((space) => processOf(space) ?? []));
         }),
       );
       completed.catch(() => undefined); // awaited below

@@ -69,8 +69,7 @@ export class PrivateMemory implements Part {
     const { host, runtime, signal, waitingDump } = this.#copy;
     const { pageSocket: descriptor } = waitingDump;
     const { crowd, inTurn, pids, seized } = freeze;
-    // These are looked up on each call, because other parts set them only after this one has started.
-    const processesDone: Freeze["processesDone"] = (done) => freeze.processesDone(done);
+    // This is looked up on each call, because another part sets it only after this one has started.
     const isSentAhead = (inode: number): boolean => freeze.isSentAhead(inode);
     const header = pageServerHeader(host.criuVersion);
     const dump = {
@@ -78,7 +77,6 @@ export class PrivateMemory implements Part {
       header,
       inTurn,
       isSentAhead,
-      processesDone,
       pids,
       seized,
       crowd,

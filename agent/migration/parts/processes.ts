@@ -2,7 +2,6 @@
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import type { RememberedFile } from "../../../proto/gen/godwit/v1/stream.ts";
-import { filesOfProcess } from "../../criu/dump-files/process-files.ts";
 import { noteWatchedFiles } from "../../criu/dump-files/watched-files.ts";
 import { keepSettings } from "../../criu/settings/read-settings.ts";
 import { CROWD_KINDS } from "../../criu/changes.ts";
@@ -20,7 +19,7 @@ import { endExecSessions } from "../source/exec-sessions.ts";
 import type { Freeze } from "../source/freeze.ts";
 import { ONE_CORE_FROM_PROCESSES, shareOneCore } from "../source/one-core.ts";
 import type { Described, Part, Subject } from "./part.ts";
-import { reported, logMissed } from "../../criu/report.ts";
+import { reported } from "../../criu/report.ts";
 import { hiddenState } from "../preflight/hidden-state.ts";
 import { halfReadFolder } from "../preflight/folders.ts";
 import { awaitPassing, PASSES_WITHIN_MS, firstObstacle } from "../source/passing.ts";
@@ -30,8 +29,6 @@ import { DumpRefused } from "../../criu/dump-refused.ts";
 export class Processes implements Part {
   /** Undefined if CRIU dumps all of the container. */
   crowd: OutgoingCrowd | undefined;
-  /** These files of the dump were sent while CRIU was still at work. */
-  readonly sentEarly = new Set<string>();
   readonly #copy: Copy;
   #blockedSessions: Disposable | undefined;
   #withSqlite: SqliteUsers = { programs: new Set(), isComplete: false };
@@ -78,10 +75,8 @@ export class Processes implements Part {
 
   async finish(freeze: Freeze): Promise<Described> {
     const { atRest, begun, crowd, dumped, pids, seized } = freeze;
-    const { host, purpose, record, running, runtime, sender } = this.#copy;
+    const { host, record, running, runtime } = this.#copy;
     const { spec } = record;
-    if (sender.takesEarlyFiles) freeze.processesDone = (done) => this.#sendEarly(done);
-    else if (purpose.kind === "move") logMissed(host.logger, "early-files", "the target does not take them");
     const makers = new Map(crowd?.tasks.map(({ maker, tid }) => [tid, maker]));
     const [rememberedFiles] = await Promise.all([
       seized.then(() => this.#findRemembered()),
@@ -103,8 +98,6 @@ export class Processes implements Part {
     if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
     await dumped;
     await this.crowd?.complete();
-    if (sender.takesEarlyFiles && reported(runtime.paths.images, "hidden").length > 0)
-      logMissed(host.logger, "early-files", "a process has guard pages in its code");
     return {
       containerId: runtime.id,
       criuVersion: host.criuVersion,
@@ -116,17 +109,6 @@ export class Processes implements Part {
       rememberedFiles,
       taskNotes: [...reported(runtime.paths.images, "note"), ...ofSystemV],
     };
-  }
-
-  /** The target stores and reads the files of these processes while CRIU dumps the next ones. */
-  async #sendEarly(pids: readonly number[]): Promise<void> {
-    const { runtime, writer } = this.#copy;
-    const { images } = runtime.paths;
-    // Such a process's mappings are corrected after the dump.
-    if (reported(images, "hidden").length > 0) return;
-    const names = new Set(pids.flatMap((pid) => filesOfProcess(images, pid))).difference(this.sentEarly);
-    for (const name of names) this.sentEarly.add(name);
-    await writer.writeFiles(images, [...names]);
   }
 
   /** Returns the processes whose memory may be corrected. */

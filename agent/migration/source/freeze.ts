@@ -17,8 +17,6 @@ export class Freeze implements Disposable {
   readonly crowd: Crowd | undefined;
   /** Tells whether CRIU may leave out the content of a segment of shared memory. */
   isSentAhead: (inode: number) => boolean = () => false;
-  /** Called in a turn on the stream with the inner pids of processes that CRIU has finished, when their pages are sent. */
-  processesDone: (pids: readonly number[]) => Promise<void> = () => Promise.resolve();
   readonly #sender: Pick<ImageSender, "flush">;
   readonly #moments = { begun: moment(), seized: moment(), dumped: moment() };
   readonly #holding: Promise<void>[] = [];

@@ -188,11 +188,7 @@ export class FrozenCopy implements AsyncDisposable {
       const rseq = order.verify ? this.#crowd.tasks.map((task) => task.rseq) : [];
       writeCrowdNote(images, { siblings, rseq });
     }
-    const { sentEarly } = this.#parts.processes;
-    await writer.writeFiles(
-      images,
-      listDumpFiles(images).filter((name) => !sentEarly.has(name)),
-    );
+    await writer.writeFiles(images, listDumpFiles(images));
   }
 
   async sendDigests(): Promise<void> {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 
 import { expect, test } from "vitest";
 
@@ -59,7 +59,6 @@ async function receive(order: readonly string[]): Promise<string[]> {
     readRecords(ReadableStream.from(pieces)),
     signal,
     {
-      processFile: (name) => seen.push(readFileSync(`${paths.images}/${name}`, "utf8")),
       filesComplete: () => seen.push(existsSync(`${paths.upper}/letter`) ? "all files" : "no files"),
     },
   );
@@ -67,23 +66,19 @@ async function receive(order: readonly string[]): Promise<string[]> {
   return seen;
 }
 
-test("the dump of a process may come before the container's files, and is announced when it is whole", async () => {
-  expect(await receive(["core-1.img", LAYER, "mm-1.img", "pstree.img", "mm-2.img"])).toEqual([
-    "content of core-1.img",
-    "content of mm-1.img",
-    "all files",
-  ]);
+test("the container's files are announced once, when the dump begins", async () => {
+  expect(await receive([LAYER, "mm-1.img", "pstree.img"])).toEqual(["all files"]);
 });
 
-test("the container's files are refused after the rest of the dump, because they are being mounted by then", async () => {
+test("the container's files are refused after the dump, because they are being mounted by then", async () => {
   await expect(receive(["core-1.img", "pstree.img", LAYER])).rejects.toMatchObject({
     code: "corrupt",
     message: "the container's files arrived after its dump",
   });
 });
 
-test("a file that admission may have read already cannot be replaced", async () => {
-  await expect(receive(["core-1.img", LAYER, "pstree.img", "core-1.img"])).rejects.toMatchObject({
+test("a file of the dump cannot be replaced", async () => {
+  await expect(receive([LAYER, "core-1.img", "pstree.img", "core-1.img"])).rejects.toMatchObject({
     code: "EEXIST",
   });
 });

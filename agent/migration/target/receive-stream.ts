@@ -5,7 +5,6 @@ import { closeSync, openSync, writeSync } from "node:fs";
 import { GodwitError } from "../../../shared/error.ts";
 import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
-import { isProcessFile } from "../../criu/dump-files/process-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { CachedMemory } from "../page-cache/cached-memory.ts";
@@ -43,8 +42,6 @@ export interface ReceiveEvents {
   readonly frozen?: () => void;
   /** Called for each packet that reached the source after the freeze. */
   readonly packet?: (packet: Buffer) => void;
-  /** Called when a dump file of a single process is stored ahead of the rest. */
-  readonly processFile?: (name: string) => void;
   /** Called when all files of the container are here. Only the dump is still to come. */
   readonly filesComplete?: () => void;
 }
@@ -129,8 +126,8 @@ export async function receiveStream(
           if (!belongsToImage(header.name)) break;
           if (open?.name !== header.name) {
             if (open !== undefined) closeSync(open.descriptor);
-            // The files of single processes may come at any time. Any other follows the container's own files.
-            if (!hasTrees && !isProcessFile(header.name)) {
+            // The dump follows the container's own files.
+            if (!hasTrees) {
               hasTrees = true;
               events.filesComplete?.();
             }
@@ -145,7 +142,6 @@ export async function receiveStream(
           if (header.length === 0) {
             closeSync(open.descriptor);
             open = undefined;
-            if (!hasTrees) events.processFile?.(header.name);
           }
           break;
         }

@@ -101,7 +101,6 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     idleTimeoutMs: STREAM_IDLE_MS,
     offersPages: loan !== undefined && !isPostcopy,
     takesInherited: host.config.withoutShortcuts?.includes("inherited") !== true,
-    takesEarlyFiles: host.config.withoutShortcuts?.includes("early-files") !== true,
     takesSegments: segments !== undefined,
     takesArchive: host.config.withoutShortcuts?.includes("archive") !== true,
     takesCrowd: !CROWD_KINDS.every((kind) => host.config.withoutShortcuts?.includes(kind)),
@@ -126,7 +125,6 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
         blackout.use(host.blackouts.begin());
       },
       packet: (packet) => hold.take(packet),
-      processFile: (name) => place.admission.readAhead(name),
       filesComplete: () => {
         mountRootfs?.();
         isMounted = mountRootfs !== undefined;

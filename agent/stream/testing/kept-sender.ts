@@ -15,7 +15,6 @@ export const senderInto = (pieces?: Uint8Array[]): ImageSender => ({
     offersPages: false,
     takesSegments: false,
     takesArchive: false,
-    takesEarlyFiles: false,
     takesCrowd: false,
     takesInherited: false,
   },

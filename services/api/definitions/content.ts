@@ -124,7 +124,10 @@ export function merged<S extends { readonly definitions: Definitions }>(sources:
   const nameOf = ({ name }: { name: string }): string => name;
   return {
     projects: firsts((all) => all.projects, nameOf),
-    protections: firsts((all) => all.protections, ({ project }) => project || "(all)"),
+    protections: firsts(
+      (all) => all.protections,
+      ({ project }) => project || "(all)",
+    ),
     applications: firsts((all) => all.applications, applicationKey),
     networks: firsts((all) => all.networks, nameOf),
     secrets: firsts((all) => all.secrets, secretKey),

@@ -23,16 +23,6 @@ int note_map_files(int descriptor);
 int has_no_file(int folder, const char *name);
 int stat_mapped_file(int folder, const char *name, struct stat64 *found, int flags);
 
-/* mapped-files.c: returns a descriptor for a name in map_files or for that file's fdinfo, or -1 if CRIU has to open it. */
-int open_mapped_file(int folder, const char *name, int flags);
-/* Tells whether CRIU has only borrowed a descriptor that it closes, which then stays open. */
-int takes_back(int descriptor);
-
-/* fdinfo.c: CRIU has opened a file of this name. Returns the descriptor. */
-int note_fdinfo(const char *name, int descriptor);
-void forget_fdinfo(void);
-ssize_t read_unless_at_end(int descriptor, void *buffer, size_t bytes);
-
 /* epoll.c: tells whether kcmp(2) with these arguments is sure to answer "equal". */
 int is_known_equal(const long arguments[6]);
 
@@ -52,16 +42,6 @@ int scan_briefly(int pagemap, struct scan *scan, int is_sent_by_agent);
 int drops_question(int descriptor, const struct msghdr *message);
 int was_question_dropped(int descriptor);
 
-/* layouts.c: CRIU is about to read the mappings of this process. */
+/* in-place.c: CRIU is about to read the mappings of this process. */
 void note_layout_file(int folder, pid_t pid);
 void *examine_layout(const void *kind, void *message);
-/* Replaces the content behind a descriptor of /proc/self/maps with a shorter version. Returns the descriptor. */
-int shorten_own_maps(int maps);
-
-/* forks.c */
-void note_program(pid_t pid, uint32_t program);
-void note_reserved(void *start, size_t bytes);
-void note_own_pagemap(void);
-void note_unmapped(void *start);
-int is_cheaper_to_keep(const void *message);
-long fork_lightly(struct clone_args *child, size_t bytes);

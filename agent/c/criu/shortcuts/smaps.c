@@ -140,8 +140,8 @@ int note_map_files(int descriptor)
 	return map_files = descriptor;
 }
 
-/* CRIU goes through the mappings in their order. */
-const struct mapping *mapping_named(int folder, const char *name)
+/* Returns NULL unless `folder` is the process's map_files. CRIU goes through the mappings in their order. */
+static const struct mapping *mapping_named(int folder, const char *name)
 {
 	char *after;
 	if (folder != map_files || folder < 0)

@@ -7,6 +7,7 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { ApplicationRecord } from "./application.ts";
+import { Protection } from "./failover.ts";
 import { JobSpec, JobStanding } from "./job.ts";
 import { Project } from "./log.ts";
 import { Network } from "./network.ts";
@@ -109,6 +110,7 @@ export interface Definitions {
   applications: ApplicationRecord[];
   /** The versions that services use instead of the present ones. They are sealed like `secrets`. */
   earlierSecrets: Secret[];
+  protections: Protection[];
 }
 
 export interface SavedJob {
@@ -179,7 +181,7 @@ export interface DefinitionsProgress {
 }
 
 export interface DefinitionOutcome {
-  /** project, network, config, secret, service, job or application; or definitions, if a whole backup cannot be read. */
+  /** project, network, config, secret, service, job, application or protection; or definitions, if a whole backup cannot be read. */
   kind: string;
   name: string;
   result: DefinitionResult;
@@ -201,6 +203,7 @@ function createBaseDefinitions(): Definitions {
     jobs: [],
     applications: [],
     earlierSecrets: [],
+    protections: [],
   };
 }
 
@@ -229,6 +232,9 @@ export const Definitions: MessageFns<Definitions> = {
     }
     for (const v of message.earlierSecrets) {
       Secret.encode(v!, writer.uint32(16002).fork()).join();
+    }
+    for (const v of message.protections) {
+      Protection.encode(v!, writer.uint32(28002).fork()).join();
     }
     return writer;
   },
@@ -310,6 +316,14 @@ export const Definitions: MessageFns<Definitions> = {
             message.earlierSecrets.push(Secret.decode(reader, reader.uint32()));
             continue;
           }
+          case 3500: {
+            if (tag !== 28002) {
+              break;
+            }
+
+            message.protections.push(Protection.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -344,6 +358,9 @@ export const Definitions: MessageFns<Definitions> = {
         : globalThis.Array.isArray(object?.earlier_secrets)
         ? object.earlier_secrets.map((e: any) => Secret.fromJSON(e))
         : [],
+      protections: globalThis.Array.isArray(object?.protections)
+        ? object.protections.map((e: any) => Protection.fromJSON(e))
+        : [],
     };
   },
 
@@ -373,6 +390,9 @@ export const Definitions: MessageFns<Definitions> = {
     if (message.earlierSecrets?.length) {
       obj.earlierSecrets = message.earlierSecrets.map((e) => Secret.toJSON(e));
     }
+    if (message.protections?.length) {
+      obj.protections = message.protections.map((e) => Protection.toJSON(e));
+    }
     return obj;
   },
 
@@ -389,6 +409,7 @@ export const Definitions: MessageFns<Definitions> = {
     message.jobs = object.jobs?.map((e) => SavedJob.fromPartial(e)) || [];
     message.applications = object.applications?.map((e) => ApplicationRecord.fromPartial(e)) || [];
     message.earlierSecrets = object.earlierSecrets?.map((e) => Secret.fromPartial(e)) || [];
+    message.protections = object.protections?.map((e) => Protection.fromPartial(e)) || [];
     return message;
   },
 };

@@ -394,7 +394,7 @@ export interface Credit {
   takesInherited?:
     | boolean
     | undefined;
-  /** The target takes the dump files of single processes while the container's own files still arrive. */
+  /** Only 0.3 sets and reads this: the target takes the dump files of single processes ahead of the rest. */
   takesEarlyFiles?:
     | boolean
     | undefined;

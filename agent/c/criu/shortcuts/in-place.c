@@ -5,14 +5,9 @@
  * copied into each forked child, and finally moved or unmapped. Only mappings with private pages need that, and most
  * library mappings have none. Here those get the status of shared mappings, which CRIU creates once, at their final
  * address. Their flags still say that they are private. If the dump had a page for one of them, CRIU would refuse it.
- *
- * Each process also reads its own /proc/self/maps, only to find a gap for CRIU's code. If the lowest gap is sure to lie
- * below all of CRIU's mappings, they are shown as a single mapping.
  */
 #define _GNU_SOURCE
 #include <stdio.h>
-#include <sys/auxv.h>
-#include <sys/mman.h>
 
 #include "../dump-file.h"
 #include "shortcuts.h"
@@ -21,8 +16,6 @@
 enum { RUN_ADDRESS = 1, RUN_PAGES = 2 };
 /* A process holds a descriptor for every in-place mapping's file at the same time. */
 #define MAX_IN_PLACE 512
-/* CRIU's code and its stacks need far less than this. */
-#define WIDE_GAP (1ULL << 36)
 
 /* libprotobuf-c's field descriptor: the offsets in a message of the value and, for a list, of its length. */
 struct field {
@@ -48,12 +41,10 @@ struct layout {
 /* CRIU is about to read the mappings of this process. */
 static pid_t coming;
 static int dump_folder;
-/* Every process has a wide gap that ends at or below this address. 0 while dumping. */
-static uint64_t gaps_end;
 
 void note_layout_file(int folder, pid_t pid)
 {
-	coming = is_on(IN_PLACE) || is_on(OWN_MAPS) || is_on(FORKS) ? pid : 0;
+	coming = is_on(IN_PLACE) ? pid : 0;
 	dump_folder = folder;
 }
 
@@ -63,7 +54,7 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 	struct dump_file pagemap;
 	uint64_t run[MAX_FIELDS];
 	snprintf(name, sizeof(name), "pagemap-%d.img", pid);
-	if (!is_on(IN_PLACE) || !read_dump_file(&pagemap, dump_folder, name))
+	if (!read_dump_file(&pagemap, dump_folder, name))
 		return;
 	/* Skip the header message. Mappings and runs of pages are both sorted by address. */
 	int has_run = next_message(&pagemap, run) && next_message(&pagemap, run);
@@ -80,18 +71,6 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 	free(pagemap.data);
 }
 
-static void note_gap(const struct layout *layout)
-{
-	uint64_t end = WIDE_GAP;
-	for (size_t at = 0; at < layout->count && START(layout, at) < end; at += 1)
-		if (END(layout, at) + WIDE_GAP > end)
-			end = END(layout, at) + WIDE_GAP;
-	gaps_end = end > gaps_end ? end : gaps_end;
-	/* CRIU's program is its lowest mapping. */
-	if (is_on(OWN_MAPS) && gaps_end > getauxval(AT_PHDR))
-		does_not_apply(OWN_MAPS, "a process has no wide gap at low addresses");
-}
-
 void *examine_layout(const void *kind, void *message)
 {
 	const pid_t pid = coming;
@@ -104,23 +83,5 @@ void *examine_layout(const void *kind, void *message)
 		                           field_of(list->message, "start")->value_at, field_of(list->message, "end")->value_at,
 		                           field_of(list->message, "status")->value_at };
 	spare_provisional_places(&layout, pid);
-	note_gap(&layout);
-	note_program(pid, AT(message, field_of(kind, "exe_file_id")->value_at, uint32_t));
 	return message;
-}
-
-int shorten_own_maps(int maps)
-{
-	char lines[96] = "";
-	if (maps < 0 || gaps_end == 0 || !is_on(OWN_MAPS) || pread(maps, lines, 16, 0) != 16)
-		return maps;
-	const uint64_t first = strtoull(lines, NULL, 16);
-	const int shorter = first < gaps_end ? -1 : memfd_create("maps", MFD_CLOEXEC);
-	/* CRIU takes the last line for [vsyscall]. */
-	const int bytes = snprintf(lines, sizeof(lines), "%lx-7ffffffff000\nffffffffff600000-ffffffffff601000\n", first);
-	if (shorter >= 0 && pwrite(shorter, lines, (size_t)bytes, 0) == bytes)
-		dup2(shorter, maps);
-	if (shorter >= 0)
-		close(shorter);
-	return maps;
 }
