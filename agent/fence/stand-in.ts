@@ -1,6 +1,7 @@
 /** Keeps the process of stand-in-main.ts waiting while the host's lease is short. */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
 
 import { LONG_LEASE_MS } from "../../proto/contract/lease.ts";
 import type { FenceLogger } from "./host-fence.ts";
@@ -8,6 +9,7 @@ import type { ThreadOptions } from "./messages.ts";
 
 export type StandInOrder = Pick<ThreadOptions, "incarnation" | "nats" | "stateDir">;
 
+const PROGRAM = fileURLToPath(new URL("stand-in-main.ts", import.meta.url));
 const AGAIN_MS = 10_000;
 
 export class StandIn {
@@ -36,7 +38,7 @@ export class StandIn {
 
   #start(): void {
     // It has a session of its own, so that it survives the signals that end the agent.
-    this.#child = spawn(process.execPath, [`${import.meta.dirname}/stand-in-main.ts`], {
+    this.#child = spawn(process.execPath, [PROGRAM], {
       detached: true,
       cwd: "/",
       stdio: ["pipe", "ignore", "inherit"],

@@ -17,7 +17,8 @@ export class CommandProcess implements Disposable {
     this.#child = fork(LOOP, [tree], {
       ...options,
       env: { ...CODE_CACHE, ...options.env },
-      execArgv: [],
+      // With less, V8 spends a fifth of the time on collecting garbage.
+      execArgv: ["--min-semi-space-size=64"],
       stdio: ["ignore", "ignore", "ignore", "ipc"],
     });
     // An idle process must not keep a script from ending; it ends by itself when its parent has.
