@@ -88,8 +88,8 @@ async function watchConnection(
 }
 
 /**
- * Returns whether anybody is subscribed to a session's output. Asks with an empty message, which decodes as
- * an empty frame or chunk (sequence 0, no data). Listeners ignore it and need not answer.
+ * Returns whether anybody is subscribed to a session's output. Asks with an empty request, which listeners
+ * must ignore, and need not answer.
  */
 async function hasListener(connection: NatsConnection, subject: string): Promise<boolean> {
   try {

@@ -9,6 +9,8 @@ import { sessionOutputSubject } from "../../../proto/contract/subjects.ts";
 
 export interface InboxMessage {
   readonly data: Uint8Array;
+  /** With such a message, the agent only asks whether anybody still listens. */
+  readonly isProbe: boolean;
 }
 
 export class Inbox implements Disposable {
@@ -26,7 +28,7 @@ export class Inbox implements Disposable {
     this.#maxBytes = maxBytes;
     const subscription = connection.subscribe(this.subject, {
       callback: (error, message) => {
-        if (error === null) this.#take({ data: message.data });
+        if (error === null) this.#take({ data: message.data, isProbe: Boolean(message.reply) });
         else this.#failure = error;
         this.#wake?.();
       },

@@ -34,7 +34,12 @@ beforeAll(async () => {
   );
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
   cluster.connection.subscribe(logsSubject("n1"), {
-    callback: (_, message) => void opened.push(LogsOpen.decode(message.data)),
+    callback: (_, message) => {
+      const open = LogsOpen.decode(message.data);
+      opened.push(open);
+      // The agent may ask at any time whether anybody listens, and the worst time is before the first chunk.
+      cluster.connection.publish(open.outputSubject, undefined, { reply: "_INBOX.probe" });
+    },
   });
 });
 afterAll(async () => {
