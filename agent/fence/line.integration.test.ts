@@ -142,6 +142,7 @@ test("a packet that is forged, damaged or from another address is ignored and ge
       kind: "answer",
       number: asked,
       vouches: true,
+      isLong: true,
     });
     expect([host.vouched, host.asked, elsewhere.packets]).toEqual([
       [],

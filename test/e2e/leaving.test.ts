@@ -91,5 +91,9 @@ test("a host's own notice can be cancelled, and after an operator's a checkpoint
   await untilOn("pinned", "n2");
   expect([await count("mover"), await count("pinned")]).toEqual([3, 3]);
   await cluster.dev.run("n1", ["ip", "link", "set", "eth0", "up"]);
-  await until("n1 to reach the leader again", () => cluster.must(...own, "--cancel"));
+  // While the link comes back, a cancel may take effect although its answer is too late.
+  await until("the notice to be cancelled", async () => {
+    await cluster.cli([...own, "--cancel"]);
+    return (await cluster.must("node", "leaving", "n1")) === "n1 is not leaving\n";
+  });
 });

@@ -21,7 +21,7 @@ let outside: Outside;
 const killed = new Set<string>();
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(3, { leaseMs: 12_000 });
+  cluster = await TestCluster.start(3);
   await cluster.importImages("python");
   outside = await Outside.start(cluster);
 });
@@ -94,7 +94,8 @@ async function startEntry(): Promise<RedisClient> {
     "--",
     ...REDIS_COMMAND,
   );
-  return await loadOn(ENTRY);
+  // A host counts as ready while its lease lasts, also if its agent is only starting.
+  return await until("n1 to answer for it", () => loadOn(ENTRY));
 }
 
 test("an address of the LAN moves with its container, and needs its former host no more", async () => {
