@@ -11,9 +11,6 @@ import { parentPort, workerData } from "node:worker_threads";
 import type { NatsConnection } from "@nats-io/transport-node";
 
 import { messageOf } from "../../shared/error.ts";
-import { encodeBeat } from "../../proto/contract/lease-beat.ts";
-import { reportSubject } from "../../proto/contract/subjects.ts";
-import { ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import { CgroupTree } from "../runtime/container/cgroup.ts";
 import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
 import { HostFence } from "./host-fence.ts";

@@ -245,8 +245,8 @@ export class RunningScheduler implements Scheduler {
 
   /** Begins a new epoch for a new lease, so that hosts ignore answers that still grant the old one. */
   #followLease({ leaseMs }: Leader): void {
-    if (leaseMs === this.lease().ms) return;
-    this.#reelection ??= this.#committer
+    if (leaseMs === this.lease().ms || this.#reelection !== undefined) return;
+    this.#reelection = this.#committer
       .lead()
       .then(() => this.#beginToLead())
       .catch((err: unknown) => this.#options.logger.warn({ err }, "cannot change the lease yet"))

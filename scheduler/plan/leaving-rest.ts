@@ -2,7 +2,6 @@
 
 import { LEAVING_CHECKPOINT, cannotBeSaved } from "../../proto/contract/leaving.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import { hasSharedVolume } from "../../proto/contract/volumes.ts";
 import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";

@@ -1,11 +1,9 @@
 /** Decides which container may be moved where. The API, drains and `apply` all use these checks. */
 
 import { Feature } from "../../proto/contract/sandbox.ts";
-import { AllocationState, DesiredState, NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode, MigrationPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { isOver } from "../model/allocation-state.ts";
+import type { Container } from "../../proto/gen/godwit/v1/log.ts";
+import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { nameOf, type Cluster } from "./cluster.ts";
-import { isResting } from "./failover.ts";
 import { groupDemandOf } from "./fit/group-demand.ts";
 import { obstaclesOf, spotOf } from "./fit/fit.ts";
 import { noSuchNode, reject, type Outcome, type Rejection } from "./rejection.ts";

@@ -2,8 +2,7 @@
  * npm run bench -- volumes [--data-gb N]
  *
  * Moves PostgreSQL under pgbench without a volume and with one of 20 GB, of which N (2) are real data and the rest a
- * sparse file. Asserts nothing about time, but fails
- * if a transaction does, or if the balances do not add up.
+ * sparse file. Asserts nothing about time, but fails if a transaction does, or if the balances do not add up.
  */
 
 import assert from "node:assert/strict";
@@ -13,7 +12,6 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 
 import { AS_IN_PRODUCTION, type MoveRow, REDIS_IMAGE, TestCluster, until } from "../e2e/cluster.ts";
-import { vanish } from "../faults/host-faults.ts";
 
 const { values } = parseArgs({ options: { "data-gb": { type: "string", default: "2" } } });
 const HOME = "/var/lib/postgresql";

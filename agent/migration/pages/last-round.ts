@@ -12,7 +12,7 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { joined, type Pages, pagesOf, union, without } from "../../memory/page-runs.ts";
 import type { PageSegment } from "../../criu/page-server.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
-import { processOf, spaceOfProcess } from "../../model/address-space.ts";
+import { spaceOfProcess } from "../../model/address-space.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
@@ -25,7 +25,7 @@ import { dumpedPages, withRows } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND, SIBLINGS_ROUND } from "./page-run.ts";
-import type { Freeze, InTurn } from "../source/freeze.ts";
+import type { InTurn } from "../source/freeze.ts";
 import { PageWriter } from "./page-writer.ts";
 
 export interface DumpToServe extends DumpSocket {

@@ -38,7 +38,7 @@ import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state
 import { roomCheck } from "../../state/resting.ts";
 import { zoneOf, zoneWords } from "../../state/zones.ts";
 import { verificationOf } from "../../state/verification.ts";
-import { closeRequest, isAsleep } from "../../state/sleep.ts";
+import { closeRequest } from "../../state/sleep.ts";
 import { isDown } from "../../state/power.ts";
 import { conditionCheck } from "../../state/conditions.ts";
 

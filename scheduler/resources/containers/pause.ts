@@ -1,16 +1,9 @@
 /** Pauses containers, and lets them run again. */
 
 import { Feature } from "../../../proto/contract/sandbox.ts";
-import {
-  AllocationState,
-  type Container,
-  type ContainerPauseSet,
-  DesiredState,
-  NodeState,
-} from "../../../proto/gen/godwit/v1/log.ts";
+import type { Container, ContainerPauseSet } from "../../../proto/gen/godwit/v1/log.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
-import { isAsleep } from "../../state/sleep.ts";
 import { conditionCheck } from "../../state/conditions.ts";
 
 /** Returns why the container's node would ignore a pause, a kill or a signal. */

@@ -5,15 +5,13 @@ import {
   type AllocationObserved,
   AllocationState,
   type Container,
-  DesiredState,
-  NodeState,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { Asleep, type SleepRequested, type SleepSecretSet } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { isOver } from "../../model/allocation-state.ts";
 import { sameValue } from "../../model/service-policy.ts";
-import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
+import { type Cluster, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
-import { closeRequest, isAsleep, openRequestOf, request } from "../../state/sleep.ts";
+import { closeRequest, openRequestOf, request } from "../../state/sleep.ts";
 import { touchContainer } from "../../state/touched.ts";
 import { conditionCheck } from "../../state/conditions.ts";
 

@@ -35,7 +35,7 @@ export class ProviderKeys {
   #known: Keys | undefined;
   #fetching: Promise<Keys> | undefined;
   #askedAtMs = -Infinity;
-  #store = async (_: Stored): Promise<void> => undefined;
+  #store: (stored: Stored) => Promise<void> = () => Promise.resolve();
 
   constructor(config: OidcConfig) {
     this.#config = config;

@@ -3,7 +3,6 @@
 import { errors, type JWTPayload, jwtVerify } from "jose";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
-import { fetchOutside } from "../../../shared/net/outbound.ts";
 import type { LoginProvider } from "../../../proto/gen/godwit/v1/login.ts";
 import type { OidcConfig } from "../../web/oidc.ts";
 import type { Credential } from "./credential.ts";
