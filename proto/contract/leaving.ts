@@ -30,8 +30,8 @@ export interface Staying {
 }
 
 /**
- * Returns how long before its end a host begins to save or stop these containers. Moves always get half of the time,
- * because a link is rarely slower than a disk.
+ * Returns how long before its end a host begins to save or stop these containers. If any may move, moves get half of
+ * the time, because a link is rarely slower than a disk.
  * @param totalMs the time from the announcement to the end
  */
 export function savingReserveMs(

@@ -166,15 +166,13 @@ export class RunningScheduler implements Scheduler {
     };
     this.#context = context;
     Object.assign(this, operationsOf(context));
-    this.#cleanup.use(
-      log.onForeignAppend(() => {
-        this.#lastHeard.natsWorks();
-        this.#committer.catchUp();
-      }),
-    );
+    const onSignOfNats = (): void => {
+      this.#lastHeard.natsWorks();
+      this.#committer.catchUp();
+    };
+    this.#cleanup.use(log.onForeignAppend(onSignOfNats));
     this.#cleanup.use(machine.every(LOOK_AT_LOG_MS, () => this.#committer.catchUp()));
-    this.#cleanup.use(link.onReconnect(() => this.#committer.catchUp()));
-    this.#cleanup.use(link.onReconnect(() => this.#lastHeard.natsWorks()));
+    this.#cleanup.use(link.onReconnect(onSignOfNats));
   }
 
   /** Replays the log; resolves once this scheduler leads or knows of one that does. */

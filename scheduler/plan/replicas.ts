@@ -45,10 +45,8 @@ export const dueTakeOver = (
 };
 
 const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volume): Command | undefined => {
-  const [{ container, replicaAtMs } = {}, node] = [
-    dueTakeOver(cluster, observed, volume),
-    volume.replicaNode,
-  ];
+  const { container, replicaAtMs } = dueTakeOver(cluster, observed, volume) ?? {};
+  const node = volume.replicaNode;
   if (container === undefined || takeOverCheck(cluster, container, node) !== undefined) return undefined;
   return command("allocationPlaced", {
     containerId: container.id,

@@ -6,7 +6,7 @@ import { type Cluster, type NodeUse, roomOf } from "./cluster.ts";
 import { usersOf } from "./sharing.ts";
 
 /** Returns the containers whose volumes have replicas on this node. */
-export function standingBy(cluster: Cluster, node: string): Container[] {
+function standingBy(cluster: Cluster, node: string): Container[] {
   const { index, state } = cluster;
   const volumes = [...(index.volumes.onNode.get(node) ?? [])].flatMap((name) => state.volumes[name] ?? []);
   return [

@@ -26,7 +26,8 @@ export function planTakeOverRoom(
   const busy = new Set(movesOf(index.moving).map(({ from }) => from));
   const awaited = roomIsMadeFor(cluster);
   return replicated(cluster).flatMap((volume) => {
-    const [{ container } = {}, node] = [dueTakeOver(cluster, seen, volume), volume.replicaNode];
+    const container = dueTakeOver(cluster, seen, volume)?.container;
+    const node = volume.replicaNode;
     if (container === undefined || busy.has(node) || awaited.has(container.id)) return [];
     if (volumesNeededBy(cluster, container).some(({ replicaNode }) => replicaNode !== node)) return [];
     if (

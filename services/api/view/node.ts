@@ -2,7 +2,7 @@
 
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
-import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
 import {
   type DeepReadonlyState,
@@ -10,9 +10,8 @@ import {
   leavingWord,
   type NodeRuntime,
   powerFaultOf,
+  roomOf,
 } from "../../../scheduler/mod.ts";
-import { roomOf } from "../../../scheduler/mod.ts";
-import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 
 export type NodeRecord = DeepReadonlyState["nodes"][string];
 export type NodeStateName = "ready" | "lost" | "draining" | "drained" | "stopping" | "off" | "waking";
