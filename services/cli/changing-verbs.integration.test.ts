@@ -200,7 +200,7 @@ describe("commands that change something refuse an incomplete name", () => {
     "node exempt": ["n1", node],
     "node label": [node, "zone=a"],
     "node zone": [node, "a"],
-    "node trust": [node, randomBytes(32).toString("base64url")],
+    "node trust": [node, Buffer.alloc(32, 0xf8).toString("base64url")],
     "node rm": ["--is-off", node],
     "node drain": [node],
     "node drain --cancel": ["--cancel", node],

@@ -183,6 +183,8 @@ function addNodeVerbs(node: Command): void {
     .description("accept a node's new stream key, for example after it lost its data folder")
     .argument("<node>")
     .argument("<key>", "the new key, as the node's agent logs it", parseKey)
+    // One key in 64 begins with a dash.
+    .allowUnknownOption()
     .addOption(apiOption())
     .action(async (name: string, key: Buffer, _: unknown, self: Command) => {
       const { trustKey } = await import("./verb/node.ts");
