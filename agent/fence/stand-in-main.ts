@@ -21,13 +21,21 @@ import { decodeAnswers, encodeOrder, Order, type OrderWord } from "./wire.ts";
 const AT_MOST_MS = 30_000;
 
 const { incarnation, nats, stateDir } = (await json(process.stdin)) as StandInOrder;
-setTimeout(() => process.exit(), AT_MOST_MS);
+
+/** Standard error is that of the agent, so the line has the form of its log. */
+function giveUp(why: string): never {
+  const line = { level: 40, time: Date.now(), node: nats.node, why, msg: "the lease is no longer renewed" };
+  process.stderr.write(`${JSON.stringify(line)}\n`);
+  process.exit();
+}
+
+setTimeout(() => giveUp("no agent has come back"), AT_MOST_MS);
 const { leaderEpoch = 0, leaseMs = 0 } = new LeaseFile(stateDir).read()?.memory ?? {};
 
 // Without a fence, nothing would freeze the containers at the end of a lease, so the host must not ask for one.
 const fence = connect(`${stateDir}/fence.sock`)
-  .on("error", () => process.exit())
-  .on("close", () => process.exit());
+  .on("error", ({ message }) => giveUp(message))
+  .on("close", () => giveUp("the fence has ended"));
 const answers = on(fence, "data");
 
 /** Returns the fence's deadline; undefined if it has closed. */
@@ -53,4 +61,5 @@ while (deadlineNs !== undefined) {
     deadlineNs = await tell(Order.extend, sentNs + BigInt(Math.min(leaseMs, reply.leaseMs) * NS_PER_MS));
   await delay(beatEveryMs(leaseMs));
 }
+if (deadlineNs === undefined) giveUp("the fence has closed");
 process.exit();

@@ -8,6 +8,7 @@ import type { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume, VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../model/quantity.ts";
 import type { Cluster } from "../state/cluster.ts";
+import { defaultCopies } from "../state/protection.ts";
 import { userOf } from "../state/sharing.ts";
 
 export interface VolumePlan {
@@ -62,7 +63,7 @@ export function planVolumes(
         plan.notices.push(
           `the volume ${name} keeps its ${formatBytes(sizeBytes)}: "godwit volume resize" makes it smaller`,
         );
-      if (copies > (mount.copies || 1))
+      if (copies > (mount.copies || defaultCopies(cluster.state, volume.project)))
         plan.notices.push(`the volume ${name} keeps its replica: "godwit volume copies ${name} 1" drops it`);
     }
   }

@@ -7,6 +7,7 @@ import { strandingOf } from "../../plan/stranded.ts";
 import { completeCheckpoints } from "../../state/checkpoint-fit.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { whyItWaits } from "../../state/failover.ts";
+import { volumesNeededBy } from "../../state/sharing.ts";
 import { containerName, event, type EventDraft, type Events } from "../event.ts";
 import { isHeldBySource } from "../migrations/commands.ts";
 import { aborted, switchedTo } from "../migrations/events.ts";
@@ -20,9 +21,11 @@ const notStartedElsewhere = (cluster: Cluster, node: string): EventDraft[] =>
     const why =
       whyItWaits(container) ??
       (completeCheckpoints(cluster, id).length > 0 ? undefined : strandingOf(cluster, container)?.reason);
-    return why === undefined
-      ? []
-      : event("container.lost", nameOf(container), `${node} was lost; not started elsewhere: ${why}`);
+    if (why === undefined) return [];
+    const volumes = whyItWaits(container) === undefined ? volumesNeededBy(cluster, container) : [];
+    const hasReplicas = volumes.length > 0 && volumes.every(({ replicaNode }) => replicaNode !== "");
+    const message = `${node} was lost; ${hasReplicas ? "" : "not started elsewhere: "}${why}`;
+    return event("container.lost", nameOf(container), message);
   });
 
 export const events: Events = {
