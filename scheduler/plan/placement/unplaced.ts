@@ -85,6 +85,8 @@ class PlacementRound {
 
   #container(id: string): Container | undefined {
     const container = this.#cluster.index.unplaced.has(id) ? this.#cluster.state.containers[id] : undefined;
+    // A job's container runs only once, and may outlast its node while its output is awaited.
+    if (container?.job !== undefined && container.allocation !== undefined) return undefined;
     // A container that is being moved seeks a node again when its migration has ended.
     return container?.migrationId === "" ? container : undefined;
   }

@@ -17,6 +17,7 @@ import { command } from "../../plan/command.ts";
 import { PlannedDisruptions } from "../../plan/disruption.ts";
 import { fenced } from "../../plan/failover.ts";
 import type { ObservedCluster, ObservedNodes } from "../../plan/observed-cluster.ts";
+import { WaitingRoom } from "../../plan/placement/waiting-room.ts";
 import { planNodes } from "../../plan/reconcile.ts";
 import { planReplicas } from "../../plan/replicas.ts";
 import { byName, type Cluster, nameOf } from "../../state/cluster.ts";
@@ -98,16 +99,21 @@ function play(copy: Cluster, { nodes }: ObservedNodes, loss: Loss): Played {
     withheldFromMs: () => nowMs,
     votersKnownTo: () => 0,
   };
+  let ids = 0;
+  const newId = (): string => (ids += 1).toString(16).padStart(16, "0");
+  const waiting = new WaitingRoom();
+  // The planner has to know who waits already, because those come first.
+  planNodes(copy, seen, new PlannedDisruptions(copy), { newId, nowMs, waiting });
   for (const node of loss.nodes)
     take(command("nodeStateChanged", { node, state: NodeState.LOST, reason: "" }));
   for (const node of loss.nodes) if (obstacleOn(copy, node, loss) === undefined) take(fenced(node));
   const played: Played = { placements: new Map(), cleared: new Set(), notices: [] };
-  let ids = 0;
-  const newId = (): string => (ids += 1).toString(16).padStart(16, "0");
   for (let round = 0, isOver = false; !isOver && round < MOST_ROUNDS; round += 1) {
+    // No time passes here, so the pauses between two searches for room are skipped.
+    for (const kind of waiting.kinds) kind.preemptAtMs = 0;
     const taken = [
       ...planReplicas(copy, seen, nowMs),
-      ...planNodes(copy, seen, new PlannedDisruptions(copy), { newId, nowMs }),
+      ...planNodes(copy, seen, new PlannedDisruptions(copy), { newId, nowMs, waiting }),
     ].filter(take);
     isOver = taken.length === 0;
     for (const one of taken) {

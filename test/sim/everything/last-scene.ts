@@ -60,13 +60,14 @@ function checkJobs({ referee: { state }, world }: SimCluster): void {
 
 function checkFate(cluster: SimCluster, { container: name, from, to, way }: Fate, isExact: boolean): void {
   const { index, state } = cluster.referee.replica.cluster;
-  const node = state.containers[index.idByName.get(name) ?? ""]?.allocation?.node;
+  const { allocation, placementFailure } = state.containers[index.idByName.get(name) ?? ""] ?? {};
+  const node = allocation?.node;
   if (node === undefined || ["moving", "stopped", "fails"].includes(way)) return;
   cluster.count(`what-if said: ${way}`);
   const isRight =
     way === "waits" ? node === from || !isExact : way === "replica" && isExact ? node === to : node !== from;
   if (!isRight)
-    cluster.world.violated(`what-if said "${way} ${to}" of ${name} on ${from}, which is on ${node} now`);
+    cluster.world.violated(`what-if said "${way} ${to}" of ${name} on ${from}, which is on ${node} now (${placementFailure})`);
 }
 
 export async function loseHost(cluster: SimCluster): Promise<void> {
