@@ -8,9 +8,11 @@ import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { isAlive } from "../../shared/linux/process.ts";
 import { IMPATIENT } from "../../shared/net/nats-patience.ts";
 import { connectToNats } from "../nats/connection.ts";
 import { bootTimeNs } from "../native/clocks.ts";
+import { readAgentRecord } from "../shim/agent-child.ts";
 import { beatEveryMs, sendBeat } from "./beat.ts";
 import { LeaseFile } from "./lease-file.ts";
 import { NS_PER_MS } from "./messages.ts";
@@ -18,7 +20,9 @@ import type { StandInOrder } from "./stand-in.ts";
 import { decodeAnswers, encodeOrder, Order, type OrderWord } from "./wire.ts";
 
 /** A host whose agent does not come back is lost after this time and one more lease. */
-const AT_MOST_MS = 30_000;
+const USUAL_MS = 30_000;
+/** An agent that gets a few percent of a core needs minutes to start. */
+const AT_MOST_MS = 300_000;
 
 const { incarnation, nats, stateDir } = (await json(process.stdin)) as StandInOrder;
 
@@ -29,7 +33,13 @@ function giveUp(why: string): never {
   process.exit();
 }
 
-setTimeout(() => giveUp("no agent has come back"), AT_MOST_MS);
+function hasAgent(): boolean {
+  const agent = readAgentRecord(`${stateDir}/agent.json`);
+  return agent !== undefined && isAlive(agent.pid, agent.startTicks);
+}
+
+setInterval(() => hasAgent() || giveUp("no agent has come back"), USUAL_MS);
+setTimeout(() => giveUp("the next agent has not taken over"), AT_MOST_MS);
 const { leaderEpoch = 0, leaseMs = 0 } = new LeaseFile(stateDir).read()?.memory ?? {};
 
 // Without a fence, nothing would freeze the containers at the end of a lease, so the host must not ask for one.

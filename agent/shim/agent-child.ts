@@ -52,7 +52,7 @@ export class AgentChild {
    * ends.
    */
   start(): void {
-    const left = this.#readRecord();
+    const left = readAgentRecord(this.#command.recordPath);
     if (left !== undefined && isAlive(left.pid, left.startTicks)) {
       this.#command.onLog(`agent ${left.pid} is already running`);
       this.#adopted = left;
@@ -134,14 +134,15 @@ export class AgentChild {
     const startTicks = processStat(pid)?.startTicks ?? 0;
     replaceFileSync(recordPath, JSON.stringify({ pid, startTicks }), "unsynced");
   }
+}
 
-  #readRecord(): { pid: number; startTicks: number } | undefined {
-    try {
-      const value = JSON.parse(readFileSync(this.#command.recordPath, "utf8")) as Record<string, unknown>;
-      const { pid, startTicks } = value;
-      return typeof pid === "number" && typeof startTicks === "number" ? { pid, startTicks } : undefined;
-    } catch {
-      return undefined; // there is no file, or a power loss has damaged it: then that agent is gone as well
-    }
+/** Returns the agent that a shim has last started. */
+export function readAgentRecord(path: string): { pid: number; startTicks: number } | undefined {
+  try {
+    const value = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
+    const { pid, startTicks } = value;
+    return typeof pid === "number" && typeof startTicks === "number" ? { pid, startTicks } : undefined;
+  } catch {
+    return undefined; // there is no file, or a power loss has damaged it: then that agent is gone as well
   }
 }

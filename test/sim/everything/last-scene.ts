@@ -67,7 +67,9 @@ function checkFate(cluster: SimCluster, { container: name, from, to, way }: Fate
   const isRight =
     way === "waits" ? node === from || !isExact : way === "replica" && isExact ? node === to : node !== from;
   if (!isRight)
-    cluster.world.violated(`what-if said "${way} ${to}" of ${name} on ${from}, which is on ${node} now (${placementFailure})`);
+    cluster.world.violated(
+      `what-if said "${way} ${to}" of ${name} on ${from}, which is on ${node} now (${placementFailure})`,
+    );
 }
 
 export async function loseHost(cluster: SimCluster): Promise<void> {
