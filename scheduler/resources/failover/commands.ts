@@ -74,8 +74,9 @@ export const endMovesOf = (
   },
 ): void => {
   const { index, state } = cluster;
-  for (const id of index.moving) {
-    const migration = state.migrations[id];
+  // An index has another order after a snapshot, and the first move of a group may end the others.
+  for (const id of [...index.moving].sort()) {
+    const migration = index.moving.has(id) ? state.migrations[id] : undefined;
     if (migration === undefined || (migration.from !== name && migration.to !== name)) continue;
     const isSwitched = migration.state === MigrationState.SWITCHED;
     // The container waits for the node that it belongs to, and so does its move.

@@ -63,7 +63,8 @@ export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: 
     if (service !== "") cluster.unsettled.add(service);
   }
   // Moves to this node are aborted, because the container would have to move again. Switched moves continue.
-  for (const id of [...(cluster.index.arriving.get(started.node) ?? [])])
+  // The first of a group names the reason for all, and an index has another order after a snapshot.
+  for (const id of [...(cluster.index.arriving.get(started.node) ?? [])].sort())
     abortMigrationOf(cluster, id, drainAbortReason(started.node), atMs);
   return undefined;
 };
