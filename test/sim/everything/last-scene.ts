@@ -94,7 +94,9 @@ export async function loseHost(cluster: SimCluster): Promise<void> {
       (isTimed ? LATE_MS : MOVES_MS),
   );
   // The moves of a notice take room, so only those with a replica are sure of their place.
-  for (const fate of fates) if (isSudden || fate.way === "replica") checkFate(cluster, fate, isSudden);
+  // A replica that has stopped following may become too old meanwhile.
+  for (const fate of fates)
+    if (isSudden || (fate.way === "replica" && fate.lostMs < NOTICE_MS)) checkFate(cluster, fate, isSudden);
   checkJobs(cluster);
   cluster.powerOn(machine, false);
 }
