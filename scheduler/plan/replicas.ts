@@ -13,6 +13,7 @@ import { groupOf } from "../state/volumes.ts";
 import { command } from "./command.ts";
 import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
 import { allCopiedAtMs, faultOf } from "./volume-health.ts";
+import { hasHadItsRun } from "../state/jobs.ts";
 
 /** A lost node keeps its replicas for this long. After a reboot it catches up, while another would need everything. */
 const REPLACE_AFTER_MS = 600_000;
@@ -28,7 +29,9 @@ export const dueTakeOver = (
   observed: ObservedCluster,
   volume: Volume,
 ): { container: Container; replicaAtMs: number } | undefined => {
-  const homeless = usersBeside(cluster, volume).filter(({ id }) => cluster.index.unplaced.has(id));
+  const homeless = usersBeside(cluster, volume).filter(
+    (one) => cluster.index.unplaced.has(one.id) && !hasHadItsRun(one),
+  );
   // It takes the containers along that share its volumes.
   const container = homeless.find(isGivenUp) ?? homeless.find(({ allocation }) => allocation) ?? homeless[0];
   if (container?.migrationId !== "") return undefined;

@@ -118,3 +118,7 @@ export function noteAttempt({ state }: Cluster, container: Container, atMs: numb
   const hasEnded = allocation.state === AllocationState.EXITED && desired === DesiredState.RUNNING;
   if (allocation.state === AllocationState.RUNNING || hasEnded) attempt.startedAtMs ||= atMs;
 }
+
+/** A job's container gets only one node. It may outlast that while its output is awaited. */
+export const hasHadItsRun = ({ allocation, job }: Container): boolean =>
+  job !== undefined && allocation !== undefined;

@@ -20,6 +20,8 @@ const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */
 const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
 const WITH_EVERYTHING = 8;
+/** A job's node is removed, without and with a replica; two replicas want one place; a drain aborts a group's move. */
+const RARE_WITH_EVERYTHING = [3_000_117, 3_000_355, 3_000_182, 3_001_512];
 const WITH_POWER = 2;
 const WITH_SHUTDOWNS = 7;
 /** In this one, a sleeper wakes, exits and starts again on its target before its move has ended. */
@@ -40,7 +42,10 @@ const KINDS = {
     ...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at),
     RESTART_SEED,
   ],
-  everything: Array.from({ length: WITH_EVERYTHING }, (_, at) => FIRST_SEED_WITH_EVERYTHING + at),
+  everything: [
+    ...Array.from({ length: WITH_EVERYTHING }, (_, at) => FIRST_SEED_WITH_EVERYTHING + at),
+    ...RARE_WITH_EVERYTHING,
+  ],
   power: Array.from({ length: WITH_POWER }, (_, at) => POWER_OFFSET + 1 + at),
 };
 
@@ -154,7 +159,7 @@ describe("simulation", () => {
     expect(kinds).toEqual(expect.arrayContaining(["host switched off", "host switched on"]));
   });
 
-  test(`${WITH_EVERYTHING} seeds with all features break no rule`, () => {
+  test(`${KINDS.everything.length} seeds with all features break no rule`, () => {
     const ran = outcomesOf(KINDS.everything);
     expect(faultsOf(ran)).toEqual([]);
     expect(ran.flatMap(({ counts }) => Object.keys(counts))).toEqual(

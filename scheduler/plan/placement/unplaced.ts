@@ -24,6 +24,7 @@ import { pinOf, TELL_AGAIN_MS, TOLD_AGAIN, type Kind, type WaitingRoom } from ".
 import { roomIsMadeFor } from "./preemption.ts";
 import { keepsItsFiles, strandingOf } from "../stranded.ts";
 import type { ObservedNodes } from "../observed-cluster.ts";
+import { hasHadItsRun } from "../../state/jobs.ts";
 
 export const optionsFor = (
   container: Container,
@@ -85,10 +86,8 @@ class PlacementRound {
 
   #container(id: string): Container | undefined {
     const container = this.#cluster.index.unplaced.has(id) ? this.#cluster.state.containers[id] : undefined;
-    // A job's container runs only once, and may outlast its node while its output is awaited.
-    if (container?.job !== undefined && container.allocation !== undefined) return undefined;
     // A container that is being moved seeks a node again when its migration has ended.
-    return container?.migrationId === "" ? container : undefined;
+    return container?.migrationId === "" && !hasHadItsRun(container) ? container : undefined;
   }
 
   run(): void {
