@@ -78,7 +78,7 @@ const checkpointFault = (cluster: SimCluster): string | undefined => {
 };
 
 const SAYS_WHY =
-  /has to stay for now|no node fits|stays on its node|does not run|policy|its move was cancelled|is paused/;
+  /has to stay for now|no node fits|stays on its node|does not run|policy|its move was cancelled|is paused|is cordoned/;
 
 const nodeFault = (cluster: SimCluster): string | undefined => {
   const { nodes } = cluster.referee.state;

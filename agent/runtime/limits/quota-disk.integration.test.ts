@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 
 import { pino } from "pino";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 import { mustRun } from "../../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
@@ -50,7 +50,8 @@ test("after the host's disk was full, a restart makes the files writable again",
     "exit 1",
   );
   await sh("rm hog");
-  await disk.prepare(QUOTA, signal);
+  // Any new mount namespace on the machine holds the failed file system for a moment. An agent tries again, too.
+  await vi.waitFor(() => disk.prepare(QUOTA, signal), { timeout: 60_000, interval: 500 });
   expect(await sh("cd disk/mounted/upper; echo more >>file; sync file; cat file")).toBe("kept\nmore\n");
 });
 
