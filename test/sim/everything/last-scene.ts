@@ -93,10 +93,13 @@ export async function loseHost(cluster: SimCluster): Promise<void> {
       (Math.max(0, ...fates.map(({ afterMs }) => afterMs)) || CALM_MS) +
       (isTimed ? LATE_MS : MOVES_MS),
   );
+  // A reboot from the time of the faults may have given it power again.
+  if (machine.isUp) return;
   // The moves of a notice take room, so only those with a replica are sure of their place.
   // A replica that has stopped following may become too old meanwhile.
   for (const fate of fates)
-    if (isSudden || (fate.way === "replica" && fate.lostMs < NOTICE_MS)) checkFate(cluster, fate, isSudden);
+    if (isSudden || (fate.way === "replica" && (fate.lostMs ?? 0) < NOTICE_MS))
+      checkFate(cluster, fate, isSudden);
   checkJobs(cluster);
   cluster.powerOn(machine, false);
 }

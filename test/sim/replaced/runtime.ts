@@ -158,11 +158,13 @@ export class ContainerRuntime {
   }
 
   async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
-    const { random } = context();
+    const { kernel, random } = context();
     this.cgroup.thaw();
+    // The stop signal cannot be taken back if the host then stays up.
+    if (this.#machine.leaving?.stops(this.id) === true) kernel.excuse(this.id, "its host was going down");
     if (this.isRunning(init)) await sleep(random.between(1, 300), signal).catch(() => undefined);
     // Jobs take their stop signal politely.
-    context().kernel.kill(this.#machine, this.id, /-run\d/.test(record.spec.name) ? 0 : undefined);
+    kernel.kill(this.#machine, this.id, /-run\d/.test(record.spec.name) ? 0 : undefined);
   }
 
   async tearDown(): Promise<void> {
