@@ -41,6 +41,22 @@ test.each([
     "2027-01-09T00:00Z",
     ["01-13T11:00", "01-15T11:00"],
   ],
+  [
+    "a skipped time of a list comes too",
+    "30 2,14 * * *",
+    "2027-03-27T20:00Z",
+    ["03-28T01:00", "03-28T12:30"],
+  ],
+  ["several skipped times come as one", "0,30 2 * * *", "2027-03-27T20:00Z", ["03-28T01:00", "03-29T00:00"]],
+  ["repeated times of a list come once", "0,30 2 * * *", "2027-10-31T00:10Z", ["10-31T00:30", "11-01T01:00"]],
+  ["a step loses its skipped times", "*/30 2 * * *", "2027-03-27T20:00Z", ["03-29T00:00"]],
+  ["a step has its repeated times twice", "0 */2 * * *", "2027-10-30T23:00Z", ["10-31T00:00", "10-31T01:00"]],
+  [
+    "a step of days and a weekday each count",
+    "0 12 */2 * mon",
+    "2027-01-02T00:00Z",
+    ["01-03T11:00", "01-04T11:00"],
+  ],
   ["a word is in the time zone too", "@daily", "2027-07-01T00:00Z", ["07-01T22:00"]],
 ])("%s", (_, schedule, from, times) => {
   expect(timesAfter(schedule, "Europe/Berlin", from, times.length)).toEqual(times);

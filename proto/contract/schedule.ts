@@ -18,7 +18,9 @@ const MINUTE_MS = 60_000;
 /** Returns the first time after `afterMs`, or undefined if there is none. */
 export function nextTime({ schedule, timeZone }: Schedule, afterMs: number): number | undefined {
   if (schedule === "") return undefined;
-  return new Cron(schedule, { timezone: timeZone || "UTC" }).nextRun(new Date(afterMs))?.getTime();
+  // By default, a list or range of times would lose a run or get one more when the clocks change.
+  const cron = new Cron(schedule, { timezone: timeZone || "UTC", fixedTimeRule: "no-wildcard" });
+  return cron.nextRun(new Date(afterMs))?.getTime();
 }
 
 /** Returns the last time up to `nowMs`, given one that is not later. Bisection keeps this quick after a long outage. */
