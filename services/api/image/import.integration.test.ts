@@ -199,6 +199,14 @@ describe("archives as other programs write them", () => {
     }
   });
 
+  test("the attributes of a rootless builder's overlayfs are left out", async () => {
+    const kept = { "SCHILY.xattr.user.kept": "y" };
+    const pax = { ...kept, "SCHILY.xattr.user.overlay.impure": "y", "SCHILY.xattr.user.overlay.origin": "" };
+    const tar = await tarOf([{ name: "etc/", type: "directory", pax }]);
+    const [etc] = await stored(await imported(await ociLayout([layerOf(tar)])));
+    expect(etc?.pax).toEqual(kept);
+  });
+
   test("absolute paths begin at the container's root, in every form that tar has for them", async () => {
     const long = `/${"long/".repeat(30)}name`;
     const tar = await tarOf([

@@ -124,17 +124,18 @@ function fateOf(member: TarMember, { copies, onDevice, root }: TarChanges, devic
   }
   const copy = member.type === "1" ? copies?.get(pathOf(link)) : undefined;
   if (copy !== undefined) return { header: encodeMember(copy.member, name, copy.member.link), copy };
-  const isPlain = member.sparse === undefined && !Object.entries(member.pax).some(isEmptyAcl);
+  const isPlain = member.sparse === undefined && !Object.entries(member.pax).some(isNeedless);
   if (name === member.name && link === member.link && isPlain) return "keep";
   return { header: encodeMember(member, name, link) };
 }
 
 /**
- * Recognizes empty ACLs, which mean the same as none. GNU tar writes an empty default ACL for a folder that
- * has only an ACL for itself.
+ * Recognizes records that mean nothing here. GNU tar writes an empty default ACL for a folder that has only an ACL
+ * for itself. Rootless builders leave attributes of their overlayfs, which only a mount with `userxattr` reads.
  */
-const isEmptyAcl = ([key, value]: readonly [string, string]): boolean =>
-  value.trim() === "" && ACL_ATTRIBUTES.has(key);
+const isNeedless = ([key, value]: readonly [string, string]): boolean =>
+  (value.trim() === "" && ACL_ATTRIBUTES.has(key)) ||
+  /^(SCHILY|LIBARCHIVE)\.xattr\.user\.overlay\./.test(key);
 
 /**
  * Returns the path relative to the root file system, or undefined for what is outside of it. As in Docker, an
@@ -168,7 +169,7 @@ function encodeMember(
   const records = Object.assign(Object.create(null) as PaxRecords, more);
   for (const [key, value] of Object.entries(pax)) {
     const isSettled = ["path", "linkpath", "size"].includes(key) || key.startsWith("GNU.sparse.");
-    if (!isSettled && !isEmptyAcl([key, value])) records[key] = value;
+    if (!isSettled && !isNeedless([key, value])) records[key] = value;
   }
   if (name.length > 100) records["path"] = name;
   if (link.length > 100) records["linkpath"] = link;
