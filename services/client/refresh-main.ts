@@ -20,9 +20,11 @@ async function refreshContext(name: string): Promise<void> {
   // A full or read-only disk must show before the old token is spent.
   locked.write(context);
   const receivedAtMs = Date.now();
+  const keep = (refreshToken: string): void =>
+    locked.write({ ...context, login: { ...login, refreshToken } });
   locked.write({
     ...context,
-    login: { ...login, ...(await refresh(provider, login.refreshToken)), receivedAtMs },
+    login: { ...login, ...(await refresh(provider, login.refreshToken, keep)), receivedAtMs },
   });
 }
 

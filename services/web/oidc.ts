@@ -71,17 +71,44 @@ export async function askProvider<T>(issuer: string, question: () => Promise<T>)
   }
 }
 
+const fieldsIn = async (response: Response): Promise<Record<string, unknown>> =>
+  Object(
+    await response
+      .clone()
+      .json()
+      .catch(() => undefined),
+  );
+
 /** Google calls the device flow's `verification_uri` by the name that it had in a draft of the standard. */
 const fetchFromProvider: openid.CustomFetch = async (url, options) => {
   const response = await fetchOutside(url, options as RequestInit);
   if (!response.ok || options.method !== "POST") return response;
-  const body: unknown = await response
-    .clone()
-    .json()
-    .catch(() => undefined);
-  const { verification_url: draftName } = Object(body) as { verification_url?: unknown };
-  return draftName === undefined ? response : Response.json({ verification_uri: draftName, ...Object(body) });
+  const body = await fieldsIn(response);
+  const draftName = body["verification_url"];
+  return draftName === undefined ? response : Response.json({ verification_uri: draftName, ...body });
 };
+
+const refusesClient = async (response: Response): Promise<boolean> =>
+  response.status === 401 || (!response.ok && (await fieldsIn(response))["error"] === "invalid_client");
+
+/**
+ * Moves the secret from the body to the header if the provider takes it only there. That depends on how the client is
+ * registered, which discovery does not tell. A request whose client is refused spends no code or token.
+ */
+function fetchWithSecret(issuer: string, clientId: string, secret: string): openid.CustomFetch {
+  let needsHeader = false;
+  return async (url, options) => {
+    if (!(options.body instanceof URLSearchParams)) return await fetchFromProvider(url, options);
+    const first = needsHeader ? undefined : await fetchFromProvider(url, options);
+    if (first !== undefined && !(await refusesClient(first))) return first;
+    const [body, headers] = [new URLSearchParams(options.body), new Headers(options.headers)];
+    body.delete("client_secret");
+    openid.ClientSecretBasic(secret)({ issuer }, { client_id: clientId }, body, headers);
+    const second = await fetchFromProvider(url, { ...options, body, headers: Object.fromEntries(headers) });
+    needsHeader = !(await refusesClient(second));
+    return needsHeader ? second : (first ?? second);
+  };
+}
 
 export const discover = ({ clientId, clientSecret, issuer }: OidcClient): Promise<openid.Configuration> =>
   askProvider(issuer, () => {
@@ -94,7 +121,8 @@ export const discover = ({ clientId, clientSecret, issuer }: OidcClient): Promis
       {
         timeout: PATIENCE_SECONDS,
         execute: isLoopback(url.hostname) ? [openid.allowInsecureRequests] : [],
-        [openid.customFetch]: fetchFromProvider,
+        [openid.customFetch]:
+          clientSecret === undefined ? fetchFromProvider : fetchWithSecret(issuer, clientId, clientSecret),
       },
     );
   });
@@ -114,11 +142,24 @@ export function tokensIn(answer: TokenAnswer): Tokens {
   return { idToken: answer.id_token, lifetimeMs, refreshToken: answer.refresh_token };
 }
 
-/** Many providers accept a refresh token only once, and end the whole login if it comes a second time. */
-export async function refresh(provider: openid.Configuration, refreshToken: string): Promise<Tokens> {
+/**
+ * Many providers accept a refresh token only once, and end the whole login if it comes a second time.
+ * @param keep It gets the next refresh token if the refresh fails although the given one is spent.
+ */
+export async function refresh(
+  provider: openid.Configuration,
+  given: string,
+  keep?: (refreshToken: string) => void,
+): Promise<Tokens> {
   const { issuer } = provider.serverMetadata();
-  const tokens = tokensIn(await askProvider(issuer, () => openid.refreshTokenGrant(provider, refreshToken)));
-  return { ...tokens, refreshToken: tokens.refreshToken ?? refreshToken };
+  const answer = await askProvider(issuer, () => openid.refreshTokenGrant(provider, given));
+  const refreshToken = answer.refresh_token ?? given;
+  if (answer.id_token !== undefined) return { ...tokensIn(answer), refreshToken };
+  keep?.(refreshToken);
+  throw new GodwitError(
+    "unauthenticated",
+    `the provider ${issuer} sent no new ID token with the refresh, so the login ends with the last one`,
+  );
 }
 
 /** Returns false if the provider offers no revocation (RFC 7009). */

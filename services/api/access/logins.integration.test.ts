@@ -54,6 +54,11 @@ const GOOGLE: Manner = {
 };
 /** Unlike the providers that it stands for, oidc-provider accepts offline_access from a browser only with this. */
 const CONSENT = { webParameters: "prompt=consent" };
+const SECRETS = {
+  clientSecret: "secret of godwit",
+  cliClientId: "godwit-cli",
+  cliClientSecret: "secret of godwit-cli",
+};
 
 let cluster: ApiCluster;
 let root: Godwit;
@@ -141,8 +146,13 @@ const whoIs = async (address: string, token: string) => {
 
 describe("each provider, with the settings of the manual", () => {
   test.each([
-    ["Keycloak", KEYCLOAK, { scope: "openid email" }],
+    ["Keycloak", { ...KEYCLOAK, needsPkce: true }, { scope: "openid email" }],
     ["Dex", DEX, { scope: "openid email groups offline_access", ...CONSENT }],
+    [
+      "Authelia",
+      { ...DEX, needsBasic: true },
+      { scope: "openid email groups offline_access", ...SECRETS, ...CONSENT },
+    ],
     [
       "Authentik",
       AUTHENTIK,
@@ -157,11 +167,7 @@ describe("each provider, with the settings of the manual", () => {
       "Google",
       GOOGLE,
       {
-        ...{
-          clientSecret: "secret of godwit",
-          cliClientId: "godwit-cli",
-          cliClientSecret: "secret of godwit-cli",
-        },
+        ...SECRETS,
         ...{ groupsClaim: "hd", webParameters: "access_type=offline&prompt=consent" },
       },
     ],
@@ -191,6 +197,7 @@ describe("a login that fails says why", () => {
 
   test.each([
     ["an address that is not verified", AUTHENTIK, "oidc.allowUnverifiedEmail"],
+    ["claims that only UserInfo has", { ...DEX, hasBareIdTokens: true }, "put it into the ID token"],
     ["too many groups", ENTRA, "is in too many groups"],
   ])("for %s", async (_, manner, reason) => {
     const { address, visit } = await company(manner);
@@ -212,7 +219,7 @@ describe("a login that fails says why", () => {
   });
 });
 
-test("clients at once refresh a rotating token once; an outage spoils nothing; a logout revokes it", async () => {
+test("clients at once refresh a rotating token once; an outage or a missing ID token spoils nothing; a logout revokes it", async () => {
   const { age, cli, home, logIn, provider, stored } = await company(DEX);
   await logIn();
   const modes = globSync(`${home}/godwit/**`).map((path) => statSync(path).mode & 0o077);
@@ -221,7 +228,9 @@ test("clients at once refresh a rotating token once; an outage spoils nothing; a
   age();
   provider.isDown = true;
   await expect(connect()).rejects.toThrow(/cannot be renewed: .* answered with status 503$/);
-  provider.isDown = false;
+  Object.assign(provider, { isDown: false, sendsIdTokens: false });
+  await expect(connect()).rejects.toThrow("sent no new ID token");
+  Object.assign(provider, { refreshes: 0, sendsIdTokens: true });
   for (const client of await Promise.all([connect(), connect(), connect({ context: "work" })]))
     client.close();
   expect(provider.refreshes).toBe(1);

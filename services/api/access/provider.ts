@@ -53,7 +53,7 @@ export class Provider {
     if (typeof name !== "string" || !/^[^\p{C}]{1,200}$/u.test(name))
       throw new GodwitError(
         "unauthenticated",
-        `the provider's token has no usable "${nameClaim}"; check oidc.scope and oidc.nameClaim`,
+        `the provider's token has no usable "${nameClaim}"; check oidc.scope and oidc.nameClaim, and have the provider put it into the ID token, because Godwit does not ask UserInfo`,
       );
     if (nameClaim === "email" && !allowUnverifiedEmail && String(payload["email_verified"]) === "false")
       throw new GodwitError(

@@ -1,6 +1,13 @@
 /** `login`, `logout` and `access invite`. A login uses the device flow (RFC 8628), which also works without a browser. */
 
-import { initiateDeviceAuthorization, pollDeviceAuthorizationGrant } from "openid-client";
+import {
+  calculatePKCECodeChallenge,
+  type Configuration,
+  initiateDeviceAuthorization,
+  pollDeviceAuthorizationGrant,
+  randomPKCECodeVerifier,
+  ResponseBodyError,
+} from "openid-client";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { certificatesIn, fingerprintOf } from "../../../proto/contract/authorities.ts";
@@ -45,6 +52,25 @@ export interface LoginOptions extends TrustOptions {
   readonly tokenStdin?: boolean;
 }
 
+/**
+ * Keycloak can demand PKCE here. It is no part of the device flow's standard, and others may refuse a verifier that
+ * they do not expect, so it is used only after a refusal.
+ */
+async function beginDeviceFlow(provider: Configuration, scope: string) {
+  try {
+    return { device: await initiateDeviceAuthorization(provider, { scope }) };
+  } catch (error) {
+    if (!(error instanceof ResponseBodyError) || error.error !== "invalid_request") throw error;
+    const verifier = randomPKCECodeVerifier();
+    const device = await initiateDeviceAuthorization(provider, {
+      scope,
+      code_challenge: await calculatePKCECodeChallenge(verifier),
+      code_challenge_method: "S256",
+    });
+    return { device, proof: { code_verifier: verifier } };
+  }
+}
+
 async function deviceLogin(client: OidcClient, scope: string | undefined): Promise<StoredLogin> {
   const { issuer } = client;
   const provider = await discover(client);
@@ -53,14 +79,14 @@ async function deviceLogin(client: OidcClient, scope: string | undefined): Promi
       "refused",
       `the provider ${issuer} does not offer the device flow, which the command line needs`,
     );
-  const device = await askProvider(issuer, () =>
-    initiateDeviceAuthorization(provider, { scope: scopeFor(provider, scope) }),
+  const { device, proof } = await askProvider(issuer, () =>
+    beginDeviceFlow(provider, scopeFor(provider, scope)),
   );
   remark(
     `Open ${device.verification_uri_complete ?? device.verification_uri} and confirm the code ${device.user_code}.`,
   );
   const expiresAtMs = Date.now() + device.expires_in * 1_000;
-  const answer = await askProvider(issuer, () => pollDeviceAuthorizationGrant(provider, device)).catch(
+  const answer = await askProvider(issuer, () => pollDeviceAuthorizationGrant(provider, device, proof)).catch(
     (error: unknown) => {
       throw Date.now() < expiresAtMs
         ? error

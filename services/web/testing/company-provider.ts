@@ -1,6 +1,6 @@
 /** Runs the package oidc-provider on loopback, set up to behave as the providers that companies have. */
 
-import { generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync, hash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -15,6 +15,12 @@ export interface Manner {
   readonly refreshes?: "always";
   /** Google has a second client for devices, demands both secrets, and answers in the form of an early draft. */
   readonly isGoogle?: boolean;
+  /** Keycloak can demand PKCE in the device flow too. */
+  readonly needsPkce?: boolean;
+  /** Authelia takes a secret only in the way that is registered, by default in the header. */
+  readonly needsBasic?: boolean;
+  /** Without a claims policy, Authelia gives the claims of scopes only at UserInfo. */
+  readonly hasBareIdTokens?: boolean;
 }
 
 const DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code";
@@ -22,7 +28,8 @@ const ALL_SCOPES = ["openid", "email", "profile", "groups", "offline_access"];
 const KEY = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" });
 const HOUR = 3_600;
 
-function clientsOf({ isGoogle, scopes }: Manner): ClientMetadata[] {
+function clientsOf({ isGoogle, needsBasic, scopes }: Manner): ClientMetadata[] {
+  const hasSecrets = isGoogle || needsBasic;
   const client = (id: string, ...grants: string[]): ClientMetadata => ({
     client_id: id,
     // A native client may return to any port of the loopback.
@@ -31,10 +38,10 @@ function clientsOf({ isGoogle, scopes }: Manner): ClientMetadata[] {
     response_types: grants.includes("authorization_code") ? ["code"] : [],
     grant_types: [...grants, "refresh_token"],
     scope: Object.keys(scopes).join(" "),
-    token_endpoint_auth_method: isGoogle ? "client_secret_post" : "none",
-    ...(isGoogle && { client_secret: `secret of ${id}` }),
+    token_endpoint_auth_method: needsBasic ? "client_secret_basic" : isGoogle ? "client_secret_post" : "none",
+    ...(hasSecrets && { client_secret: `secret of ${id}` }),
   });
-  return isGoogle
+  return hasSecrets
     ? [client("godwit", "authorization_code"), client("godwit-cli", DEVICE_GRANT)]
     : [client("godwit", "authorization_code", DEVICE_GRANT)];
 }
@@ -43,22 +50,24 @@ export async function startCompanyProvider(manner: Manner) {
   const server = createServer();
   await once(server.listen(0, "127.0.0.1"), "listening");
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const { claims, isGoogle, refreshes, scopes } = manner;
+  const { claims, hasBareIdTokens = false, isGoogle, needsBasic, needsPkce, refreshes, scopes } = manner;
   const state = {
     claims: { ...claims },
     idTokenSeconds: 300,
     refreshes: 0,
     isDisabled: false,
     isDown: false,
+    sendsIdTokens: true,
   };
   let isOffline = false;
+  let challenge: unknown;
   const provider = new Provider(issuer, {
     clients: clientsOf(manner),
     scopes: ALL_SCOPES,
     claims: scopes,
     jwks: { keys: [KEY] },
     cookies: { keys: ["for tests"] },
-    conformIdTokenClaims: false,
+    conformIdTokenClaims: hasBareIdTokens,
     extraParams: ["access_type"],
     // A refresh token that comes twice ends the whole login.
     rotateRefreshToken: !isGoogle,
@@ -87,12 +96,25 @@ export async function startCompanyProvider(manner: Manner) {
     },
   });
   provider.use(async (context, next) => {
+    const refuse = (status: number, error: string): void =>
+      void Object.assign(context, { status, body: { error } });
+    // oidc-provider itself takes a secret in either place, and knows no PKCE for devices.
+    if (needsBasic && /^\/(token|device\/auth)/.test(context.path) && !context.get("authorization"))
+      return refuse(401, "invalid_client");
     await next();
+    const form = Object(context["oidc"]?.body) as Record<string, string | undefined>;
+    if (needsPkce && context.path === "/device/auth") {
+      if (form["code_challenge_method"] !== "S256") return refuse(400, "invalid_request");
+      challenge = form["code_challenge"];
+    }
+    const proof = form["code_verifier"] && hash("sha256", form["code_verifier"], "base64url");
+    if (form["grant_type"] === DEVICE_GRANT && proof !== challenge) return refuse(400, "invalid_grant");
     const body = Object(context.body) as Record<string, unknown>;
     if (context.path === "/device/auth" && context.status === 200) {
       const { verification_uri: url, verification_uri_complete: _, ...rest } = body;
       context.body = { ...(isGoogle ? { ...rest, verification_url: url } : body), interval: 0.1 };
     }
+    if (!state.sendsIdTokens) delete body["id_token"];
     if (isGoogle && body["error"] === "authorization_pending") context.status = 428;
     if (isGoogle && "scopes_supported" in body) body["scopes_supported"] = Object.keys(scopes);
   });
