@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { imageCalled } from "./image-name.ts";
+import { imageCalled, isImageName } from "./image-name.ts";
 
 const PINNED = `@sha256:${"a".repeat(64)}`;
 
@@ -17,6 +17,9 @@ test.for<[images: string[], given: string, found: string | undefined]>([
   [["redis:latest", "redis"], "redis:latest", "redis:latest"],
   [["redis", "redis:latest"], "library/redis", "redis:latest"],
   [["redis:7"], "redis", undefined],
+  [["app:RC1"], "app:rc1", undefined],
+  [["app:RC1", "app:rc1"], "Docker.io/app:RC1", "app:RC1"],
+  [["shop/app:rc1 of shop"], "app:RC1", "shop/app:rc1"],
   [["redis"], `redis${PINNED}`, undefined],
   [["quay.io/library/redis", "quay.io/redis"], "redis", undefined],
   [["shop/redis of shop", "redis"], "redis", "shop/redis"],
@@ -31,4 +34,11 @@ test.for<[images: string[], given: string, found: string | undefined]>([
     return { name, project, importedAtMs };
   });
   expect(imageCalled(all, given, ["shop"])?.name).toBe(found);
+});
+
+test("only a tag may have capitals", () => {
+  const valid = ["app:RC1", `host:5000/app:RC1${PINNED}`];
+  expect([...valid, "App:1", "host:5000/App", "app@sha256:A", "app:\u212a"].filter(isImageName)).toEqual(
+    valid,
+  );
 });

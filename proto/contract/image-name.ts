@@ -2,8 +2,16 @@
 
 const NAME = /^[a-z0-9]([a-z0-9._/:@-]{0,253}[a-z0-9])?$/;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
+const TAGGED = /^([^@]*:)([\w.-]+)(@.*)?$/;
 
-export const isImageName = (text: string): boolean => NAME.test(text);
+/** Only the tag of a name has a case. */
+export function withCaseOnlyInTag(name: string): string {
+  const [, before = name, tag = "", digest = ""] = TAGGED.exec(name) ?? [];
+  return before.toLowerCase() + tag + digest.toLowerCase();
+}
+
+export const isImageName = (text: string): boolean =>
+  NAME.test(text.toLowerCase()) && text === withCaseOnlyInTag(text);
 export const isImageDigest = (text: string): boolean => DIGEST.test(text);
 
 /** Godwit gives these names to images that hold a container's files. No registry has them. */
@@ -17,7 +25,7 @@ const withoutDefaultTag = (name: string): string => withoutTagIfPinned(name).rep
 
 /** Leaves out all that Docker adds by default, so that "docker.io/library/redis:latest" becomes "redis". */
 export const shortestImageName = (name: string): string =>
-  withoutDefaultTag(name.toLowerCase())
+  withoutDefaultTag(withCaseOnlyInTag(name))
     .replace(/^(index\.|registry-1\.)?docker\.io\//, "")
     .replace(/^library\/(?=[^/]+$)/, "");
 
@@ -25,6 +33,7 @@ interface NamedImage {
   readonly name: string;
   readonly project?: string | undefined;
   readonly importedAtMs: number;
+  readonly pulledId?: string | undefined;
 }
 
 /**
@@ -55,5 +64,11 @@ export function imageCalled<T extends NamedImage>(
     const [latest] = images.filter(rule).sort((a, b) => b.importedAtMs - a.importedAtMs);
     if (latest !== undefined) return latest;
   }
-  return undefined;
+  if (given === given.toLowerCase()) return undefined;
+  // Earlier versions stored every tag in lower case. Only an image with a `pulledId` is known to have its true tag.
+  return imageCalled(
+    images.filter(({ pulledId }) => pulledId === undefined),
+    given.toLowerCase(),
+    projects,
+  );
 }

@@ -125,11 +125,12 @@ export const checkKnownToAll = (
     );
 };
 
-/** Leaves out those parts of an image that some scheduler would drop. Nobody is limited to a project yet then. */
+/** Leaves out those parts of an image that some scheduler would drop. Before 0.2, nobody is limited to a project. */
 export const imageForAll = (image: Image, logVersion: number): Image => {
-  if (logVersion >= SINCE.v0_2) return image;
+  if (logVersion >= SINCE.v0_4) return image;
+  if (logVersion >= SINCE.v0_2) return { ...image, pulledId: undefined };
   const config = image.config && { ...image.config, volumes: [], exposedPorts: [], health: undefined };
-  return { ...image, project: undefined, config };
+  return { ...image, project: undefined, pulledId: undefined, config };
 };
 
 const FEATURES_OF_V0_3: readonly string[] = [Feature.keptVolumes, Feature.olderDumps, Feature.sleep];

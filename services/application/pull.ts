@@ -7,6 +7,7 @@ import {
   isImageName,
   isImageOfContainer,
   shortestImageName,
+  withCaseOnlyInTag,
   withoutTagIfPinned,
 } from "../../proto/contract/image-name.ts";
 import { DEFAULT_PROJECT, hasRight, projectsWith } from "../../proto/contract/rights.ts";
@@ -14,25 +15,30 @@ import type { ImageInfo, ImportImageHeader } from "../../proto/gen/godwit/v1/api
 import { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { tarOfFolder } from "../cli/folder-tar.ts";
-import { runLocally } from "../cli/local-command.ts";
 import { isWatched } from "../cli/session.ts";
 import { upload } from "../cli/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
+import { skopeo } from "./skopeo.ts";
 
 interface PullOptions {
   /** The image gets this name in the cluster, by default the reference. */
   readonly name?: string | undefined;
   readonly project?: string | undefined;
   readonly insecure: boolean;
+  /** Downloads the image even if the cluster has it as it is. */
+  readonly force?: boolean;
   readonly signal: AbortSignal;
 }
+
+const hashOf = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
+const sourceOf = (reference: string): string => `docker://${withoutTagIfPinned(reference)}`;
 
 /**
  * Turns a folder of skopeo's transport `dir` into an OCI layout. skopeo's own conversion writes the image's
  * configuration anew, and drops the keys that only Docker has, such as Healthcheck.
  */
 async function makeLayout(fetched: string, manifest: Buffer, layout: string): Promise<void> {
-  const hash = createHash("sha256").update(manifest).digest("hex");
+  const hash = hashOf(manifest);
   await rename(`${fetched}/manifest.json`, `${fetched}/${hash}`);
   await rm(`${fetched}/version`);
   await mkdir(`${layout}/blobs`, { recursive: true });
@@ -42,38 +48,63 @@ async function makeLayout(fetched: string, manifest: Buffer, layout: string): Pr
   await writeFile(`${layout}/oci-layout`, JSON.stringify({ imageLayoutVersion: "1.0.0" }));
 }
 
-/** Returns the path of an OCI layout in the folder. */
-async function fetchImage(reference: string, folder: string, options: PullOptions): Promise<string> {
+/** Returns the path of an OCI layout in the folder, and what identifies the image in the registry. */
+async function fetchImage(
+  reference: string,
+  folder: string,
+  { insecure, signal }: PullOptions,
+): Promise<{ layout: string; pulledId: string }> {
   const [fetched, layout] = [`${folder}/fetched`, `${folder}/layout`];
-  const skopeo = [
-    ...["skopeo", "--override-os=linux", "--override-arch=amd64"],
-    ...["copy", "--remove-signatures", "--retry-times=2"],
-    ...(options.insecure ? ["--src-tls-verify=false"] : []),
-    ...(isWatched() ? [] : ["--quiet"]),
-  ];
-  const copy = async (from: string, to: string, failure: string): Promise<void> => {
-    const { signal } = options;
-    signal.throwIfAborted();
-    const code = await runLocally([...skopeo, from, to], { env: process.env, signal, stdout: 2 });
-    if (code !== 0) throw new GodwitError("not-found", failure);
-  };
-  await copy(
-    `docker://${withoutTagIfPinned(reference)}`,
-    `dir:${fetched}`,
-    `could not pull ${reference}; a private registry needs 'skopeo login' first`,
-  );
+  const flags = ["--remove-signatures", "--retry-times=2", ...(insecure ? ["--src-tls-verify=false"] : [])];
+  const copy = (from: string, to: string, failure: string): Promise<unknown> =>
+    skopeo(["copy", ...flags, from, to], { failure, showsProgress: isWatched(), signal });
+  await copy(sourceOf(reference), `dir:${fetched}`, `could not pull ${reference}`);
   const manifest = await readFile(`${fetched}/manifest.json`);
+  const { config, schemaVersion } = JSON.parse(manifest.toString()) as {
+    config?: { digest: string };
+    schemaVersion: number;
+  };
   // Images with Docker's first schema have no file with their configuration, so skopeo has to make one.
-  if ((JSON.parse(manifest.toString()) as { schemaVersion: number }).schemaVersion === 1)
+  if (schemaVersion === 1)
     await copy(`dir:${fetched}`, `oci:${layout}`, `could not convert ${reference} from Docker's schema 1`);
   else await makeLayout(fetched, manifest, layout);
-  return layout;
+  return { layout, pulledId: config?.digest ?? `sha256:${hashOf(manifest)}` };
+}
+
+/** The configuration lists the digests of all layers, so its own digest stands for the whole image. */
+async function idInRegistry(reference: string, { insecure, signal }: PullOptions): Promise<string> {
+  const flags = ["--raw", "--config", "--retry-times=2", ...(insecure ? ["--tls-verify=false"] : [])];
+  const failure = `could not pull ${reference}`;
+  return `sha256:${hashOf(await skopeo(["inspect", ...flags, sourceOf(reference)], { failure, signal }))}`;
+}
+
+/** Returns the image that an import under this name would replace, if nothing but its content could change by that. */
+async function formerImage(
+  api: ApiClient,
+  name: string,
+  given: string | undefined,
+): Promise<ImageInfo | undefined> {
+  const [{ images }, { grants }] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
+  const mayShare = hasRight(grants, "run");
+  const project = given || (mayShare ? undefined : (onlyOf(projectsWith(grants, "run")) ?? DEFAULT_PROJECT));
+  if (!hasRight(grants, "run", project)) return undefined;
+  const stored = mayShare || name.startsWith(`${project}/`) ? name : `${project}/${name}`;
+  // An import also makes its image the one that counts among the spellings of the name.
+  const [latest] = images
+    .filter((one) => one.project === project && shortestImageName(one.name) === shortestImageName(stored))
+    .sort((a, b) => b.importedAtMs - a.importedAtMs);
+  return latest?.name === stored ? latest : undefined;
 }
 
 export async function pullImage(api: ApiClient, reference: string, options: PullOptions): Promise<ImageInfo> {
+  const casedName = options.name ?? withCaseOnlyInTag(reference);
+  const former = options.force ? undefined : await formerImage(api, casedName, options.project);
+  if (former?.pulledId !== undefined && former.pulledId === (await idInRegistry(reference, options)))
+    return { ...former, notices: ["the image has not changed, so it was not downloaded; --force does that"] };
   // Images can be too large for /tmp, which is often in memory.
   await using work = await mkdtempDisposable(`${process.env["TMPDIR"] ?? "/var/tmp"}/godwit-pull-`);
-  const { chunks, totalBytes } = await tarOfFolder(await fetchImage(reference, work.path, options));
+  const { layout, pulledId } = await fetchImage(reference, work.path, options);
+  const { chunks, totalBytes } = await tarOfFolder(layout);
   async function* untilAborted(): AsyncGenerator<Buffer> {
     for await (const chunk of chunks) {
       options.signal.throwIfAborted();
@@ -84,7 +115,7 @@ export async function pullImage(api: ApiClient, reference: string, options: Pull
   await api.findLeader();
   return await upload<ImportImageHeader, ImageInfo>(
     (done) => api.stub.importImage(done),
-    { name, format: "oci", config: ImageConfig.create(), project: options.project },
+    { name, casedName, pulledId, format: "oci", config: ImageConfig.create(), project: options.project },
     { chunks: untilAborted(), totalBytes },
   );
 }
@@ -150,7 +181,7 @@ export async function pullMissingImages(
     try {
       pulled.push(await pullImage(api, name, { ...options, project, insecure: isOnLoopback(name) }));
     } catch (cause) {
-      if (!(cause instanceof GodwitError)) throw cause;
+      if (!(cause instanceof GodwitError) || cause.code !== "not-found") throw cause;
       throw new GodwitError(cause.code, `there is no image ${name}: ${messageOf(cause)}`, { cause });
     }
   }

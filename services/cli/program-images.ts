@@ -71,6 +71,7 @@ export function addImageVerbs(program: Command): void {
     .argument("<reference>", "such as redis:7 or registry.example.org/team/app:1.2")
     .option("--name <name>", "its name in the cluster (default: the reference)")
     .option("--insecure", "accept a registry without TLS or with an unknown certificate", false)
+    .option("--force", "download it even if it has not changed")
     .option("--project <name>", "only this project may use it (default: all, or your only one)")
     .addOption(outputOption())
     .addOption(apiOption())

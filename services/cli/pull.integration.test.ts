@@ -8,18 +8,19 @@ import type { AddressInfo } from "node:net";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
-import { ApplyServicesRequest } from "../../proto/gen/godwit/v1/api.ts";
+import { ApplyServicesRequest, RunRequest } from "../../proto/gen/godwit/v1/api.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
 import { startSecuredApi } from "../api/testing/secured-api.ts";
-import { missingImages, pullMissingImages } from "../application/pull.ts";
+import { missingImages, pullImage, pullMissingImages } from "../application/pull.ts";
 import { apiAddress } from "../client/address.ts";
 import { ApiClient } from "../client/api-client.ts";
 import { runCommand } from "./testing/run-command.ts";
 
 const DOCKER = "application/vnd.docker";
 const MANIFEST = `${DOCKER}.distribution.manifest.v2+json`;
+const LIST = `${DOCKER}.distribution.manifest.list.v2+json`;
 
 const blobs = new Map<string, Buffer>();
 const digestOf = (content: Buffer): string => `sha256:${createHash("sha256").update(content).digest("hex")}`;
@@ -33,23 +34,40 @@ let cluster: ApiCluster;
 /** The registry has the same image under every name but those with "absent". */
 let repository: string;
 let digest: string;
+/** These tags stand for another image, through a list of platforms. */
+const movedTags = new Set<string>();
+/** The registry answers the next requests for a manifest or the layer with these statuses. */
+const faults = { manifest: [] as number[], layer: [] as number[] };
+let downloads = 0;
 
 beforeAll(async () => {
   const layer = execFileSync("tar", ["-cC", import.meta.dirname, "main.ts"]);
-  const config = store(`${DOCKER}.container.image.v1+json`, {
-    ...{ os: "linux", architecture: "amd64", rootfs: { type: "layers", diff_ids: [digestOf(layer)] } },
-    config: { Cmd: ["serve"], Healthcheck: { Test: ["CMD", "ready"], Retries: 7 } },
-  });
-  const layers = [store(`${DOCKER}.image.rootfs.diff.tar.gzip`, gzipSync(layer))];
-  ({ digest } = store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers }));
+  const packed = store(`${DOCKER}.image.rootfs.diff.tar.gzip`, gzipSync(layer));
+  const imageOf = (command: string) => {
+    const config = store(`${DOCKER}.container.image.v1+json`, {
+      ...{ os: "linux", architecture: "amd64", rootfs: { type: "layers", diff_ids: [digestOf(layer)] } },
+      config: { Cmd: [command], Healthcheck: { Test: ["CMD", "ready"], Retries: 7 } },
+    });
+    return store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers: [packed] });
+  };
+  ({ digest } = imageOf("serve"));
+  const manifests = [{ ...imageOf("other"), platform: { os: "linux", architecture: "amd64" } }];
+  const list = store(LIST, { schemaVersion: 2, mediaType: LIST, manifests });
   cluster = await ApiCluster.start(
     () => NatsServer.start(),
     (at, name) => SimulatedAgent.start(at, name),
   );
   const registry = createServer(({ url = "" }, response) => {
-    const wanted = url.includes("/manifests/") && !url.includes("absent") ? digest : url.split("/").at(-1);
-    const content = url === "/v2/" ? "{}" : blobs.get(wanted ?? "");
-    response.writeHead(content === undefined ? 404 : 200, { "content-type": MANIFEST }).end(content);
+    const last = url.split("/").at(-1) ?? "";
+    const isManifest = url.includes("/manifests/") && !url.includes("absent");
+    const fault = (isManifest ? faults.manifest : last === packed.digest ? faults.layer : []).shift();
+    if (fault !== undefined) return void response.writeHead(fault, { "retry-after": "0" }).end("sorry");
+    if (last === packed.digest) downloads += 1;
+    const tagged = movedTags.has(last) ? list.digest : digest;
+    const content = url === "/v2/" ? "{}" : blobs.get(isManifest && !blobs.has(last) ? tagged : last);
+    response
+      .writeHead(content === undefined ? 404 : 200, { "content-type": movedTags.has(last) ? LIST : MANIFEST })
+      .end(content);
   });
   await once(cluster.stack.use(registry).listen(0, "127.0.0.1"), "listening");
   repository = `127.0.0.1:${(registry.address() as AddressInfo).port}/team`;
@@ -107,4 +125,66 @@ test("a team's `run` pulls the image into its project", async () => {
     code: 0,
     stderr: "",
   });
+  downloads = 0;
+  expect(await secured.cli(["image", "pull", "--insecure", `${name}:latest`], { env })).toMatchObject({
+    code: 0,
+  });
+  expect(downloads).toBe(0);
+});
+
+async function pullOne(name: string, options: object = {}) {
+  using api = new ApiClient([apiAddress(cluster.unixAddress, {})], {});
+  const signal = AbortSignal.timeout(60_000);
+  return await pullImage(api, `${repository}/${name}`, { insecure: true, signal, ...options });
+}
+
+test("a pull outlasts a passing fault of the registry", async () => {
+  faults.layer = [502];
+  expect(await pullOne("flaky")).toMatchObject({ layers: 1 });
+});
+
+test.each([
+  [404, "not-found", /404/],
+  [401, "not-found", /unauthorized.*skopeo login/],
+  [429, "unavailable", /limits pulls/],
+])("a pull that gets the status %i fails as %s", async (status, code, message) => {
+  using undo = new DisposableStack();
+  undo.defer(() => void (faults.manifest = []));
+  faults.manifest = Array.from({ length: 50 }, () => status);
+  await expect(pullOne("failing")).rejects.toMatchObject({ code, message: expect.stringMatching(message) });
+});
+
+test("a tag is downloaded again only if the import would change something", async () => {
+  downloads = 0;
+  const first = await pullOne("db:1");
+  expect([(await pullOne("db:1")).digest, downloads]).toEqual([first.digest, 1]);
+  await pullOne("db:1", { force: true });
+  expect(downloads).toBe(2);
+  movedTags.add("1");
+  expect((await pullOne("db:1")).digest).not.toBe(first.digest);
+  await pullOne("db:1");
+  expect(downloads).toBe(3);
+  expect(await pullOne("db:1", { project: "shop" })).toMatchObject({ project: "shop" });
+});
+
+test("tags that differ in case are different images", async () => {
+  using api = new ApiClient([apiAddress(cluster.unixAddress, {})], {});
+  const image = `${repository}/cased:RC1`;
+  movedTags.add("RC1");
+  const lower = await pullOne("cased:rc1");
+  expect(await missingImages(api, [image], undefined)).toEqual([image]);
+  const upper = await pullOne("cased:RC1");
+  const { spec } = await api.call("run", RunRequest.fromPartial({ spec: { name: "cased", image } }));
+  expect(spec).toMatchObject({ image, imageDigest: upper.digest });
+  expect(cluster.scheduler.state().images[lower.name]?.digest).toBe(lower.digest);
+});
+
+test("a tag that is stored in lower case for earlier schedulers is found, with a notice", async () => {
+  using _ = vi.spyOn(cluster.scheduler.images, "acceptsCapitals").mockReturnValue(false);
+  expect(await pullOne("old:V2")).toMatchObject({ name: `${repository}/old:v2` });
+  const ran = await runCommand(["run", "--detach", "old", `${repository}/old:V2`], {
+    api: cluster.unixAddress,
+    timeoutMs: 60_000,
+  });
+  expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining("old:v2 stands in for") });
 });

@@ -10,8 +10,14 @@ import { imageAdded, imageRemoved } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class ImageOperations extends Operations {
+  /** Earlier schedulers reject a name whose tag has capitals. */
+  acceptsCapitals(): boolean {
+    return this.logVersion >= SINCE.v0_4;
+  }
+
   async add(image: Image): Promise<void> {
     checkImage(image);
+    if (image.name !== image.name.toLowerCase()) this.requires(SINCE.v0_4);
     await this.propose(
       command("imageAdded", { image: imageForAll(image, this.logVersion), keepsImages: true }),
     );

@@ -57,6 +57,6 @@ export function checkImageName(name: string): void {
   if (isImageName(name)) return;
   throw new GodwitError(
     "invalid",
-    `invalid image name ${JSON.stringify(name)}; use at most 255 lower-case letters and digits, with . _ - / : @ between them`,
+    `invalid image name ${JSON.stringify(name)}; use at most 255 lower-case letters and digits, with . _ - / : @ between them; a tag may have capitals`,
   );
 }

@@ -22,6 +22,7 @@ import { checkImageName, imageDigest, mergeConfig } from "./identity.ts";
 import { compressedLayer, inspectLayer } from "./layer.ts";
 import type { LayerLedger } from "./layer-ledger.ts";
 import { findLinkedFiles } from "./linked-files.ts";
+import { checkDigest } from "./oci-config.ts";
 import { openOciLayout } from "./oci-layout.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";
 import type { TarMember } from "./tar-members.ts";
@@ -60,6 +61,7 @@ export async function importImage(
   signal: AbortSignal,
 ): Promise<{ readonly image: Image; readonly notices: string[] }> {
   checkImageName(header.name);
+  if (header.pulledId !== undefined) checkDigest(header.pulledId);
   const format = checkFormat(header.format);
   const below = base?.layers ?? [];
   using _below = settings.ledger.pin(below.map((layer) => layer.object));
@@ -121,6 +123,7 @@ export async function importImage(
     sizeBytes,
     importedAtMs: settings.nowMs(),
     arch: base?.arch ?? source.arch ?? "",
+    pulledId: header.pulledId,
   };
   signal.throwIfAborted();
   await record(image);

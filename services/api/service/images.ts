@@ -61,7 +61,13 @@ export class ImageService {
     const project =
       !given.project && may("run") ? undefined : projectFor(given.project ?? "") || DEFAULT_PROJECT;
     if (project !== undefined && !isName(project)) throw new GodwitError("invalid", "invalid project name");
-    const header = { ...given, name: ownImageName(given.name, project) };
+    const { casedName = given.name } = given;
+    const losesCase = casedName !== given.name && !this.#scheduler.images.acceptsCapitals();
+    const header = {
+      ...given,
+      name: ownImageName(losesCase ? given.name : casedName, project),
+      pulledId: losesCase ? undefined : given.pulledId,
+    };
     const before = this.#layersOf(header.name);
     const { image, notices } = await this.#imports.import(project, header, data, signal);
     // If the name stood for another image before, that image's layers may be unused now.
@@ -71,6 +77,8 @@ export class ImageService {
       notices.push(
         "left out its volumes, ports and health check: import it again when all schedulers are upgraded",
       );
+    if (losesCase)
+      notices.push("stored its tag in lower case: pull it again when all schedulers are upgraded");
     const twins = Object.values(this.#scheduler.state().images).filter(
       (one) =>
         one.project === project &&

@@ -20,6 +20,7 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
     ).length,
     notices: [],
     project: image.project,
+    pulledId: image.pulledId,
   };
 }
 

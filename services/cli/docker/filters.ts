@@ -59,7 +59,7 @@ const FILTERS: Readonly<Record<string, (value: string) => Test>> = {
     return (info) => (info.health || "none") === health;
   },
   ancestor: (value) => (info) =>
-    shortestImageName(info.spec?.image ?? "") === shortestImageName(value) ||
+    [value, value.toLowerCase()].map(shortestImageName).includes(shortestImageName(info.spec?.image ?? "")) ||
     info.spec?.imageDigest === value,
   volume: (value) => (info) =>
     (info.spec?.volumes ?? []).some(({ name, path }) => isCalled(name, value) || path === value),

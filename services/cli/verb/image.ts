@@ -42,7 +42,11 @@ export async function importImage(name: string, path: string, options: ImportOpt
 
 export async function pull(
   reference: string,
-  options: Pick<ImportOptions, "api" | "output" | "project"> & { name?: string; insecure: boolean },
+  options: Pick<ImportOptions, "api" | "output" | "project"> & {
+    name?: string;
+    insecure: boolean;
+    force?: boolean;
+  },
 ): Promise<void> {
   const { pullImage } = await import("../../application/pull.ts");
   using api = await connectApi(options.api);

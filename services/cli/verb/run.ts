@@ -1,5 +1,6 @@
 /** `run`: records a container and waits until it runs, or with --attach until it ends. */
 
+import { shortestImageName } from "../../../proto/contract/image-name.ts";
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -42,6 +43,9 @@ export async function run(given: RunArguments, flags: RunFlags): Promise<void> {
   const isAttached = spec.sandbox?.attached === true;
   if (isAttached) checkTerminal(spec.sandbox);
   const recorded = await create(api, spec, flags.pull);
+  const { image } = recorded.spec ?? spec;
+  if (/[A-Z]/.test(shortestImageName(spec.image)) && !/[A-Z]/.test(image))
+    remark(`notice: ${image} stands in for ${spec.image}; 'godwit image pull' fetches exactly that tag`);
   if (isAttached) return await runAttached(api, recorded);
   if (!isDockers) return await reportRun(api, recorded, flags);
   await reportRun(api, recorded, flags, async () => {

@@ -287,7 +287,15 @@ export interface ImportImageHeader {
     | ImageConfig
     | undefined;
   /** See Image.project. Absent: the image is shared if the caller may do that, or else of the caller's only project. */
-  project?: string | undefined;
+  project?:
+    | string
+    | undefined;
+  /** see Image.pulled_id */
+  pulledId?:
+    | string
+    | undefined;
+  /** The name with the capitals of its tag. It replaces `name` if all schedulers accept capitals. */
+  casedName?: string | undefined;
 }
 
 export interface ImageInfo {
@@ -302,7 +310,11 @@ export interface ImageInfo {
   /** Only in the answer to ImportImage: what was left out or changed, in sentences for the user. */
   notices: string[];
   /** absent: shared */
-  project?: string | undefined;
+  project?:
+    | string
+    | undefined;
+  /** see Image.pulled_id */
+  pulledId?: string | undefined;
 }
 
 export interface ListImagesRequest {
@@ -2628,7 +2640,7 @@ export const ImportImageRequest: MessageFns<ImportImageRequest> = {
 };
 
 function createBaseImportImageHeader(): ImportImageHeader {
-  return { name: "", format: "", config: undefined, project: undefined };
+  return { name: "", format: "", config: undefined, project: undefined, pulledId: undefined, casedName: undefined };
 }
 
 export const ImportImageHeader: MessageFns<ImportImageHeader> = {
@@ -2644,6 +2656,12 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     }
     if (message.project !== undefined) {
       writer.uint32(3522).string(message.project);
+    }
+    if (message.pulledId !== undefined) {
+      writer.uint32(3530).string(message.pulledId);
+    }
+    if (message.casedName !== undefined) {
+      writer.uint32(3538).string(message.casedName);
     }
     return writer;
   },
@@ -2693,6 +2711,22 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
             message.project = reader.string();
             continue;
           }
+          case 441: {
+            if (tag !== 3530) {
+              break;
+            }
+
+            message.pulledId = reader.string();
+            continue;
+          }
+          case 442: {
+            if (tag !== 3538) {
+              break;
+            }
+
+            message.casedName = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2711,6 +2745,16 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
       format: isSet(object.format) ? globalThis.String(object.format) : "",
       config: isSet(object.config) ? ImageConfig.fromJSON(object.config) : undefined,
       project: isSet(object.project) ? globalThis.String(object.project) : undefined,
+      pulledId: isSet(object.pulledId)
+        ? globalThis.String(object.pulledId)
+        : isSet(object.pulled_id)
+        ? globalThis.String(object.pulled_id)
+        : undefined,
+      casedName: isSet(object.casedName)
+        ? globalThis.String(object.casedName)
+        : isSet(object.cased_name)
+        ? globalThis.String(object.cased_name)
+        : undefined,
     };
   },
 
@@ -2728,6 +2772,12 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     if (message.project !== undefined) {
       obj.project = message.project;
     }
+    if (message.pulledId !== undefined) {
+      obj.pulledId = message.pulledId;
+    }
+    if (message.casedName !== undefined) {
+      obj.casedName = message.casedName;
+    }
     return obj;
   },
 
@@ -2742,6 +2792,8 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
       ? ImageConfig.fromPartial(object.config)
       : undefined;
     message.project = object.project ?? undefined;
+    message.pulledId = object.pulledId ?? undefined;
+    message.casedName = object.casedName ?? undefined;
     return message;
   },
 };
@@ -2757,6 +2809,7 @@ function createBaseImageInfo(): ImageInfo {
     usedByServices: 0,
     notices: [],
     project: undefined,
+    pulledId: undefined,
   };
 }
 
@@ -2788,6 +2841,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     }
     if (message.project !== undefined) {
       writer.uint32(3522).string(message.project);
+    }
+    if (message.pulledId !== undefined) {
+      writer.uint32(3530).string(message.pulledId);
     }
     return writer;
   },
@@ -2877,6 +2933,14 @@ export const ImageInfo: MessageFns<ImageInfo> = {
             message.project = reader.string();
             continue;
           }
+          case 441: {
+            if (tag !== 3530) {
+              break;
+            }
+
+            message.pulledId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2918,6 +2982,11 @@ export const ImageInfo: MessageFns<ImageInfo> = {
         ? object.notices.map((e: any) => globalThis.String(e))
         : [],
       project: isSet(object.project) ? globalThis.String(object.project) : undefined,
+      pulledId: isSet(object.pulledId)
+        ? globalThis.String(object.pulledId)
+        : isSet(object.pulled_id)
+        ? globalThis.String(object.pulled_id)
+        : undefined,
     };
   },
 
@@ -2950,6 +3019,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     if (message.project !== undefined) {
       obj.project = message.project;
     }
+    if (message.pulledId !== undefined) {
+      obj.pulledId = message.pulledId;
+    }
     return obj;
   },
 
@@ -2967,6 +3039,7 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     message.usedByServices = object.usedByServices ?? 0;
     message.notices = object.notices?.map((e) => e) || [];
     message.project = object.project ?? undefined;
+    message.pulledId = object.pulledId ?? undefined;
     return message;
   },
 };

@@ -1024,7 +1024,14 @@ export interface Image {
   /** Architecture as OCI names it, such as amd64. Empty: the archive does not say. */
   arch: string;
   /** Only those who may see this project can see and run the image. Absent: all share it. */
-  project?: string | undefined;
+  project?:
+    | string
+    | undefined;
+  /**
+   * Digest of the image's configuration in the registry, as the client that pulled it says. Absent: it is not known to
+   * be pulled, and its tag may have had capitals.
+   */
+  pulledId?: string | undefined;
 }
 
 /** Figures of one migration, each measured by the agent named. 0 while unknown. */
@@ -5826,6 +5833,7 @@ function createBaseImage(): Image {
     importedAtMs: 0,
     arch: "",
     project: undefined,
+    pulledId: undefined,
   };
 }
 
@@ -5854,6 +5862,9 @@ export const Image: MessageFns<Image> = {
     }
     if (message.project !== undefined) {
       writer.uint32(3522).string(message.project);
+    }
+    if (message.pulledId !== undefined) {
+      writer.uint32(3530).string(message.pulledId);
     }
     return writer;
   },
@@ -5935,6 +5946,14 @@ export const Image: MessageFns<Image> = {
             message.project = reader.string();
             continue;
           }
+          case 441: {
+            if (tag !== 3530) {
+              break;
+            }
+
+            message.pulledId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5965,6 +5984,11 @@ export const Image: MessageFns<Image> = {
         : 0,
       arch: isSet(object.arch) ? globalThis.String(object.arch) : "",
       project: isSet(object.project) ? globalThis.String(object.project) : undefined,
+      pulledId: isSet(object.pulledId)
+        ? globalThis.String(object.pulledId)
+        : isSet(object.pulled_id)
+        ? globalThis.String(object.pulled_id)
+        : undefined,
     };
   },
 
@@ -5994,6 +6018,9 @@ export const Image: MessageFns<Image> = {
     if (message.project !== undefined) {
       obj.project = message.project;
     }
+    if (message.pulledId !== undefined) {
+      obj.pulledId = message.pulledId;
+    }
     return obj;
   },
 
@@ -6012,6 +6039,7 @@ export const Image: MessageFns<Image> = {
     message.importedAtMs = object.importedAtMs ?? 0;
     message.arch = object.arch ?? "";
     message.project = object.project ?? undefined;
+    message.pulledId = object.pulledId ?? undefined;
     return message;
   },
 };
