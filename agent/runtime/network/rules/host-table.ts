@@ -113,6 +113,8 @@ const ENTERING = [
   `udp dport ${PORTS.vxlan} drop`,
   `udp dport ${PORTS.resolver} update @askers { ip saddr limit rate over ${QUESTIONS_PER_SECOND}/second burst 200 packets } drop`,
   `${TCP_OR_UDP} th dport ${PORTS.resolver} ${HAS_LISTENER} accept`,
+  // The match above fails for the last packet of a handshake, whose socket is not complete yet.
+  `tcp dport ${PORTS.resolver} ct state established accept`,
   // While the agent restarts, drop DNS queries so that clients retry. A reject would fail the lookup at once.
   `${TCP_OR_UDP} th dport ${PORTS.resolver} drop`,
   "ct state established,related accept",
