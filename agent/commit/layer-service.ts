@@ -11,6 +11,7 @@ import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts"
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "../volumes/volume-host.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
+import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
 import { lendLayer } from "../volumes/root-volume.ts";
 import { type PreparedSnapshot, prepareSnapshot } from "../volumes/taking.ts";
@@ -18,9 +19,10 @@ import { checkNewSnapshot } from "../volumes/user-snapshots.ts";
 import { tarOfVolume } from "../volumes/volume-tar.ts";
 import { type Committable, committedLayer } from "./committed-layer.ts";
 import { LayerSessions } from "./layer-sessions.ts";
+import { exportPath } from "./path-export.ts";
 
 export function serveLayers(
-  host: VolumeHost,
+  host: VolumeHost & Pick<RuntimeHost, "images">,
   find: (containerId: string) => Committable | undefined,
 ): AsyncDisposable {
   const { config, connection, logger } = host;
@@ -30,7 +32,7 @@ export function serveLayers(
   const emptied = unmountAndRemove(folder).catch(warn);
   const stack = new AsyncDisposableStack();
   const sessions = stack.use(
-    new LayerSessions(async function* ({ containerId, session, snapshot, volumeId }, signal) {
+    new LayerSessions(async function* ({ containerId, path, session, snapshot, volumeId }, signal) {
       if (volumeId !== "")
         return yield* tarOfVolume(host.volumes.find({ id: volumeId }, VolumeRole.HOME), snapshot, signal);
       await emptied;
@@ -38,6 +40,7 @@ export function serveLayers(
       if (container === undefined)
         throw new GodwitError("not-found", `${config.node} does not have the container's files`);
       mkdirSync(folder, { recursive: true, mode: 0o700 });
+      if (path !== "") return yield* exportPath(host, container, path, `${folder}/${session}`, signal);
       const volumes = snapshot === "" ? [] : volumesOf(host, container.record.spec, VolumeRole.HOME);
       for (const volume of volumes) await volume.change(() => checkNewSnapshot(volume, snapshot));
       await using prepared = new AsyncDisposableStack();

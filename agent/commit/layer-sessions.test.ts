@@ -20,6 +20,7 @@ function sessionsOf(...pieces: (string | Error)[]) {
       close: false,
       volumeId: "",
       snapshot: "",
+      path: "",
     });
     return end === true ? "end" : String(data);
   };

@@ -8,7 +8,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
-import { isRootVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
+import { isRootVolume, isVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "./volume-host.ts";
@@ -94,13 +94,13 @@ export async function mountRootVolume(
 
 /**
  * Returns the spec for the placeholder of a container whose volumes are still on their way. runc looks for the command
- * and the user. Both may be in a root volume, and the command may be a subpath of another one.
+ * and the user. Both may be in a root volume, and the command in any other.
  *
  * @param upper the placeholder's writable layer, before it is mounted
  */
 export function placeholderOf(spec: ContainerSpec, upper: string): ContainerSpec {
   const hasRoot = spec.volumes.some(isRootVolume);
-  if (!hasRoot && spec.volumes.every(({ subpath }) => subpath === undefined)) return spec;
+  if (!spec.volumes.some(isVolume)) return spec;
   mkdirSync(upper, { recursive: true });
   writeFileSync(`${upper}/.placeholder`, "", { mode: 0o755 });
   return { ...spec, command: ["/.placeholder"], user: hasRoot ? "0" : spec.user, workingDir: "/" };

@@ -5,9 +5,11 @@ import type { Msg } from "@nats-io/transport-node";
 import { GodwitError } from "../../shared/error.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { fileSystemOf } from "../../proto/contract/volumes.ts";
+import type { FileEdits } from "../../proto/gen/godwit/v1/source.ts";
 import { VolumeAnswer, VolumeQuestion, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "./volume-host.ts";
 import { withDeadline } from "../../shared/async/deadline.ts";
+import { editFiles, inspectFiles } from "./edit-files.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { dropSnapshot, listSnapshots, restoreSnapshot, takeUserSnapshot } from "./user-snapshots.ts";
 import { TarImport } from "./volume-tar.ts";
@@ -16,6 +18,20 @@ import { TarImport } from "./volume-tar.ts";
 const ANSWER_MS = 2_000;
 /** An answer that nobody has fetched is kept this long. */
 const KEPT_MS = 60_000;
+
+async function edit(volume: LocalVolume, edits: FileEdits): Promise<void> {
+  const checkAtRest = (): void => {
+    const { migrationId, moveId, name, role } = volume.order;
+    if (migrationId + moveId !== "" || role !== VolumeRole.HOME)
+      throw new GodwitError("refused", `the volume ${name} is being moved: try again after the move`);
+  };
+  checkAtRest();
+  volume.note({ isUnused: false });
+  await editFiles(volume.files.live, edits);
+  await volume.files.sync();
+  // A move that has begun meanwhile may lack the edits.
+  checkAtRest();
+}
 
 /** @param hasSleeper tells whether a sleeping container has the volume of this name, which is not mounted meanwhile */
 export function serveVolumes(
@@ -38,7 +54,7 @@ export function serveVolumes(
         "refused",
         `the volume ${volume.order.name} is being moved: try again after the move`,
       );
-    if ((action?.$case === "restore" || action?.$case === "convert") && hasSleeper(volume.order.name))
+    if (["restore", "convert", "edit"].includes(action?.$case ?? "") && hasSleeper(volume.order.name))
       throw new GodwitError(
         "refused",
         `the volume ${volume.order.name} is in use by a sleeping container; stop that first`,
@@ -51,6 +67,14 @@ export function serveVolumes(
         await running.take(action.value);
         return {};
       }
+      case "inspect": {
+        // Large files take long to read, and must not hold up the replica meanwhile.
+        const live = await volume.change(() => volume.files.live);
+        return { files: await inspectFiles(live, action.value.files) };
+      }
+      case "edit":
+        await volume.change(() => edit(volume, action.value));
+        return {};
       case "take":
         await takeUserSnapshot(volume, action.value);
         break;

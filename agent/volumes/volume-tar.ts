@@ -31,6 +31,10 @@ const SHORT_OF_ROOM_BYTES = 2 ** 30;
 /** @param label names a snapshot; empty means the files as they are now */
 export async function* tarOfVolume(volume: LocalVolume, label: string, signal: AbortSignal): LayerPieces {
   await using copy = await lendCopy(volume, label === "" ? undefined : () => findSnapshot(volume, label));
+  yield* tarOfFolder(copy.path, signal);
+}
+
+export async function* tarOfFolder(folder: string, signal: AbortSignal): LayerPieces {
   const args = [
     "-c",
     "--sparse",
@@ -39,12 +43,16 @@ export async function* tarOfVolume(volume: LocalVolume, label: string, signal: A
     NO_ACL_ALIASES,
     ...REPEATABLE,
     "-C",
-    copy.path,
+    folder,
     ".",
   ];
   await using tar = outputOf("tar", args, signal);
+  yield* inLayerPieces(tar);
+}
+
+export async function* inLayerPieces(stream: AsyncIterable<Buffer> | Iterable<Buffer>): LayerPieces {
   const pieces = new Pieces();
-  for await (const bytes of tar)
+  for await (const bytes of stream)
     for (const piece of pieces.add(bytes)) yield { blackoutMs: 0, data: Buffer.from(piece) };
   for (const piece of pieces.end()) yield { blackoutMs: 0, data: Buffer.from(piece) };
 }

@@ -13,6 +13,8 @@ export const NODE_CIDR = "10.95.224.0/19";
 export const ENTRY_GATEWAY = "10.80.0.1";
 export const SERVICE_CIDR = "10.79.0.0/16";
 export const RESOLVER_ADDRESS = "169.254.53.53";
+/** Configurations that were written for Docker name this address. It leads to the resolver too. */
+export const DOCKER_RESOLVER_ADDRESS = "127.0.0.11";
 
 /** Stands for the container network in Networking.networks. */
 export const DEFAULT_NETWORK = "default";

@@ -22,6 +22,8 @@ export const Feature = {
   subpaths: "volume-subpaths",
   /** The agent follows Sandbox.seccompUnconfined. */
   unconfined: "seccomp-unconfined",
+  /** The agent nests mounts, follows the settings of `hasNewerSettings`, and answers the questions of source.proto. */
+  compose: "compose",
   secrets: "secrets",
   /** The agent follows SecretMount.bound, with the mode and the owner. */
   secretFiles: "secret-files",
@@ -76,6 +78,11 @@ export const RELAY_PROGRAM = "/dev/relay";
 export const hasRelay = (sandbox: Pick<Sandbox, "attached" | "interactive" | "tty"> | undefined): boolean =>
   sandbox?.tty === true || sandbox?.interactive === true || sandbox?.attached === true;
 
+/** Whether the sandbox has settings that came with version 0.4. */
+export const hasNewerSettings = ({ extraHosts, groupAdd, tmpfs }: Sandbox): boolean =>
+  extraHosts.length + groupAdd.length > 0 ||
+  tmpfs.some(({ gid, mode, noExec, uid }) => (mode ?? uid ?? gid ?? noExec) !== undefined);
+
 export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
   sandbox === undefined
     ? []
@@ -86,6 +93,7 @@ export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
         ...(sandbox.nameServers.length > 0 ? [Feature.nameServers] : []),
         ...(hasRelay(sandbox) ? [Feature.relay] : []),
         ...(sandbox.seccompUnconfined === true ? [Feature.unconfined] : []),
+        ...(hasNewerSettings(sandbox) ? [Feature.compose] : []),
       ];
 
 /** The devices that a container may ask for. They have the same numbers on every host, and no hardware behind them. */

@@ -62,6 +62,20 @@ export function mountOfPath(
   return { mount: root, inner: root === undefined ? path : `/${layerFolderOf(spec)}${path}` };
 }
 
+/** Whether a mount at this path lies in one of the container's volumes. */
+export const isInVolume = ({ volumes }: Pick<ContainerSpec, "volumes">, path: string): boolean =>
+  volumes.some((mount) => path.startsWith(`${mount.path}/`));
+
+/** Whether the container has mounts that came with version 0.4: nested ones, or read-only secrets and configs. */
+export function hasNewerMounts({ sandbox, secrets = [], volumes = [] }: Partial<ContainerSpec>): boolean {
+  const tmpfs = sandbox?.tmpfs ?? [];
+  return (
+    secrets.some(({ readOnly }) => readOnly !== undefined) ||
+    [...volumes, ...tmpfs].some(({ path }) => isInVolume({ volumes }, path)) ||
+    volumes.some(({ path }) => tmpfs.some((outer) => path.startsWith(`${outer.path}/`)))
+  );
+}
+
 export const hasRootVolume = ({ volumes }: Pick<ContainerSpec, "volumes">): boolean =>
   volumes.some(isRootVolume);
 

@@ -18,6 +18,11 @@ const INITS = /^(\/usr)?(\/sbin\/(init|openrc-init|runit-init)|\/lib\/systemd\/s
 /** A whole server takes longer to shut down than a single program. */
 const SYSTEM_STOP_GRACE_SECONDS = 90;
 
+export const runsInit = (
+  command: readonly string[],
+  image?: Record<"cmd" | "entrypoint", readonly string[]>,
+): boolean => INITS.test(command[0] ?? image?.entrypoint[0] ?? image?.cmd[0] ?? "");
+
 /** Returns the ports that the image exposes and the container does not publish yet. */
 const exposedPortsOf = ({ image, ports }: ContainerSpec, { exposedPorts }: ImageConfig): PublishedPort[] => {
   if (exposedPorts.length === 0)
@@ -71,19 +76,19 @@ const checkVolumes = (
  * for none gets none, so that it can run on every host.
  */
 export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: boolean): ContainerSpec => {
-  const { cmd = [], entrypoint = [], volumes = [] } = image.config ?? {};
+  const { volumes = [] } = image.config ?? {};
   const spec = withImage(given, image);
   const { command } = spec;
   if (given.sandbox === undefined && !hasSandboxes) return spec;
 
   const sandbox = given.sandbox ?? Sandbox.create();
   checkVolumes(sandbox, given, volumes);
-  const runsInit = INITS.test(command[0] ?? entrypoint[0] ?? cmd[0] ?? "");
+  const isInit = runsInit(command, image.config);
   const suitsSystem = !sandbox.init && !given.noCures && given.user === "";
-  if (!sandbox.system && !(runsInit && suitsSystem)) return { ...spec, sandbox };
+  if (!sandbox.system && !(isInit && suitsSystem)) return { ...spec, sandbox };
   const resolved = {
     ...spec,
-    command: command.length === 0 && !runsInit ? [INIT] : command,
+    command: command.length === 0 && !isInit ? [INIT] : command,
     stopGraceSeconds: given.stopGraceSeconds || SYSTEM_STOP_GRACE_SECONDS,
     sandbox: { ...sandbox, system: true },
   };

@@ -17,6 +17,8 @@ import {
 import { invalid, quoted } from "./invalid.ts";
 
 const MAX_ENTRIES = 64;
+/** A system container has no higher ids. */
+export const MAX_ID = 999_999_999;
 /** Limits on priorities are left out: they would let a container take the CPU from its host. */
 const ULIMITS =
   "as core cpu data fsize locks memlock msgqueue nofile nproc rss rttime sigpending stack".split(" ");
@@ -85,6 +87,18 @@ const checkNameServers = ({ nameServers }: Sandbox): void => {
   if (wrong !== undefined) throw invalid(`the name server ${quoted(wrong)} is not an IPv4 address`);
 };
 
+const checkNames = ({ extraHosts, groupAdd }: Sandbox): void => {
+  checkList(extraHosts, "extra hosts");
+  checkList(groupAdd, "groups");
+  for (const entry of extraHosts) {
+    const [, address = ""] = /^[\w.-]{1,253}=([\da-f:.]{2,45})$/i.exec(entry) ?? [];
+    if (!isIpv4(address) && !URL.canParse(`http://[${address}]`))
+      throw invalid(`${quoted(entry)} is not a valid extra host: use NAME=ADDRESS, such as db=192.0.2.7`);
+  }
+  const group = groupAdd.find((one) => !/^\w[\w.-]{0,31}$/.test(one));
+  if (group !== undefined) throw invalid(`${quoted(group)} is not the name or the id of a group`);
+};
+
 /** @throws GodwitError `invalid` with what is wrong */
 export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpec): void => {
   if (sandbox === undefined) return;
@@ -93,6 +107,7 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
   checkUnconfined(sandbox);
   checkDevices(sandbox);
   checkNameServers(sandbox);
+  checkNames(sandbox);
   checkList(
     ulimits.map(({ name }) => name),
     "ulimits",
@@ -106,7 +121,11 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
     "sysctls",
   );
   ulimits.forEach(checkUlimit);
-  for (const { path } of tmpfs) checkMountPoint(path, "a tmpfs", "/tmp");
+  for (const { gid = 0, mode = 0, path, uid = 0 } of tmpfs) {
+    checkMountPoint(path, "a tmpfs", "/tmp");
+    if (mode > 0o7777 || Math.max(uid, gid) > MAX_ID)
+      throw invalid(`the tmpfs at ${path} needs a mode of at most 7777, and ids of at most ${MAX_ID}`);
+  }
   for (const { name, value } of sysctls) {
     if (name.length > LONGEST_TEXT || !OWN_SYSCTL.test(name))
       throw invalid(

@@ -10,11 +10,8 @@ import {
 import { isRootVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, SecretMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid } from "./invalid.ts";
-import { checkList, checkMountPoint } from "./sandbox-check.ts";
+import { checkList, checkMountPoint, MAX_ID } from "./sandbox-check.ts";
 import { isWithin } from "./volume-check.ts";
-
-/** A system container has no higher ids. */
-const MAX_ID = 999_999_999;
 
 const inMemoryOf = ({ sandbox }: ContainerSpec): string[] => (sandbox?.tmpfs ?? []).map(({ path }) => path);
 const ofVolumesOf = ({ volumes }: ContainerSpec): string[] =>
@@ -33,8 +30,8 @@ export const needsBoundFiles = (spec: ContainerSpec): boolean => {
   return (
     names.size < spec.secrets.length ||
     spec.secrets.some(
-      ({ gid, mode, path, uid }) =>
-        (mode ?? uid ?? gid) !== undefined ||
+      ({ gid, mode, path, readOnly, uid }) =>
+        (mode ?? uid ?? gid ?? readOnly) !== undefined ||
         (path !== "" && (!path.startsWith("/") || mounts.some((mount) => isWithin(path, mount)))),
     )
   );

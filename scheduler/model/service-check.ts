@@ -1,7 +1,7 @@
 /** Checks the specification of a service. */
 
 import { MAX_SERVICE_NAME } from "../../proto/contract/limits.ts";
-import { isOwnVolume } from "../../proto/contract/volumes.ts";
+import { isOwnVolume, isVolume } from "../../proto/contract/volumes.ts";
 import { OnFailure, ServiceSpec, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { budgetOf } from "./service-policy.ts";
@@ -63,6 +63,8 @@ export const checkServiceSpec = (spec: ServiceSpec): void => {
   for (const { label } of spread) if (label !== "") checkLabelKey(label);
   if (update !== undefined) checkUpdate(update);
   checkVolumes(name, template, update);
+  if (spec.global && (template.volumes.some(isVolume) || update?.order === UpdateOrder.START_FIRST))
+    throw invalid(`${name} has one container on each node, so it can neither have volumes nor start first`);
   checkDependencies(name, spec.after);
   const { limit } = disruption ?? {};
   if (limit?.$case === "maxUnavailablePercent" && limit.value > 100)

@@ -100,9 +100,13 @@ export const checkVolumeMounts = (spec: ContainerSpec): void => {
     ...(sandbox?.system === true ? ["/run", "/tmp"] : []),
   ];
   const below = volumes.filter((mount) => !isRootVolume(mount));
+  // Others can put links into shared storage at any time, and a system container's init mounts what it likes.
+  const isInClosed = (inner: string, outer: string): boolean =>
+    isWithin(inner, outer) &&
+    (sandbox?.system === true || below.some((one) => one.path === outer && !isVolume(one)));
   for (const [at, { name, path }] of below.entries()) {
     const others = [...inMemory, ...below.slice(0, at).map((one) => one.path)];
-    const other = others.find((one) => isWithin(path, one) || isWithin(one, path));
+    const other = others.find((one) => one === path || isInClosed(path, one) || isInClosed(one, path));
     if (other !== undefined)
       throw invalid(`cannot mount ${name} at ${path}: it overlaps the mount at ${other}`);
   }

@@ -204,6 +204,8 @@ const copyOf = ({ attempts, cluster, force, planned, seen }: CourseOptions, cont
 /** Decides about a container that is on the node and in no migration. */
 export const courseOf = (options: CourseOptions, container: Container): Course => {
   const { attempts, cluster, force, isLate } = options;
+  if (cluster.state.services[container.service]?.spec?.global)
+    return { kind: "wait", why: "is removed, because its service has one on each node" };
   const idle = idleness(container);
   if (idle?.kind === "stay" && options.all) return copyOf(options, container);
   if (idle !== undefined) {

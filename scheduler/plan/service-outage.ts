@@ -5,6 +5,7 @@ import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { TRIAL_MS } from "../model/service-policy.ts";
 import { isAvailable } from "../state/availability.ts";
 import { byName, type Cluster, nameOf } from "../state/cluster.ts";
+import { hasCompleted } from "../state/ended.ts";
 import { isRollingOut } from "./service-waits.ts";
 
 /** A roll-out may be without a replica for this long, because stop-first has to be. */
@@ -37,6 +38,7 @@ export function outageOf(cluster: Cluster, name: string, nowMs: number): string 
   for (const id of cluster.index.ofService.get(name) ?? []) {
     const container = cluster.state.containers[id];
     if (container === undefined) continue;
+    if (hasCompleted(cluster, container)) return undefined;
     if (isAvailable(cluster, container) && !isJustRestarted(container, nowMs)) return undefined;
     if (first === undefined || byName(container, first) < 0) first = container;
   }

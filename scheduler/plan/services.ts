@@ -17,9 +17,11 @@ import { formatSeconds } from "../model/quantity.ts";
 import { budgetOf, TRIAL_MS, updateRules, type UpdateRules } from "../model/service-policy.ts";
 import { isAvailable } from "../state/availability.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
+import { hasCompleted, hasEnded, isReviving } from "../state/ended.ts";
 import { command } from "./command.ts";
 import { disruptionCheck, needsStandIn, type PlannedDisruptions } from "./disruption.ts";
 import { planGate } from "./service-gate.ts";
+import { followNodes, nodesOfGlobal } from "./service-global.ts";
 import { membersOf, type Members } from "./service-members.ts";
 import {
   creationRefusal,
@@ -36,6 +38,9 @@ import { isVolume } from "../../proto/contract/volumes.ts";
 const CREATED_A_ROUND = 200;
 /** A failed container stays for at most this long while its last lines are being read. */
 const OUTPUT_WAIT_MS = 5_000;
+
+/** With `likeCompose`, a container may crash while its database comes up: with the usual backoff, for a minute and a half. */
+const CRASHES_ALLOWED = 8;
 
 export interface ServiceOptions {
   readonly planned: PlannedDisruptions;
@@ -61,7 +66,8 @@ interface Look {
 }
 
 const hasLasted = (cluster: Cluster, container: Container, ms: number, nowMs: number): boolean =>
-  isAvailable(cluster, container) && nowMs - (container.allocation?.readyAtMs ?? 0) >= ms;
+  hasCompleted(cluster, container) ||
+  (isAvailable(cluster, container) && nowMs - (container.allocation?.readyAtMs ?? 0) >= ms);
 
 /** Whether the container has been available for long enough to count. */
 const isGood = ({ cluster, isOnTrial, options, rules }: Look, container: Container): boolean =>
@@ -102,17 +108,24 @@ const overdue = (look: Look, container: Container): string | undefined => {
  * Returns the fault of a new container; undefined when it has none. A container from before the roll-out says
  * nothing about the change.
  */
-const faultOf = ({ service }: Look, container: Container): string | undefined => {
+const faultOf = ({ cluster, service }: Look, container: Container): string | undefined => {
   const { allocation, createdAtMs, desired, restartGeneration } = container;
   const name = nameOf(container);
   if (allocation === undefined || desired !== DesiredState.RUNNING) return undefined;
-  if (createdAtMs < (service.rollout?.startedAtMs ?? 0)) return undefined;
+  const { restarts, restartsWhenRevived } = allocation;
+  if (createdAtMs < (service.rollout?.startedAtMs ?? 0) && restartsWhenRevived === undefined)
+    return undefined;
+  if (isReviving(container) || hasCompleted(cluster, container)) return undefined;
+  const mayCrash =
+    service.spec?.likeCompose === true &&
+    !hasEnded(container) &&
+    restarts - (restartsWhenRevived ?? restartGeneration) <= CRASHES_ALLOWED;
   const said = allocation.message === "" ? "" : `: ${allocation.message}`;
   if (allocation.state === AllocationState.FAILED) return `${name} failed${said}`;
-  if (allocation.state === AllocationState.EXITED)
+  if (allocation.state === AllocationState.EXITED && !mayCrash)
     return `${name} exited with code ${allocation.exitCode}${said}`;
   if (allocation.health === HealthState.UNHEALTHY) return `${name} is unhealthy${said}`;
-  return allocation.restarts > restartGeneration ? `${name} ended and was restarted` : undefined;
+  return restarts > restartGeneration && !mayCrash ? `${name} ended and was restarted` : undefined;
 };
 
 /**
@@ -191,6 +204,14 @@ const shrink = (look: Look): Command[] => {
       active.filter((one) => Number(shortName(nameOf(one)).split("-").at(-1)) > wanted),
       excess,
     );
+  if (look.service.spec?.global) {
+    const nodes = nodesOfGlobal(cluster, look.service.spec);
+    return retire(
+      look,
+      active.filter(({ allocation }) => !nodes.has(allocation?.node ?? "")),
+      excess,
+    );
+  }
   const outdated = new Set(old);
   const rank = (container: Container): Rank => {
     const works = isAvailable(cluster, container) ? 1 : 0;
@@ -278,13 +299,26 @@ const removeRetired = (look: Look): Command[] =>
     .filter((container) => !isOutputAwaited(look, container))
     .map(({ id }) => command("containerRemoveRequested", { id, force: false }));
 
+/** Whether a service that has to stop before this one still has a container. */
+const hasDependents = (look: Look): boolean =>
+  (look.service.dependents?.services ?? []).some((name) => {
+    const other = look.cluster.state.services[name];
+    if (other?.removing !== true) return false;
+    const { active, retiring } = membersOf(look.cluster, name, other);
+    return [...active, ...retiring].some((container) => !isLost(look, container));
+  });
+
 const planService = (look: Look): Command[] => {
   const { isRolling, members, name, service, wanted } = look;
   const cleared = removeRetired(look);
   if (service.removing) {
     if (members.count === 0) return [command("serviceRemoved", { name })];
-    return [...cleared, ...retire(look, members.active, members.active.length)];
+    return hasDependents(look)
+      ? cleared
+      : [...cleared, ...retire(look, members.active, members.active.length)];
   }
+  const following = service.spec?.global ? followNodes(look.cluster, service.spec, members) : [];
+  if (following.length > 0) return following;
   const gated = planGate(look.cluster, service, look.options);
   if (gated !== undefined) return [...cleared, ...gated];
   const { revision } = service;
@@ -358,6 +392,8 @@ export const planServices = (cluster: Cluster, options: ServiceOptions): Command
     const { active, retiring } = members;
     const isSettled =
       next.length === 0 &&
+      // Nothing tells a service of a change of the nodes.
+      !service.spec.global &&
       extra === 0 &&
       !active.some((container) => isLeaving(cluster, container)) &&
       retiring.length === 0 &&

@@ -68,6 +68,7 @@ export function rehearsalOf(
       case "applicationSet":
       case "networkCreated":
       case "networkRemoved":
+      case "networkShared":
       case "projectSet":
       case "secretSet":
         return (COMMANDS[command.$case] as Apply<unknown>)(cluster, command.value, {

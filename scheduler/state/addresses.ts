@@ -78,7 +78,10 @@ export const networksCheck = ({ state }: Cluster, spec: ContainerSpec): Outcome 
         "invalid",
         isLan(network) ? `${name} is a LAN: use --address` : `${name} is not a LAN: use --network`,
       );
-    if (project !== "" && project !== (spec.project || DEFAULT_PROJECT))
+    if (
+      project !== "" &&
+      ![project, ...(network.guests?.projects ?? [])].includes(spec.project || DEFAULT_PROJECT)
+    )
       return reject("refused", `the network ${name} belongs to the project ${project}`);
     const other = earlier.find((one) => clash(one, network));
     if (other !== undefined)

@@ -6,8 +6,8 @@
 import { GodwitError } from "../../shared/error.ts";
 import { isLoopbackPort, isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
-import { Feature, hasRelay } from "../../proto/contract/sandbox.ts";
-import { hasRootVolume } from "../../proto/contract/volumes.ts";
+import { Feature, hasNewerSettings, hasRelay } from "../../proto/contract/sandbox.ts";
+import { hasNewerMounts, hasRootVolume } from "../../proto/contract/volumes.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import {
   type BalanceForecast,
@@ -117,6 +117,8 @@ export const checkKnownToAll = (
     rest.ports?.some(isLoopbackPort) ||
     rest.verifyMoves !== undefined;
   if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
+  const isOfV0_4 = hasNewerMounts({ ...rest, sandbox, volumes }) || (sandbox && hasNewerSettings(sandbox));
+  if (isOfV0_4) checkUpgraded(logVersion, SINCE.v0_4);
   const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(
@@ -167,6 +169,7 @@ const NEWER_FIELDS: {
   containerUpdated: { checksPorts: SINCE.v0_3 },
   servicesApplied: { checksPorts: SINCE.v0_3 },
   serviceRolloutEnded: { failedContainer: SINCE.v0_3 },
+  serviceRemoveRequested: { dependents: SINCE.v0_4 },
   serviceRolledBack: { checksPorts: SINCE.v0_3 },
   containerRestored: { checksRoom: SINCE.v0_2 },
   containerReverted: { checksRoom: SINCE.v0_2 },

@@ -14,6 +14,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { isAvailable } from "./availability.ts";
 import type { Cluster } from "./cluster.ts";
+import { hasExited } from "./ended.ts";
 import { containerOfRun, isOpen } from "./jobs.ts";
 import { type Outcome, reject } from "./rejection.ts";
 
@@ -85,10 +86,11 @@ function serviceUnmet(
 ): Unmet | undefined {
   const { index, state } = cluster;
   const { name = "", replicas = 0 } = service.spec ?? {};
-  const hasStarted = ({ allocation, retiring }: Container): boolean =>
-    !retiring &&
+  const runs = ({ allocation }: Container): boolean =>
     (allocation?.state === AllocationState.RUNNING || allocation?.state === AllocationState.ASLEEP) &&
     state.nodes[allocation.node]?.state === NodeState.READY;
+  const hasStarted = (container: Container): boolean =>
+    !container.retiring && (runs(container) || (service.spec?.likeCompose === true && hasExited(container)));
   const ready = [...(index.ofService.get(name) ?? [])]
     .flatMap((id) => state.containers[id] ?? [])
     .filter((one) => (condition === Condition.STARTED ? hasStarted(one) : isAvailable(cluster, one)));

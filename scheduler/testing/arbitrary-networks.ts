@@ -19,6 +19,9 @@ const networking = fc.oneof(
 
 export const networkCommands = fc.oneof(
   { weight: 3, arbitrary: network.map((one) => command("networkCreated", { network: one })) },
+  fc
+    .tuple(network, fc.boolean())
+    .map(([{ name }, ends]) => command("networkShared", { name, project: "guest", ends })),
   network.map(({ name }) => command("networkRemoved", { name })),
   fc
     .oneof(onLan, fc.constant({ network: "", address: "" }))

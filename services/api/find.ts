@@ -7,8 +7,10 @@
 import type { DeepReadonlyState } from "../../scheduler/mod.ts";
 import { lookUp, type LookUpOptions } from "../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../proto/contract/rights.ts";
+import { AllocationState } from "../../proto/gen/godwit/v1/log.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { isShared, seesImage, storedImageName } from "./access/images.ts";
-import { demand, lookUpOwn, ownAmong, ownProjects } from "./access/scope.ts";
+import { demand, lookUpOwn, may, ownAmong, ownName, ownProjects } from "./access/scope.ts";
 import type { StateContainer } from "./view/container.ts";
 import type { ImageRecord } from "./view/image.ts";
 import type { MigrationRecord } from "./view/migration.ts";
@@ -26,6 +28,26 @@ export function findContainer(
     record,
   }));
   return lookUpOwn(named, wanted, "container", "'godwit ps' lists them", options).record;
+}
+
+/** Finds a container, or else the first replica of a service, preferably one that runs. */
+export function findContainerOrReplica(
+  state: DeepReadonlyState,
+  wanted: string,
+  options?: LookUpOptions,
+): StateContainer {
+  try {
+    return findContainer(state, wanted, options);
+  } catch (error) {
+    const name = ownName(wanted, (own) => state.services[own] !== undefined);
+    const rank = (one: StateContainer): string =>
+      `${Number(one.retiring || one.allocation?.state !== AllocationState.RUNNING)} ${one.spec?.name}`;
+    const [first] = Object.values(state.containers)
+      .filter(({ service, spec }) => service !== "" && service === name && may("view", projectOfSpec(spec)))
+      .sort((a, b) => rank(a).localeCompare(rank(b), "en", { numeric: true }));
+    if (first === undefined || GodwitError.from(error).code === "denied") throw error;
+    return findContainer(state, first.id);
+  }
 }
 
 /** Returns undefined for a container that was removed. Its history then concerns only the cluster. */

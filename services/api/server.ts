@@ -68,6 +68,7 @@ import { keepFailureOutputs } from "./session/failure-output.ts";
 import { LogFeeds } from "./session/log-feed.ts";
 import { readLogs } from "./session/logs.ts";
 import { ANY_CALLER, type Handlers, inCluster, inProject } from "./access/policy.ts";
+import { sourceHandlers } from "./service/sources.ts";
 
 export interface ApiOptions {
   readonly scheduler: Scheduler;
@@ -238,6 +239,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       return new ServiceService(rehearsal, volumes);
     }),
     ...snapshotHandlers(calls, new SnapshotService(copying, removal)),
+    ...sourceHandlers(calls, { scheduler, connection, volumes, layers: options.layers }),
     ...volumeHandlers(calls, volumes),
   };
   const implementation = Object.fromEntries(

@@ -305,9 +305,7 @@ test("a renamed service is gone before its successor mounts its volume", async (
       volumes: [volume("data")],
     });
   await apply(named("db"));
-  expect((await planApplication(root, named("pg"))).notices.at(-1)).toMatch(
-    /db.rename .* stays beside a new service/,
-  );
+  await expect(apply(named("pg"))).rejects.toThrow(/db.rename .* --prune removes it first/);
   await apply(named("pg"), { prune: true });
   const events = await Array.fromAsync(secured.root.events({}));
   const order = events.map(({ kind, subject }) => `${kind} ${subject}`);

@@ -1,15 +1,14 @@
 /** Brings a cluster to a plan. Only the steps that need this machine's files or network run here. */
 
 import { partKey } from "../../proto/contract/applications.ts";
-import { shortName } from "../../proto/contract/full-names.ts";
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
-import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { importVolume, packForVolume } from "../cli/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { prune } from "./down.ts";
+import { fillVolumes } from "./fill.ts";
 import { type Plan, planApplication, type Progress, refusalText, requestOf } from "./plan.ts";
 import { pullMissingImages } from "./pull.ts";
+import { recordSource, sendEdits } from "./source/send.ts";
 
 /** The plan has refusals. Nothing but images was added to the cluster. */
 export class PlanRefused extends GodwitError {
@@ -41,15 +40,6 @@ async function withImages(api: ApiClient, plan: Plan, { onStep, signal }: Progre
   );
 }
 
-async function fill(api: ApiClient, plan: Plan, request: CreateVolumeRequest, progress: Progress) {
-  const { name } = request;
-  const path = plan.application.volumes.find((one) => shortName(one.name) === shortName(name))?.fillFrom;
-  if (path === undefined) throw new GodwitError("internal", `no files are known for the volume ${name}`);
-  progress.signal.throwIfAborted();
-  progress.onStep?.(`filling the volume ${name} from ${path}`);
-  await importVolume(api, request, await packForVolume(path), progress.signal);
-}
-
 /**
  * Makes the plan's changes, and returns when the cluster has recorded them. Roll-outs and jobs continue there. The
  * removals are left to `prune`, because the old containers may need those parts until they are replaced.
@@ -68,15 +58,24 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
     await api.call("applyServices", { services, dryRun: false });
     return plan;
   }
-  const application = requestOf(plan.application, plan.options);
-  const fills = plan.changes.flatMap((change) => change.fill ?? []);
+  const application = requestOf(plan.application, plan.options, plan.sources);
+  const filled = plan.changes.flatMap(({ fill }) => fill?.name ?? []);
+  const edited = plan.sources.filter(({ edits }) => edits.length > 0);
   const { basis, version } =
-    fills.length + plan.firstRemovals.length === 0
+    filled.length + edited.length + plan.firstRemovals.length === 0
       ? plan
       : await api.call("applyApplication", { application, basis: plan.basis, claimOnly: true });
-  for (const request of fills) await fill(api, plan, request, progress);
+  for (const source of edited) await sendEdits(api, source, progress.signal);
+  await using undo = new AsyncDisposableStack();
+  await fillVolumes(api, plan, undo, progress);
   const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
   await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
-  const done = await api.call("applyApplication", { application, basis, claimOnly: false });
+  const done = await api.call("applyApplication", {
+    application: { ...application, filled },
+    basis,
+    claimOnly: false,
+  });
+  undo.move();
+  for (const { name, next } of plan.sources) if (next !== undefined) await recordSource(api, name, next);
   return { ...plan, basis: done.basis, version: done.version };
 }

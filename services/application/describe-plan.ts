@@ -9,7 +9,13 @@ const signOf = ({ after, before }: SettingChange): string => (before === "" ? "+
 const settingLine = (one: SettingChange): string =>
   `    ${signOf(one)} ${one.name}: ${[one.before, one.after].filter(Boolean).join(" → ")}`;
 
-function headOf({ action, fill, kind, name }: PartChange): string {
+function headOf({ action, earlier, fill, kind, name }: PartChange): string {
+  if (earlier !== undefined) {
+    const files = `what ${earlier.container} has at ${earlier.path}`;
+    return action === "create"
+      ? `+ ${kind} ${name}: new, with ${files}`
+      : `~ ${kind} ${name}: replaced by ${files}`;
+  }
   if (kind === "image") return `+ image ${name}: pulled`;
   if (action === "create") return `+ ${kind} ${name}: new${fill ? ", filled from this machine" : ""}`;
   if (fill !== undefined) return `~ ${kind} ${name}: filled again, because its import broke off`;
@@ -27,11 +33,27 @@ function linesOf(change: PartChange): string[] {
   ];
 }
 
-export const planLines = ({ changes, firstRemovals, removals }: Plan): string[] => [
-  ...firstRemovals.map(
-    ({ kind, name }) => `- ${kind} ${name}: removed first, because a new service has its port or volume`,
-  ),
-  ...changes.flatMap(linesOf),
+const SHOWN_FILES = 50;
+
+const filesOf = (sources: Plan["sources"], { kind, name }: PartChange) =>
+  (sources.find((one) => kind === "volume" && one.name === name)?.edits ?? []).map(({ expected, file }) => ({
+    sign: signOf({ name, before: expected, after: file.content }),
+    path: `./${file.path.toString()}`,
+  }));
+
+const fileLines = (files: ReturnType<typeof filesOf>): string[] => [
+  ...files
+    .slice(0, SHOWN_FILES)
+    .map(({ path, sign }) => `    ${sign} ${/\p{C}/u.test(path) ? JSON.stringify(path) : path}`),
+  ...(files.length > SHOWN_FILES ? [`    and ${files.length - SHOWN_FILES} more, which -o json lists`] : []),
+];
+
+export const planLines = ({ changes, firstRemovals, removals, renamed, sources }: Plan): string[] => [
+  ...firstRemovals.map(({ kind, name }) => {
+    const to = renamed.find(({ from }) => from === name)?.to;
+    return `- ${kind} ${name}: removed first, because ${to ? `it is renamed to ${to}` : "a new service has its port or volume"}`;
+  }),
+  ...changes.flatMap((change) => [...linesOf(change), ...fileLines(filesOf(sources, change))]),
   ...removals.map(({ kind, name }) => `- ${kind} ${name}: removed`),
 ];
 
@@ -45,7 +67,15 @@ function documentOf(change: PartChange): Record<string, unknown> {
   return { ...(ofWorkload ?? { name, action, fields }), kind, ...(adopted && { adopted }) };
 }
 
-export const planDocument = ({ changes, firstRemovals, removals }: Plan): Record<string, unknown>[] => [
-  ...changes.map(documentOf),
+export const planDocument = ({
+  changes,
+  firstRemovals,
+  removals,
+  sources,
+}: Plan): Record<string, unknown>[] => [
+  ...changes.map((change) => {
+    const files = filesOf(sources, change);
+    return { ...documentOf(change), ...(files.length > 0 && { files }) };
+  }),
   ...[...firstRemovals, ...removals].map(({ kind, name }) => ({ name, action: "remove", fields: [], kind })),
 ];

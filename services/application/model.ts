@@ -65,6 +65,8 @@ export interface DeclaredVolume {
   readonly fileSystem: string | undefined;
   /** The absolute path of a local folder whose files a new volume gets, or of a file that it gets under its name. */
   readonly fillFrom: string | undefined;
+  /** Each apply brings the later changes of that folder or file too. */
+  readonly follows?: boolean | undefined;
   readonly place: Place;
 }
 

@@ -1,15 +1,18 @@
 /** Compares an application with a cluster. The API decides what would change; this adds the places in the files. */
 
 import { isChange, partsWithout } from "../../proto/contract/applications.ts";
+import { shortName } from "../../proto/contract/full-names.ts";
 import { MAX_REQUEST_BYTES } from "../../proto/contract/request-size.ts";
 import {
   ApplicationPlan,
   ApplicationRequest,
   PartChange,
   type PartRemark,
+  type RenamedService,
   type ServiceChange,
 } from "../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
+import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { formatBytes } from "../cli/quantity.ts";
 import type { ApiClient } from "../client/api-client.ts";
@@ -17,12 +20,15 @@ import { GRPC, isCallFailure, isUnreachable } from "../client/call-failure.ts";
 import { earlierServices } from "./converted/earlier-services.ts";
 import type { Application, DeclaredValue, Place } from "./model.ts";
 import { mayPull, missingImages } from "./pull.ts";
+import { compareSource, type SourcePlan } from "./source/compare.ts";
 
 export interface PlanOptions {
   /** Removes what has left the files, except volumes. */
   readonly prune?: boolean;
   /** Takes over what exists in the project and belongs to no application. */
   readonly adopt?: boolean;
+  /** A file of this machine replaces that of a volume also if a container has changed it. */
+  readonly overwrite?: boolean;
   /** Missing images are pulled on this machine. Without this option they are refused. */
   readonly pull?: boolean;
 }
@@ -45,6 +51,9 @@ export interface Plan {
   readonly changes: readonly PartChange[];
   /** These are in the way of a new service, so `carryOut` removes them before it makes the changes. */
   readonly firstRemovals: readonly ApplicationPart[];
+  readonly renamed: readonly RenamedService[];
+  /** The volumes that exist and follow a folder or a file of this machine. */
+  readonly sources: readonly SourcePlan[];
   /** `prune` in down.ts removes these afterwards. */
   readonly removals: readonly ApplicationPart[];
   /** The plan cannot be carried out while there are any. */
@@ -69,7 +78,14 @@ export const refusalText = ({ message, place }: Refusal): string =>
 
 const workloadsOf = ({ jobs, services }: Application) => [...jobs, ...services];
 
-export function requestOf(application: Application, { adopt = false }: PlanOptions): ApplicationRequest {
+const mountsOf = ({ template }: { readonly template: ContainerSpec | undefined }, volume: string) =>
+  template?.volumes.filter(({ name }) => shortName(name) === shortName(volume)) ?? [];
+
+export function requestOf(
+  application: Application,
+  { adopt = false, prune = false }: PlanOptions,
+  sources: readonly SourcePlan[] = [],
+): ApplicationRequest {
   const { configs, jobs, name, networks, project, quota, secrets, services, volumes } = application;
   const valueOf = (config: boolean) => (one: DeclaredValue) => ({
     ...{ name: one.name, config },
@@ -79,6 +95,10 @@ export function requestOf(application: Application, { adopt = false }: PlanOptio
     ...{ name: name ?? "", project: project ?? "", adopt, networks: [...networks], quota: quota?.limits },
     services: services.map(({ spec }) => spec),
     jobs: jobs.map(({ spec }) => spec),
+    keepsLeftovers: !prune,
+    restarts: services.flatMap(({ spec }) =>
+      sources.some((one) => one.restarts && mountsOf(spec, one.name).length > 0) ? spec.name : [],
+    ),
     volumes: volumes.map((one) => ({ ...one, filled: one.fillFrom !== undefined })),
     values: [...configs.map(valueOf(true)), ...secrets.map(valueOf(false))],
   });
@@ -159,6 +179,32 @@ async function planServices(api: ApiClient, application: Application, pull: bool
   return plan;
 }
 
+/** Asks the API for its plan, and adds the edits of volumes to that. */
+async function planParts(api: ApiClient, application: Application, options: PlanOptions) {
+  const first = await api.call("planApplication", requestOf(application, options));
+  const sources: SourcePlan[] = [];
+  for (const { fill, kind, name } of first.changes) {
+    const { fillFrom: source, follows } =
+      application.volumes.find((one) => one.name === shortName(name)) ?? {};
+    if (kind !== "volume" || fill !== undefined || source === undefined || follows !== true) continue;
+    const isWritten = workloadsOf(application).some(({ spec }) =>
+      mountsOf(spec, name).some((one) => !one.readOnly),
+    );
+    sources.push(await compareSource(api, { name, source, isWritten }, options.overwrite === true));
+  }
+  const answer = sources.some(({ restarts }) => restarts)
+    ? await api.call("planApplication", requestOf(application, options, sources))
+    : first;
+  for (const { edits, name, notice, refusal } of sources) {
+    const about = { kind: "volume", name: shortName(name) };
+    if (refusal !== undefined) answer.refusals.push({ ...about, message: refusal, code: "refused" });
+    if (notice !== undefined) answer.notices.push({ ...about, message: notice, code: "" });
+    const change = answer.changes.find((one) => one.kind === "volume" && one.name === name);
+    if (change !== undefined && edits.length > 0) change.action = "update";
+  }
+  return { answer, sources };
+}
+
 /**
  * Says what `carryOut` would do, and changes nothing.
  * @throws The API's error if it refuses the whole call. Refusals of parts are returned.
@@ -180,11 +226,12 @@ export async function planApplication(
     const notice = `this compose file already runs as services of no application, so they are updated to what "convert --services" prints, and keep their volumes`;
     return { ...plan, notices: [notice, ...plan.notices] };
   }
-  const answer =
+  const { answer, sources } =
     application.name === undefined
-      ? await planServices(api, application, pull)
-      : await api.call("planApplication", requestOf(application, options));
-  const { basis, changes, inTheWay, leftovers, name, project, version } = answer;
+      ? { answer: await planServices(api, application, pull), sources: [] }
+      : await planParts(api, application, options);
+  const { basis, changes, inTheWay, leftovers, name, project, renamed, version } = answer;
+  const firstRemovals = inTheWay.filter((part) => prune || renamed.some(({ from }) => from === part.name));
   const unpullable = changes.filter((one) => one.kind === "image" && !(pull && mayPull(one.name)));
   const refusals: Refusal[] = [
     ...(earlier.doubt === undefined ? [] : [{ place: undefined, message: earlier.doubt, byRule: true }]),
@@ -199,13 +246,10 @@ export async function planApplication(
       byRule: false,
     })),
   ];
-  const firstRemovals = prune ? inTheWay : [];
   const removals = partsWithout(prune ? leftovers : [], inTheWay).filter(({ kind }) => kind !== "volume");
   const stays = (part: ApplicationPart): string => {
-    const although =
-      partsWithout([part], inTheWay).length === 0 ? " beside a new service with its port or volume" : "";
     const remedy = part.kind === "volume" ? `"godwit volume rm ${part.name}"` : "--prune";
-    return `the ${part.kind} ${part.name} is no longer in the files, and stays${although}: ${remedy} removes it`;
+    return `the ${part.kind} ${part.name} is no longer in the files, and stays: ${remedy} removes it`;
   };
   const notices = [
     ...answer.notices.map(({ message }) => message),
@@ -213,6 +257,6 @@ export async function planApplication(
   ];
   return {
     ...{ application, options, name, project, basis, version },
-    ...{ changes, firstRemovals, removals, refusals, notices },
+    ...{ changes, firstRemovals, removals, renamed, sources, refusals, notices },
   };
 }

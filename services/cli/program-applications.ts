@@ -24,6 +24,7 @@ interface Changing extends Files {
 interface Planning {
   readonly prune: boolean;
   readonly adopt: boolean;
+  readonly overwrite: boolean;
 }
 
 const FILES = "files and folders with an application, a compose file or services; - for standard input";
@@ -42,6 +43,11 @@ function withFiles(command: Command, { deploys }: { readonly deploys: boolean })
   if (deploys)
     command
       .option("--prune", "remove what has left the files, except volumes", false)
+      .option(
+        "--overwrite",
+        "let a mounted file of this machine replace what a container has made of it",
+        false,
+      )
       .option("--adopt", "take over what exists in the project and belongs to no application", false);
   return addComposeFlags(command, { deploys }).addOption(outputOption()).addOption(apiOption());
 }

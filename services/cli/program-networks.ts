@@ -68,6 +68,13 @@ export function addNetworkVerbs(program: Command): void {
     .action(async (names: string[], _: unknown, self: Command) => {
       await (await verbs()).removeNetworks(names, self.optsWithGlobals());
     });
+  verb(network, "share", "let the containers of another project join a private network")
+    .argument("<name>")
+    .argument("<project>")
+    .option("--end", "take that back; the project must have left the network", false)
+    .action(async (name: string, project: string, { end }: { end: boolean }, self: Command) => {
+      await (await verbs()).shareNetwork({ name, project, ends: end }, self.optsWithGlobals());
+    });
   verb(network, "show", "show the cluster's entry address, isolation and encryption").action(
     async (_: unknown, self: Command) => {
       await (await verbs()).connectivity(undefined, self.optsWithGlobals());

@@ -133,6 +133,7 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "image.added": "An image was added.",
     "image.removed": "An image was removed.",
     "network.created": "A network was created.",
+    "network.shared": "Another project may use a private network, or no longer.",
     "network.removed": "A network was removed.",
     "network.changed": "The cluster's isolation, encryption or entry address changed.",
     "entry.moved": "Another node holds the entry address.",

@@ -13,7 +13,7 @@ import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.
 import { boundFilesOf } from "../../runtime/container/bound-files.ts";
 import { BOOT_ID } from "../../runtime/container/bundle.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
-import { subpathMountsOf } from "../../runtime/container/provided-mounts.ts";
+import { lateMountsOf } from "../../runtime/container/provided-mounts.ts";
 import { stagedPath } from "../../runtime/guest/staging.ts";
 import { type FileFacts, fileFactsAt } from "../../native/files.ts";
 import { readText } from "../../../shared/linux/proc.ts";
@@ -76,7 +76,7 @@ export class Admission {
     const source = isGuest ? stagedPath(paths, paths.bootId) : paths.bootId;
     const mounts = [
       ...config.mounts,
-      ...subpathMountsOf(spec, paths).map((mount) => ({ ...mount, type: "bind" })),
+      ...lateMountsOf(spec, paths).map((mount) => ({ ...mount, type: "bind" })),
       { destination: BOOT_ID, type: "bind", source, options: ["ro"] },
     ];
     const rules = hostRules({ ...config, mounts }, { ioUring: spec.noCures, label, limits: own });

@@ -92,7 +92,7 @@ export const boundFilesOf = (spec: ContainerSpec, paths: ContainerPaths): BoundF
           name: String(index),
           destination: destinationOf(mount, paths.rootfs, basesOf(spec, paths)),
           source: `${reachablePath(spec, paths, boundFolder(paths))}/${index}`,
-          options: ["nosuid", "nodev"],
+          options: ["nosuid", "nodev", ...(mount.readOnly ? ["ro"] : [])],
         },
   );
 

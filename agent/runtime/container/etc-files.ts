@@ -25,9 +25,13 @@ export function etcFiles({ address, containerId, spec }: Identity): ReadonlyMap<
   const given = spec.sandbox?.nameServers ?? [];
   const servers = given.length === 0 && spec.networking !== undefined ? [RESOLVER_ADDRESS] : given;
   const resolver = servers.map((server) => `nameserver ${server}\n`).join("");
+  const extra = (spec.sandbox?.extraHosts ?? []).map((entry) => entry.replace(/(.*)=(.*)/, "$2\t$1\n"));
   return new Map([
     ...(resolver === "" ? [] : [["resolv.conf", resolver] as const]),
-    ["hosts", `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n${ip}\t${names}\n`],
+    [
+      "hosts",
+      `127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n${ip}\t${names}\n${extra.join("")}`,
+    ],
     ["hostname", `${hostName}\n`],
     [
       "machine-id",

@@ -15,7 +15,7 @@ import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { hasRelay, RELAY_PROGRAM } from "../../../proto/contract/sandbox.ts";
 import { MAX_SECRET_BYTES, MAX_SECRET_MOUNTS, secretFolders } from "../../../proto/contract/secrets.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, Tmpfs } from "../../../proto/gen/godwit/v1/spec.ts";
 import { findOwnProgram, findProgram } from "../../config.ts";
 import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { makeNode } from "../../native/files.ts";
@@ -85,6 +85,9 @@ function defaultBytes(memoryLimitBytes: number): number {
   return memoryLimitBytes > 0 ? Math.max(least, Math.floor(memoryLimitBytes / 2)) : unlimited;
 }
 
+const tmpfsAt = ({ sandbox }: ContainerSpec, destination: string): Tmpfs | undefined =>
+  sandbox?.tmpfs.find(({ path }) => path === destination);
+
 /** Lists the mounts, parents first. Their names are the same on every host. */
 export function memoryMountsOf(
   spec: ContainerSpec,
@@ -112,7 +115,7 @@ export function memoryMountsOf(
       destination,
       folder: `${paths.tmpfs}/${index}`,
       sizeBytes: sizes.get(destination) || usualBytes,
-      options: ["nosuid", "nodev"],
+      options: tmpfsAt(spec, destination)?.noExec ? ["nosuid", "nodev", "noexec"] : ["nosuid", "nodev"],
     })),
   ];
 }
@@ -170,13 +173,20 @@ export async function makeMemoryMounts(spec: ContainerSpec, paths: ContainerPath
   const root = rootIdOf(spec);
   for (const { destination, folder, name, options, sizeBytes } of memoryTreesOf(spec, paths)) {
     const isGuestsRun = isGuest(spec) && destination === "/run";
-    const mode =
+    const usual =
       isGuestsRun || ["/dev", BOUND_FILES, ...secretFolders(spec.secrets)].includes(destination)
-        ? "755"
-        : "1777";
+        ? 0o755
+        : 0o1777;
+    const { gid = 0, mode = usual, uid = 0 } = tmpfsAt(spec, destination) ?? {};
     const flags = flagsOf(options);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    mount(`godwit-${name}`, folder, "tmpfs", flags, `mode=${mode},size=${sizeBytes},uid=${root},gid=${root}`);
+    mount(
+      `godwit-${name}`,
+      folder,
+      "tmpfs",
+      flags,
+      `mode=${mode.toString(8)},size=${sizeBytes},uid=${root + uid},gid=${root + gid}`,
+    );
   }
   fillDev(spec, paths.dev);
 }

@@ -5,7 +5,7 @@
 
 import { mkdirSync } from "node:fs";
 
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { isInVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
@@ -51,23 +51,27 @@ const volumeMountsOf = (spec: ContainerSpec, paths: ContainerPaths): ProvidedMou
     options: ["nodev", ...(mount.readOnly ? ["ro"] : []), ...(isVolume(mount) ? [] : ["rbind"])],
   }));
 
-/** A placeholder lacks these mounts: until the volume has arrived, nobody knows whether each is a file or a folder. */
-export const subpathMountsOf = (spec: ContainerSpec, paths: ContainerPaths): ProvidedMount[] =>
-  volumeMountsOf(spec, paths).filter((_, index) => spec.volumes[index]?.subpath !== undefined);
-
-export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMount[] {
-  const inMemory = memoryMountsOf(spec, place.paths).map(({ destination, folder, options }) => ({
+const tmpfsMountsOf = (spec: ContainerSpec, paths: ContainerPaths): ProvidedMount[] =>
+  memoryMountsOf(spec, paths).map(({ destination, folder, options }) => ({
     destination,
-    source: reachablePath(spec, place.paths, folder),
+    source: reachablePath(spec, paths, folder),
     options,
   }));
+
+/** A placeholder lacks these mounts, because their sources or their mount points arrive with a volume. */
+export const lateMountsOf = (spec: ContainerSpec, paths: ContainerPaths): ProvidedMount[] =>
+  [...volumeMountsOf(spec, paths), ...tmpfsMountsOf(spec, paths)].filter(
+    ({ destination }, index) => spec.volumes[index]?.subpath !== undefined || isInVolume(spec, destination),
+  );
+
+export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMount[] {
   const ofLxcfs = (spec.sandbox?.lxcfs === true ? LXCFS_FILES : []).map((destination) => ({
     destination,
     source: LXCFS + destination,
     options: [],
   }));
   return [
-    ...inMemory,
+    ...tmpfsMountsOf(spec, place.paths),
     ...volumeMountsOf(spec, place.paths).filter(({ destination }) => destination !== "/"),
     ...ofLxcfs,
     ...cgroupMountsOf(spec, place),

@@ -74,10 +74,14 @@ export interface ResolvedUser {
 const LONGEST_TABLE_BYTES = 4 * 1024 * 1024;
 
 /** Looks up "uid[:gid]" or names in the container's own /etc/passwd and /etc/group. */
-export function resolveUser(rootfs: string, user: string): ResolvedUser {
+export function resolveUser(rootfs: string, user: string, groupAdd: readonly string[] = []): ResolvedUser {
   const read = (path: string): string =>
     readInside(rootfs, path, LONGEST_TABLE_BYTES)?.toString("utf8") ?? ""; // an image without these files is valid
-  return user === "" ? ROOT : userIn({ passwd: read("/etc/passwd"), group: read("/etc/group") }, user);
+  if (user === "" && groupAdd.length === 0) return ROOT;
+  const tables = { passwd: read("/etc/passwd"), group: read("/etc/group") };
+  const own = user === "" ? ROOT : userIn(tables, user);
+  const added = groupAdd.map((group) => userIn(tables, `0:${group}`).gid);
+  return { ...own, additionalGids: [...new Set([...own.additionalGids, ...added])] };
 }
 
 const ROOT: ResolvedUser = { uid: 0, gid: 0, additionalGids: [] };

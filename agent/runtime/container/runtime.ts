@@ -57,7 +57,7 @@ import { findPipe, type OutputNames, readOutputNames, writeOutputNames } from ".
 import { OutputPipes } from "./output-pipes.ts";
 import { type ContainerPaths, containerPaths } from "./paths.ts";
 import { dropPingCapability } from "./ping.ts";
-import { prepareProvidedMounts, providedMountsOf, subpathMountsOf } from "./provided-mounts.ts";
+import { prepareProvidedMounts, providedMountsOf, lateMountsOf } from "./provided-mounts.ts";
 import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
@@ -358,7 +358,7 @@ export class ContainerRuntime {
         `the image ${record.image.name} has no default command; give one after --`,
       );
     }
-    const absent = rootfs === this.paths.placeholderRootfs ? subpathMountsOf(record.spec, this.paths) : [];
+    const absent = rootfs === this.paths.placeholderRootfs ? lateMountsOf(record.spec, this.paths) : [];
     const bundle = ociConfig({
       spec: record.spec,
       isFirstStart: record.epoch === 1 && record.restarts + record.restartGeneration === 0,
@@ -577,7 +577,7 @@ export class ContainerRuntime {
 
 /** Returns the user that the container's command starts as. */
 export const userOf = ({ image, spec }: ContainerRecord, rootfs: string): ResolvedUser =>
-  resolveUser(rootfs, isGuest(spec) ? "" : spec.user || (image.config?.user ?? ""));
+  resolveUser(rootfs, isGuest(spec) ? "" : spec.user || (image.config?.user ?? ""), spec.sandbox?.groupAdd);
 
 /** Users of Docker expect a command to be passed to the image's entrypoint, but here it replaces that. */
 function withEntrypointHint(error: GodwitError, { image, spec }: ContainerRecord): GodwitError {

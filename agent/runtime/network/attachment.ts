@@ -4,7 +4,12 @@ import { existsSync, readdirSync } from "node:fs";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
-import { macOfAddress, RESOLVER_ADDRESS, SERVICE_CIDR } from "../../../proto/contract/network.ts";
+import {
+  DOCKER_RESOLVER_ADDRESS,
+  macOfAddress,
+  RESOLVER_ADDRESS,
+  SERVICE_CIDR,
+} from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { LinkGroup } from "./container-links.ts";
@@ -153,6 +158,8 @@ async function makeLink(attachment: Attachment, address: AttachmentAddress, isAg
       `addr add ${address.address} dev eth0`,
       "link set eth0 up",
       ...gatewayCommands(address),
+      // With this source, a query can leave the namespace once gateways.ts has changed its destination.
+      `route replace local ${DOCKER_RESOLVER_ADDRESS} dev lo src ${withoutPrefix(address.address)} table local`,
       ...links.flatMap(linkCommands),
       `route add 224.0.0.0/4 dev ${links.length === 0 ? "eth0" : "eth1"}`,
     ].join("\n"),

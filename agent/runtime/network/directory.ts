@@ -1,6 +1,7 @@
 /** This host's copy of the directory: all containers and services of the cluster. No I/O. */
 
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
+import { shortName } from "../../../proto/contract/full-names.ts";
 import { isInDefaultNetwork, macOfAddress } from "../../../proto/contract/network.ts";
 import {
   Connectivity,
@@ -17,6 +18,13 @@ export const privateKey = (network: string, address: string): string =>
 
 /** An alias holds only within its project. */
 export const aliasKey = (project: string, alias: string): string => `${project}/${alias}`;
+
+/** The members of a private network know each other's names also across projects. */
+export const memberKey = (network: string, name: string): string => `${network}:${name}`;
+
+/** Names with dots are left out, or one project could hide a name of the outside from another. */
+const namesOf = ({ name, networking, service }: ListedContainer): string[] =>
+  [shortName(service || name), ...(networking?.aliases ?? [])].filter((one) => !one.includes("."));
 
 const addressKeysOf = ({ address, addresses }: ListedContainer): string[] => [
   address,
@@ -66,7 +74,7 @@ export class Directory {
   readonly byName = new Map<string, ListedContainer>();
   /** By their addresses on the container network, and by `privateKey`. */
   readonly byAddress = new Map<string, ListedContainer>();
-  /** By `aliasKey`. */
+  /** By `aliasKey` and by `memberKey`. */
   readonly byAlias = new Map<string, Set<ListedContainer>>();
   readonly services = new Map<string, ListedService>();
   readonly servicesByAddress = new Map<string, ListedService>();
@@ -117,6 +125,8 @@ export class Directory {
     for (const key of addressKeysOf(container)) file(this.byAddress, key, container, isThere);
     for (const alias of container.networking?.aliases ?? [])
       join(this.byAlias, aliasKey(container.project, alias), container, isThere);
+    for (const { network } of container.addresses?.links ?? [])
+      for (const name of namesOf(container)) join(this.byAlias, memberKey(network, name), container, isThere);
     file(this.notable, container.id, container, isThere && isNotable(container));
     if (container.service !== "") join(this.replicas, container.service, container, isThere);
     for (const group of [...groupsOf(container), wholeProject(container.project)])

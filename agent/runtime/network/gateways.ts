@@ -10,7 +10,11 @@
  */
 
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
-import { CONTAINER_CIDR, RESOLVER_ADDRESS } from "../../../proto/contract/network.ts";
+import {
+  CONTAINER_CIDR,
+  DOCKER_RESOLVER_ADDRESS,
+  RESOLVER_ADDRESS,
+} from "../../../proto/contract/network.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
 import { appendMacRules } from "../../native/mac-marks.ts";
@@ -20,6 +24,10 @@ import { creationOf, type Table } from "./rules/table.ts";
 
 const TABLE = "godwit-gateways";
 const CHAINS = { remember: "remember", recall: "recall" } as const;
+
+const TO_DOCKER = `ip daddr ${DOCKER_RESOLVER_ADDRESS} th dport 53`;
+/** Those queries get source ports above the ephemeral ones, so that only their answers have to be tracked. */
+const DOCKER_PORTS = "61000-65535";
 
 interface Tracked {
   readonly address: string;
@@ -37,7 +45,9 @@ function untracked({ addresses, managesNetwork }: Tracked, side: "in" | "out"): 
     ? [`ip ${peer} 127.0.0.0/8`]
     : [`${link} != "eth0"`, `ip ${peer} ${CONTAINER_CIDR}`];
   const lan = addresses?.lan === undefined ? [] : [`ip ${own} ${addresses.lan.address}`];
-  return [...local, ...lan, `ip ${peer} ${RESOLVER_ADDRESS}`].map((match) => `${match} notrack accept`);
+  const translated = side === "in" ? `ip saddr ${RESOLVER_ADDRESS} th dport ${DOCKER_PORTS}` : TO_DOCKER;
+  const others = [...local, ...lan, `ip ${peer} ${RESOLVER_ADDRESS}`];
+  return [`${translated} accept`, ...others.map((match) => `${match} notrack accept`)];
 }
 
 function trackingTable(tracked: Tracked): Table {
@@ -59,6 +69,19 @@ function trackingTable(tracked: Tracked): Table {
       // This comes after SELinux, which would take the secmark for one of its labels.
       [CHAINS.recall, { hook: "filter hook postrouting priority 250", rules: [] }],
       [CHAINS.remember, { rules: [] }],
+      [
+        "resolver_to",
+        { hook: "nat hook output priority -100", rules: [`${TO_DOCKER} dnat to ${RESOLVER_ADDRESS}`] },
+      ],
+      [
+        "resolver_from",
+        {
+          hook: "nat hook postrouting priority srcnat",
+          rules: [
+            `ip daddr ${RESOLVER_ADDRESS} meta l4proto { tcp, udp } ct status dnat snat to :${DOCKER_PORTS}`,
+          ],
+        },
+      ],
       ...(service === ""
         ? []
         : ([

@@ -14,6 +14,7 @@ export interface ExecDefaults extends Partial<Restrictions> {
   readonly env: readonly string[];
   readonly cwd: string;
   readonly user?: string;
+  readonly groupAdd?: readonly string[] | undefined;
 }
 
 /** @throws GodwitError `invalid`, with what is wrong in the request */
@@ -58,9 +59,9 @@ export async function processOf(
       ? { consoleSize: { height: inCharacters(open.rows, 24), width: inCharacters(open.columns, 80) } }
       : {}),
     user:
-      user === ""
+      user === "" && !defaults.groupAdd?.length
         ? { uid: 0, gid: 0, additionalGids: [] }
-        : resolveUser(`/proc/${await initPid()}/root`, user),
+        : resolveUser(`/proc/${await initPid()}/root`, user, defaults.groupAdd),
     args: open.command,
     env: [...env].map(([key, value]) => `${key}=${value}`),
     cwd: open.workingDir || defaults.cwd || "/",

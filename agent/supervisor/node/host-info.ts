@@ -84,6 +84,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.signals]: true,
     [Feature.sleep]: true,
     [Feature.subpaths]: true,
+    [Feature.compose]: true,
     [Feature.unconfined]: true,
     [Feature.relay]: findOwnProgram("relay") !== undefined,
     [Feature.encryption]: await hasWireGuard(),

@@ -48,6 +48,7 @@ export function serveCommands(
           cwd: record.spec.workingDir || record.image.config.workingDir || "/",
           ...restrictionsOf(record.spec, hardLimit("open files")),
           user: record.spec.user || record.image.config.user,
+          groupAdd: record.spec.sandbox?.groupAdd,
         };
       },
     },

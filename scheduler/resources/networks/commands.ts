@@ -1,6 +1,8 @@
 /** Commands of networks and of the entry address. */
 
 import { overlap, rangeOf } from "../../../shared/net/ipv4.ts";
+import { isName } from "../../../proto/contract/ids.ts";
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type {
@@ -9,8 +11,9 @@ import type {
   EntryMoved,
   NetworkCreated,
   NetworkRemoved,
+  NetworkShared,
 } from "../../../proto/gen/godwit/v1/network.ts";
-import type { Membership } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, Membership } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkMembership, checkNetwork, isLan } from "../../model/network-check.ts";
 import { someOf } from "../../model/quantity.ts";
 import { ENTRY_USER, indexAddresses } from "../../state/address-index.ts";
@@ -48,19 +51,49 @@ export const networkCreated = (
   return undefined;
 };
 
-export const networkRemoved = ({ index, state }: Cluster, { name }: NetworkRemoved): Outcome => {
-  if (state.networks[name] === undefined) return noSuchNetwork(name);
-  const containers = [...(index.addresses.get(name)?.values() ?? [])].map(
-    (id) => state.containers[id]?.spec?.name ?? "the entry address",
-  );
+/** Refuses while the network has users, or with a project, users of that one. */
+const unusedCheck = ({ index, state }: Cluster, name: string, project?: string): Outcome => {
+  const counts = (spec: ContainerSpec | undefined): boolean =>
+    project === undefined || projectOfSpec(spec) === project;
+  const containers = [...(index.addresses.get(name)?.values() ?? [])]
+    .map((id) => state.containers[id]?.spec)
+    .flatMap((spec) => (counts(spec) ? (spec?.name ?? "the entry address") : []));
   const templates = (["service", "job"] as const).flatMap((kind) =>
     Object.entries(state[`${kind}s`]).flatMap(([user, { spec }]) => {
       const { lan, networks = [] } = spec?.template?.networking ?? {};
-      return [...networks, lan].some((one) => one?.network === name) ? `the ${kind} ${user}` : [];
+      return counts(spec?.template) && [...networks, lan].some((one) => one?.network === name)
+        ? `the ${kind} ${user}`
+        : [];
     }),
   );
   const users = [...containers, ...templates].sort();
-  if (users.length > 0) return reject("refused", `the network ${name} is in use by ${someOf(users)}`);
+  return users.length > 0
+    ? reject("refused", `the network ${name} is in use by ${someOf(users)}`)
+    : undefined;
+};
+
+export const networkShared = (cluster: Cluster, { ends, name, project }: NetworkShared): Outcome => {
+  const network = cluster.state.networks[name];
+  if (network === undefined) return noSuchNetwork(name);
+  if (isLan(network)) return reject("invalid", `${name} is a LAN, and only private networks are shared`);
+  if (!isName(project) || project === network.project)
+    return reject("invalid", `name another project than ${network.project}`);
+  const refused = ends ? unusedCheck(cluster, name, project) : undefined;
+  if (refused !== undefined) return refused;
+  const others = network.guests?.projects.filter((one) => one !== project) ?? [];
+  // A rehearsal shares the record, so it is replaced.
+  cluster.state.networks[name] = {
+    ...network,
+    guests: { projects: ends ? others : [...others, project].sort() },
+  };
+  return undefined;
+};
+
+export const networkRemoved = (cluster: Cluster, { name }: NetworkRemoved): Outcome => {
+  const { state } = cluster;
+  if (state.networks[name] === undefined) return noSuchNetwork(name);
+  const refused = unusedCheck(cluster, name);
+  if (refused !== undefined) return refused;
   disown({ state }, state.networks[name].project, { kind: "network", name });
   delete state.networks[name];
   return undefined;

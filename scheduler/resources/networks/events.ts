@@ -5,6 +5,8 @@ import { event, type Events } from "../event.ts";
 export const events: Events = {
   networkCreated: ({ network }) => event("network.created", network?.name ?? "", network?.range),
   networkRemoved: ({ name }) => event("network.removed", name),
+  networkShared: ({ ends, name, project }) =>
+    event("network.shared", name, `${ends ? "no longer " : ""}with ${project}`),
   connectivitySet({ encryption, entry, isolation }, { state }) {
     // The first entry of a new cluster sets its defaults, which nobody has changed.
     if (state.lastSequence === 0) return [];

@@ -3,13 +3,18 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { dotted, overlap, rangeOf, withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
-import type { ConnectivitySet, Network, NetworkMember } from "../../../proto/gen/godwit/v1/network.ts";
+import type {
+  ConnectivitySet,
+  Network,
+  NetworkMember,
+  NetworkShared,
+} from "../../../proto/gen/godwit/v1/network.ts";
 import { checkMembership, checkNetwork, isLan } from "../../model/network-check.ts";
 import { command } from "../../plan/command.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
-import { connectivitySet, entryMoved, networkCreated, networkRemoved } from "./commands.ts";
+import { connectivitySet, entryMoved, networkCreated, networkRemoved, networkShared } from "./commands.ts";
 import { events } from "./events.ts";
 
 /** The ranges of private networks that name none. */
@@ -24,6 +29,7 @@ export class NetworkOperations extends Operations {
       ? given
       : { ...given, project: given.project || DEFAULT_PROJECT, range: given.range || this.#freeRange() };
     checkNetwork(network);
+    if (network.guests !== undefined) this.requires(SINCE.v0_4);
     await this.propose(command("networkCreated", { network }));
   }
 
@@ -36,6 +42,11 @@ export class NetworkOperations extends Operations {
 
   async remove(name: string): Promise<void> {
     await this.propose(command("networkRemoved", { name }));
+  }
+
+  async share(change: NetworkShared): Promise<void> {
+    this.requires(SINCE.v0_4);
+    await this.propose(command("networkShared", change));
   }
 
   async set(change: ConnectivitySet): Promise<void> {
@@ -59,7 +70,7 @@ export class NetworkOperations extends Operations {
 }
 
 export const networks = {
-  commands: { connectivitySet, entryMoved, networkCreated, networkRemoved },
+  commands: { connectivitySet, entryMoved, networkCreated, networkRemoved, networkShared },
   events,
   Operations: NetworkOperations,
 };

@@ -111,17 +111,17 @@ const update = (
   service: Service,
   spec: ServiceSpec,
   atMs: number,
-  restarts: boolean,
+  { restarts = false, revives = false }: ServiceApplied,
 ): void => {
   const { template } = spec;
   const before = service.spec?.template;
   if (template === undefined || before === undefined) return;
   change(cluster, service, () => {
-    const isNew = restarts || templateChange(before, template) !== "none";
+    const isNew = restarts || revives || templateChange(before, template) !== "none";
     const isStuck = service.rollout?.state === RolloutState.PAUSED;
     if (!isNew && !isStuck && service.spec !== undefined && sameValue(service.spec, spec)) return;
     // A restart repeats a revision, and waits only if that is still waiting.
-    if (restarts && spec.after.length > 0 && !isGated(service))
+    if (restarts && !revives && spec.after.length > 0 && !isGated(service))
       service.clearedRevision = service.lastRevision + 1;
     service.spec = spec;
     service.version += 1;
@@ -198,11 +198,12 @@ export const servicesApplied = (
   const refused = servicesCheck(cluster, applied);
   if (refused !== undefined) return refused;
   for (const one of volumes?.list ?? []) makeVolumeChange(cluster, one, atMs);
-  for (const { restarts = false, restored, spec } of services) {
+  for (const one of services) {
+    const { restored, spec } = one;
     if (spec === undefined) continue;
     const service = cluster.state.services[spec.name];
     if (service === undefined) create(cluster, spec, atMs);
-    else update(cluster, service, spec, atMs, restarts);
+    else update(cluster, service, spec, atMs, one);
     if (restored !== undefined) adoptRestored(cluster, spec.name, restored);
     giveServiceAddress(cluster, spec.name);
   }
@@ -261,6 +262,14 @@ export const serviceRolledBack = (
   return undefined;
 };
 
+/** Going back mends nothing if no container was replaced, and a container without a new volume would lack its data. */
+const mayReturnTo = (stable: ContainerSpec, { likeCompose, template = stable }: ServiceSpec): boolean =>
+  likeCompose !== true ||
+  (templateChange(stable, template) === "rolling" &&
+    template.volumes.every(
+      ({ name, readOnly }) => readOnly || stable.volumes.some((one) => one.name === name),
+    ));
+
 export const serviceRolloutEnded = (
   cluster: Cluster,
   { failedContainer, failure, name, revision }: ServiceRolloutEnded,
@@ -296,6 +305,7 @@ export const serviceRolloutEnded = (
     updateRules(service.spec).rollsBack &&
     stable?.template !== undefined &&
     stable.revision !== revision &&
+    mayReturnTo(stable.template, service.spec) &&
     imageOf(cluster, stable.template) !== undefined;
   if (failedContainer !== undefined) recordFailure(cluster, service, failure, failedContainer, atMs);
   change(cluster, service, () => {
@@ -319,12 +329,16 @@ export const serviceRolloutEnded = (
   return undefined;
 };
 
-export const serviceRemoveRequested = (cluster: Cluster, { name }: ServiceRemoveRequested): Outcome => {
+export const serviceRemoveRequested = (
+  cluster: Cluster,
+  { dependents, name }: ServiceRemoveRequested,
+): Outcome => {
   const service = cluster.state.services[name];
   if (service === undefined) return missing(name);
   if (service.removing) return undefined;
   change(cluster, service, () => {
     service.removing = true;
+    if (dependents !== undefined) service.dependents = dependents;
     service.version += 1;
   });
   return undefined;

@@ -7,8 +7,9 @@ import {
   type ServiceContainerRetired,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { sameValue, templateChange } from "../../model/service-policy.ts";
-import { containerCreated, touch } from "../containers/commands.ts";
+import { containerCreated, containerDesiredSet, touch } from "../containers/commands.ts";
 import { nameOf, reindex, type Cluster } from "../../state/cluster.ts";
+import { hasEnded } from "../../state/ended.ts";
 import { isGated } from "../../state/order.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { asMadeOfTemplate, awaitedReplica } from "../../state/restored-replicas.ts";
@@ -51,6 +52,7 @@ export const serviceContainerRetired = (cluster: Cluster, { id }: ServiceContain
 export const serviceContainerAmended = (
   cluster: Cluster,
   { amendsVolumes, id, revision }: ServiceContainerAmended,
+  context: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[id];
   if (container === undefined) return reject("not-found", `there is no container ${id}`);
@@ -71,5 +73,10 @@ export const serviceContainerAmended = (
     container.spec = cluster.index.templates.compact({ ...template, imageDigest, name, node });
     container.serviceRevision = revision;
   });
-  return undefined;
+  const { allocation, restartGeneration } = container;
+  const revives = service.spec?.likeCompose === true && hasEnded(container);
+  if (allocation !== undefined && (revives || allocation.restartsWhenRevived !== undefined))
+    allocation.restartsWhenRevived = revives ? allocation.restarts : undefined;
+  const start = { id, desired: DesiredState.RUNNING, restartGeneration: restartGeneration + 1 };
+  return revives ? containerDesiredSet(cluster, start, context) : undefined;
 };

@@ -22,6 +22,8 @@ import { joinedChanges, planVolumes, type VolumePlan } from "../../plan/service-
 import { creationRefusal, holdUpOf, isOverdue, isRollingOut } from "../../plan/service-waits.ts";
 import { outageOf } from "../../plan/service-outage.ts";
 import { gateOf } from "../../plan/service-gate.ts";
+import { nodesOfGlobal, oneOnEachNode } from "../../plan/service-global.ts";
+import { hasCompleted, hasEnded } from "../../state/ended.ts";
 import { membersOf } from "../../plan/service-members.ts";
 import { isAvailable } from "../../state/availability.ts";
 import {
@@ -75,13 +77,15 @@ export interface ServiceApplication {
    * version.
    */
   readonly expectedVersion?: number;
+  /** Replaces its containers even if the template is the same. */
+  readonly restarts?: boolean;
   /** The files with which the replicas of a new service begin. */
   readonly restored?: readonly RestoredReplica[];
   /** The versions that a restored service gets instead of the present ones, by the `versionKey` of its backup. */
   readonly versions?: ReadonlyMap<string, number>;
 }
 
-export type ServiceChangeKind = "scale" | "in-place" | "rolling" | "resume";
+export type ServiceChangeKind = "scale" | "in-place" | "rolling" | "resume" | "start";
 
 export interface ServicePlan extends VolumePlan {
   readonly name: string;
@@ -120,7 +124,10 @@ export class ServiceOperations extends Operations {
   }
 
   /** Checks the service, and adds the digest of its image and the versions of its secrets as they are now. */
-  #resolved({ spec: given, versions }: ServiceApplication): ServiceSpec {
+  #resolved({ spec, versions }: ServiceApplication): ServiceSpec {
+    const given =
+      spec.global && spec.template ? { ...spec, template: oneOnEachNode(spec.template, spec.name) } : spec;
+    if ((given.global ?? given.likeCompose) !== undefined) this.requires(SINCE.v0_4);
     checkServiceSpec(given);
     if (given.after.length > 0) this.requires(SINCE.v0_3);
     checkKnownToAll({ ...given.template, name: given.name }, this.logVersion);
@@ -164,7 +171,8 @@ export class ServiceOperations extends Operations {
           this.cluster,
           this.logVersion,
         );
-    return ServiceSpec.fromPartial({ ...given, template });
+    const resolved = ServiceSpec.fromPartial({ ...given, template });
+    return given.global ? { ...resolved, replicas: nodesOfGlobal(this.cluster, resolved).size } : resolved;
   }
 
   #changes(applications: readonly ServiceApplication[]): ServicePlan[] {
@@ -183,6 +191,9 @@ export class ServiceOperations extends Operations {
         );
       const before = structuredClone(service.spec);
       const how = changeKinds(service, before, after);
+      if (application.restarts === true && !how.includes("rolling")) how.push("rolling");
+      const mayStart = after.likeCompose === true && after.replicas > 0 && !how.includes("rolling");
+      if (mayStart && membersOf(this.cluster, spec.name, service).active.some(hasEnded)) how.push("start");
       const action = how.length === 0 ? "none" : "update";
       return { name: spec.name, action, how, version: service.version, before, after, ...ofVolumes };
     });
@@ -194,16 +205,22 @@ export class ServiceOperations extends Operations {
     applied: ServicesApplied;
   } {
     const plans = this.#changes(applications);
-    const services = plans.flatMap(({ action, after, version, volumes }, at) => {
+    const services = plans.flatMap(({ action, after, how, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
       const replicas = [...(applications[at]?.restored ?? [])];
       if (replicas.length > 0) this.requires(SINCE.v0_3);
       const restored = { templateDigest: after.template?.imageDigest ?? "", list: replicas };
+      const restarts = applications[at]?.restarts === true && action === "update";
+      if (restarts) this.requires(SINCE.v0_4);
+      const again = {
+        ...(restarts && { restarts }),
+        ...((restarts || how.includes("start")) && { revives: true }),
+      };
       // An unchanged service is checked too if another version is expected: somebody may have
       // changed it since the caller looked.
       return action === "none" && volumes.length === 0 && expectedVersion === version
         ? []
-        : [{ spec: after, expectedVersion, ...(replicas.length > 0 && { restored }) }];
+        : [{ spec: after, expectedVersion, ...again, ...(replicas.length > 0 && { restored }) }];
     });
     const list = joinedChanges(plans.flatMap(({ volumes }) => volumes));
     const applied = { services, ...(list.length > 0 && { volumes: { list } }), checksPorts: true };
@@ -247,7 +264,8 @@ export class ServiceOperations extends Operations {
   }
 
   async scale(name: string, replicas: number): Promise<void> {
-    this.#service(name);
+    if (this.#service(name).spec?.global)
+      throw new GodwitError("refused", `${name} has one container on each node, and cannot be scaled`);
     await this.propose(command("serviceScaled", { name, replicas }));
   }
 
@@ -256,7 +274,12 @@ export class ServiceOperations extends Operations {
     const service = this.#service(name);
     // After a rollback there may be no earlier revision left, so a repeated request must not look for one.
     if (this.isRequestDone) return;
-    const earlier = service.history.filter((one) => one.revision < service.revision);
+    // A revision that has only started the containers again is no step back.
+    const isRepeated = (template: ContainerSpec | undefined): boolean =>
+      service.spec?.likeCompose === true && sameValue(template, service.spec.template);
+    const earlier = service.history.filter(
+      (one) => one.revision < service.revision && !isRepeated(one.template),
+    );
     const to = revision || earlier.findLast(({ failure, recovered }) => !failure || recovered)?.revision;
     if (to === undefined) {
       const rest = earlier.length === 0 ? "" : " that has not failed: choose one with --to";
@@ -293,9 +316,14 @@ export class ServiceOperations extends Operations {
   }
 
   /** Resolves when the removal is recorded; the service is gone once its containers are. */
-  async remove(name: string): Promise<void> {
+  async remove(name: string, dependents: string[] = []): Promise<void> {
     this.#service(name);
-    await this.propose(command("serviceRemoveRequested", { name }));
+    await this.propose(
+      command("serviceRemoveRequested", {
+        name,
+        ...(dependents.length > 0 && { dependents: { services: dependents } }),
+      }),
+    );
   }
 
   /** Ids of the service's containers, including those that are being removed. */
@@ -347,6 +375,11 @@ export class ServiceOperations extends Operations {
             : [`service ${name} has no available replica${outage && `: ${outage}`}`]),
         ].map((text) => ({ projects: [project ?? DEFAULT_PROJECT], text }));
       });
+  }
+
+  hasCompleted(containerId: string): boolean {
+    const container = this.cluster.state.containers[containerId];
+    return container !== undefined && hasCompleted(this.cluster, container);
   }
 
   /** Whether the container does its work, as far as the log knows, and is meant to continue. */

@@ -10,7 +10,7 @@ import {
 } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
-import { featureOfVolume, featuresOfMounts } from "../../../proto/contract/volumes.ts";
+import { featureOfVolume, featuresOfMounts, hasNewerMounts } from "../../../proto/contract/volumes.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   MigrationMode,
@@ -178,6 +178,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfSandbox(spec?.sandbox),
       ...featuresFor(spec?.limits),
       ...featuresOfMounts(spec?.volumes),
+      ...(spec && hasNewerMounts(spec) ? [Feature.compose] : []),
       ...volumes.map(featureOfVolume).filter((feature) => feature !== Feature.volumes),
       ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
       ...(spec?.secrets[0]?.bound === true ? [Feature.secretFiles] : []),

@@ -51,7 +51,9 @@ export function withFullNames(
   const project = spec.project || DEFAULT_PROJECT;
   const { networks } = names.state();
   const ofNetwork = (one: Membership): Membership =>
-    one.network === "default" || networks[one.network]?.project === ""
+    one.network === "default" ||
+    networks[one.network]?.project === "" ||
+    networks[one.network]?.guests?.projects.includes(project)
       ? one
       : { ...one, network: fullName(names, "network", one.network, project) };
   const ofRule = (from: string): string => {

@@ -204,6 +204,14 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
   removeNetwork: async () => ({
     name: await victim((name) => api.root.createNetwork({ name, project: "shop" })),
   }),
+  shareNetwork: { name: "shop-net", project: "guest" },
+  ...{
+    readVolumeSource: snapshot,
+    setVolumeSource: snapshot,
+    inspectVolumeFiles: snapshot,
+    editVolume: snapshot,
+  },
+  exportPath: { nameOrId: ofWeb.container },
   createVolume: () => volume(fresh()),
   importVolume: header(volume("shop-volume")),
   ...{ exportVolume: snapshot, inspectVolume: snapshot, moveVolume: snapshot, updateVolume: snapshot },

@@ -10,13 +10,13 @@ import {
 import { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import { formatBytes } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { demand } from "../access/scope.ts";
+import { demand, may } from "../access/scope.ts";
 import { unseal } from "../secrets/seal.ts";
 import { SecretService } from "../service/secrets.ts";
 import { checkReplicaVolumes, isAdopted, versionOf } from "./ownership.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import { convergeVolumes } from "./volumes.ts";
-import { partsOf, type WantedPart } from "./wanted.ts";
+import { isOfReplicas, partsOf, type WantedPart } from "./wanted.ts";
 import { assumeImages, convergeWorkloads } from "./workloads.ts";
 
 export async function converge(pass: Pass, requestId: string): Promise<void> {
@@ -43,11 +43,12 @@ async function checkOwners(pass: Pass): Promise<void> {
       if (seen.has(key)) throw new GodwitError("invalid", `the ${key} is given twice`);
       seen.add(key);
       if (!part.external) {
-        if (isAdopted(target.state(), wanted, part)) pass.adopted.add(key);
+        // The volumes of replicas are not listed as parts, and are checked below.
+        const isOfReplica = "earlier" in part && isOfReplicas(wanted, part.name);
+        if (!isOfReplica && isAdopted(target.state(), wanted, part)) pass.adopted.add(key);
         return;
       }
-      const isLan = part.kind === "network" && target.state().networks[part.name]?.project === "";
-      if (!isLan && versionOf(target.state(), wanted.project, part) === undefined)
+      if (part.kind !== "network" && versionOf(target.state(), wanted.project, part) === undefined)
         throw new GodwitError(
           "not-found",
           `the external ${part.kind} ${part.given} does not exist in the project ${wanted.project}: create it first`,
@@ -112,12 +113,27 @@ async function removeIfOutdated({ target }: Pass, part: WantedPart<ApplicationNe
   }
 }
 
+/** An admin who applies the file thereby lets its project into another project's network. */
+async function joinNetwork(pass: Pass, part: WantedPart): Promise<void> {
+  const { project } = pass.wanted;
+  const network = pass.target.state().networks[part.name];
+  if (network && (["", project].includes(network.project) || network.guests?.projects.includes(project)))
+    return;
+  if (network === undefined || !may("admin"))
+    throw new GodwitError(
+      "not-found",
+      `the external network ${part.given} does not exist in the project ${project}: create it first, or have an admin run "godwit network share NETWORK ${project}"`,
+    );
+  await pass.target.networks.share({ name: part.name, project, ends: false });
+  pass.change(part, "update", { settings: [{ name: "shared with", before: "", after: project }] });
+}
+
 async function createNetwork(
   pass: Pass,
   part: WantedPart<ApplicationNetwork>,
   before: Ranges | undefined,
 ): Promise<void> {
-  if (part.external) return;
+  if (part.external) return await joinNetwork(pass, part);
   const { target, wanted } = pass;
   if (target.state().networks[part.name] !== undefined) return pass.change(part, "none");
   const { name, range, range6 } = part.spec;

@@ -1,39 +1,108 @@
-/** Finds what an application owns and no longer wants. Pure. */
+/** Finds what an application owns and no longer wants, and which of its services were only renamed. Pure. */
 
 import { applicationKey, partsWithout } from "../../../proto/contract/applications.ts";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { shortName } from "../../../proto/contract/full-names.ts";
+import { isOwnVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ApplicationPlan } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
-import { type DeepReadonlyState, isReplicaVolume, portsOverlap } from "../../../scheduler/mod.ts";
+import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type DeepReadonlyState, portsOverlap, sameValue } from "../../../scheduler/mod.ts";
+import { nameOfPath } from "../../../shared/text/path-name.ts";
+import type { StateContainer } from "../view/container.ts";
 import { versionOf } from "./ownership.ts";
-import { partsOf, type Wanted } from "./wanted.ts";
+import { isOfReplicas, partsOf, type Wanted } from "./wanted.ts";
+
+interface Workload {
+  readonly name: string;
+  readonly template: StateContainer["spec"];
+}
+
+/** See anonymous.ts. That of a single replica is shared, so that `volumes_from` can have it. */
+export const isAnonymous = (service: string, mount: VolumeMount): boolean =>
+  isOwnVolume(mount) ||
+  (isVolume(mount) && shortName(mount.name) === nameOfPath(shortName(service) + mount.path));
+
+/** Returns what two services have in common only on purpose: names, addresses, and volumes to write to. */
+const claimsOf = ({ name, template }: Workload): string[] => [
+  ...[shortName(name), ...(template?.networking?.aliases ?? [])].map((one) => `name ${one}`),
+  ...(template?.networking?.networks ?? []).flatMap(({ address, network }) =>
+    address ? `${network} at ${address}` : [],
+  ),
+  ...(template?.volumes ?? []).flatMap((one) => (one.shared && !one.readOnly ? `volume ${one.name}` : [])),
+];
+
+const collide = (a: Workload, b: Workload): boolean =>
+  claimsOf(a).some((claim) => claimsOf(b).includes(claim)) ||
+  a.template?.ports.some((port) => b.template?.ports.some((other) => portsOverlap(port, other))) === true;
+
+/** An update may change an image's tag and its registry. */
+const programOf = ({ template }: Workload): string =>
+  (template?.image ?? "").replace(/^.*\//, "").replace(/[:@].*/, "");
+
+/** The scheduler has put the image's entrypoint before the old command. */
+function isTwin(old: Workload, newcomer: Workload): boolean {
+  const words = newcomer.template?.command.length ?? 0;
+  const [before, after] = [old, newcomer].map((one) => ({
+    program: programOf(one),
+    command: one.template?.command.slice(-words),
+    env: one.template?.env,
+    volumes: one.template?.volumes.flatMap((mount) => (isAnonymous(one.name, mount) ? [] : mount.name)),
+    ports: one.template?.ports.map(({ containerPort }) => containerPort),
+  }));
+  return sameValue(before, after);
+}
+
+function unwanted(state: DeepReadonlyState, wanted: Wanted): ApplicationPart[] {
+  const isMounted = ({ kind, name }: ApplicationPart): boolean =>
+    kind === "volume" && isOfReplicas(wanted, name);
+  const owned = state.applications[applicationKey(wanted)]?.parts ?? [];
+  return partsWithout(owned, partsOf(wanted)).filter(
+    (part) => !isMounted(part) && versionOf(state, wanted.project, part) !== undefined,
+  );
+}
+
+const servicesAmong = (state: DeepReadonlyState, parts: readonly ApplicationPart[]): Workload[] =>
+  parts.flatMap(({ kind, name }) => (kind === "service" && state.services[name]?.spec) || []);
+
+/** Maps the name of each new service to that of the leftover which it fits, unless either fits another too. */
+function pairs(state: DeepReadonlyState, wanted: Wanted, fits: typeof isTwin): Map<string, string> {
+  const leftovers = servicesAmong(state, unwanted(state, wanted));
+  const all = wanted.services
+    .filter(({ name, spec }) => spec.likeCompose && state.services[name] === undefined)
+    .flatMap(({ name, spec }) =>
+      leftovers.filter((old) => fits(old, spec)).map((old) => [name, old.name] as const),
+    );
+  return new Map(
+    all.filter((pair) => !all.some((one) => one !== pair && (one[0] === pair[0] || one[1] === pair[1]))),
+  );
+}
+
+/** These include services that were edited while they were renamed, whose old ones only `--prune` removes. */
+export const formerNames = (state: DeepReadonlyState, wanted: Wanted): Map<string, string> =>
+  new Map([
+    ...pairs(
+      state,
+      wanted,
+      (old, newcomer) => programOf(old) === programOf(newcomer) && collide(old, newcomer),
+    ),
+    ...pairs(state, wanted, isTwin),
+  ]);
 
 export function leftoversOf(
   state: DeepReadonlyState,
   wanted: Wanted,
-): Pick<ApplicationPlan, "inTheWay" | "leftovers"> {
-  const isMounted = ({ kind, name }: ApplicationPart): boolean =>
-    kind === "volume" &&
-    wanted.services.some((service) =>
-      service.spec.template?.volumes.some((mount) => isReplicaVolume(name, service.name, mount.name)),
-    );
-  const owned = state.applications[applicationKey(wanted)]?.parts ?? [];
-  const leftovers = partsWithout(owned, partsOf(wanted)).filter(
-    (part) => !isMounted(part) && versionOf(state, wanted.project, part) !== undefined,
-  );
-
-  // After a renaming, two databases would otherwise write to the same files.
-  const newcomers = wanted.services.flatMap(({ name, spec }) =>
-    state.services[name] ? [] : (spec.template ?? []),
-  );
-  const isInTheWay = ({ kind, name }: ApplicationPart): boolean => {
-    const { ports = [], volumes = [] } = (kind === "service" && state.services[name]?.spec?.template) || {};
-    const written = volumes.filter((one) => isVolume(one) && one.shared === true && !one.readOnly);
-    return newcomers.some(
-      (newcomer) =>
-        newcomer.ports.some((port) => ports.some((old) => portsOverlap(old, port))) ||
-        newcomer.volumes.some((mount) => !mount.readOnly && written.some((old) => old.name === mount.name)),
-    );
-  };
-  return { leftovers, inTheWay: leftovers.filter(isInTheWay) };
+): Pick<ApplicationPlan, "inTheWay" | "leftovers" | "renamed"> {
+  const leftovers = unwanted(state, wanted);
+  const renamed = Array.from(pairs(state, wanted, isTwin), ([to, from]) => ({ from, to }));
+  // What has run beside a leftover so far may go on doing so.
+  const isInTheWay = (old: Workload): boolean =>
+    renamed.some(({ from }) => from === old.name) ||
+    [...wanted.services, ...wanted.jobs].some(({ kind, name, spec }) => {
+      const present = (kind === "job" ? state.jobs : state.services)[name]?.spec;
+      return collide(old, spec) && (present === undefined || !collide(old, present));
+    });
+  const inTheWay = servicesAmong(state, leftovers)
+    .filter(isInTheWay)
+    .map(({ name }) => ({ kind: "service", name }));
+  return { leftovers, inTheWay, renamed };
 }

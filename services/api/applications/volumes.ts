@@ -2,16 +2,16 @@
 
 import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
-import type { ApplicationVolume, SettingChange } from "../../../proto/gen/godwit/v1/api.ts";
+import type { SettingChange } from "../../../proto/gen/godwit/v1/api.ts";
 import type { CreateVolumeRequest } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type DeepReadonlyState, formatBytes, isReplicaVolume } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { withFullNames } from "../access/own-names.ts";
 import type { Pass } from "./pass.ts";
-import { namedMounts, type WantedPart } from "./wanted.ts";
+import { namedMounts, type WantedVolume } from "./wanted.ts";
 import { defaultCopies } from "../../../scheduler/mod.ts";
 
-type Part = WantedPart<ApplicationVolume>;
+type Part = WantedVolume;
 type Present = DeepReadonlyState["volumes"][string];
 
 export async function convergeVolumes(pass: Pass): Promise<void> {
@@ -19,7 +19,9 @@ export async function convergeVolumes(pass: Pass): Promise<void> {
     await pass.attempt(part, () => {
       const present = pass.target.state().volumes[part.name];
       if (present === undefined) return create(pass, part);
-      return present.importing ? fillAgain(pass, part, present) : grow(pass, part, present);
+      return present.importing || part.earlier?.config === ""
+        ? fillAgain(pass, part, present)
+        : grow(pass, part, present);
     });
 }
 
@@ -36,7 +38,7 @@ async function create(pass: Pass, part: Part): Promise<void> {
   const { filled } = part.spec;
   if (filled && pass.rehearsal === undefined)
     throw new GodwitError("refused", `the volume ${part.name} was just removed by somebody else`);
-  const request = requestOf(pass, part, filled ? nodeFor(pass, part.name) : "");
+  const request = requestOf(pass, part, filled ? nodeFor(pass, part) : "");
   await target.volumes.create(request, filled);
   const settings = [
     { name: "size", before: "", after: formatBytes(request.sizeBytes) },
@@ -46,14 +48,17 @@ async function create(pass: Pass, part: Part): Promise<void> {
   if (!filled) return pass.change(part, "create", { settings });
   await target.volumes.change({ name: part.name, imported: true });
   const fill = { ...request, node: target.state().volumes[part.name]?.node ?? "" };
-  pass.change(part, "create", { settings, fill });
+  pass.change(part, "create", { settings, fill, earlier: part.earlier });
 }
 
 async function fillAgain(pass: Pass, part: Part, { id, node }: Present): Promise<void> {
   if (!part.spec.filled || pass.rehearsal === undefined || pass.means.volumes.isFilling(id))
     throw new GodwitError("refused", `the import of the volume ${part.name} has not finished`);
   await pass.target.volumes.change({ name: part.name, imported: true });
-  pass.change(part, "update", { fill: requestOf(pass, part, node) });
+  pass.change(part, "update", {
+    fill: requestOf(pass, part, part.earlier ? nodeFor(pass, part) : node),
+    earlier: part.earlier,
+  });
 }
 
 async function grow(pass: Pass, part: Part, present: Present): Promise<void> {
@@ -81,13 +86,14 @@ async function grow(pass: Pass, part: Part, present: Present): Promise<void> {
  * A volume is filled before its containers are placed, and then decides where they run. So it goes to the node of the
  * other volumes that they mount, or else to one on which they fit. An empty result leaves the choice to the scheduler.
  */
-function nodeFor({ target, wanted }: Pass, volume: string): string {
+function nodeFor({ target, wanted }: Pass, { earlier, name: volume }: Part): string {
   const group = new Set([volume]);
   const users = new Set<(typeof wanted.services | typeof wanted.jobs)[number]>();
   for (const name of group)
     for (const part of [...wanted.services, ...wanted.jobs]) {
       const shared = namedMounts(part.kind, part.spec.template).map((mount) => mount.name);
-      if (!shared.includes(name)) continue;
+      const isOwn = part.spec.template?.volumes.some((one) => isReplicaVolume(name, part.name, one.name));
+      if (!shared.includes(name) && !(isOwn && shared.length > 0)) continue;
       users.add(part);
       for (const other of shared) group.add(other);
     }
@@ -96,9 +102,10 @@ function nodeFor({ target, wanted }: Pass, volume: string): string {
       .values()
       .some((user) => user.spec.template?.volumes.some((one) => isReplicaVolume(name, user.name, one.name)));
   const placed = Object.values(target.state().volumes).find(
-    ({ name, node }) => node !== "" && (group.has(name) || isOfUser(name)),
+    ({ name, node }) => node !== "" && name !== volume && (group.has(name) || isOfUser(name)),
   );
   if (placed !== undefined) return placed.node;
+  if (earlier !== undefined) return earlier.node;
   const templates = [...users].flatMap(({ spec }) => spec.template ?? []);
   const [first] = templates;
   if (first === undefined) return "";

@@ -1,5 +1,6 @@
 /** Gives the parts of an application their project and their full names. */
 
+import { shortName } from "../../../proto/contract/full-names.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import { kindAwaited } from "../../../proto/contract/order.ts";
@@ -11,15 +12,17 @@ import {
   type ApplicationRequest,
   type ApplicationValue,
   ApplicationVolume,
+  type EarlierFiles,
   type SetProjectRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
 import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isReplicaVolume } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { fullName, type Names } from "../access/own-names.ts";
-import { demand, presentScope } from "../access/scope.ts";
+import { demand, may, presentScope } from "../access/scope.ts";
 
 const MAX_OTHERS = 1_000;
 const MAX_REFERENCES = 5_000;
@@ -31,14 +34,21 @@ export interface WantedPart<T = unknown> extends ApplicationPart {
   readonly spec: T;
 }
 
+export interface WantedVolume extends WantedPart<ApplicationVolume> {
+  readonly earlier?: EarlierFiles;
+}
+
 export interface Wanted {
   readonly name: string;
   readonly project: string;
   readonly adopt: boolean;
+  readonly keepsLeftovers: boolean;
+  /** The containers of these services are replaced in any case. */
+  readonly restarts: readonly string[];
   readonly quota: SetProjectRequest | undefined;
   readonly networks: readonly WantedPart<ApplicationNetwork>[];
   readonly values: readonly WantedPart<ApplicationValue>[];
-  readonly volumes: readonly WantedPart<ApplicationVolume>[];
+  readonly volumes: readonly WantedVolume[];
   readonly jobs: readonly WantedPart<JobSpec>[];
   readonly services: readonly WantedPart<ServiceSpec>[];
 }
@@ -50,6 +60,11 @@ export const partsOf = ({ jobs, networks, services, values, volumes }: Wanted): 
   ...jobs,
   ...services,
 ];
+
+export const isOfReplicas = ({ services }: Wanted, volume: string): boolean =>
+  services.some(({ name, spec }) =>
+    spec.template?.volumes.some((mount) => isReplicaVolume(volume, name, mount.name)),
+  );
 
 /** Returns the application's project, or throws if the caller may not run anything there. */
 export function projectOf({ name, project: given }: Pick<ApplicationRequest, "name" | "project">): string {
@@ -97,17 +112,36 @@ function checkSize({ jobs, networks, services, values, volumes }: ApplicationReq
     if (count > most) throw new GodwitError("invalid", `an application can have at most ${most} ${what}`);
 }
 
+/** Finds another project's network of this name. One that is shared with the project comes first. */
+function foreignNetwork(names: Names, given: string, project: string): string | undefined {
+  const all = Object.values(names.state().networks).filter(({ name }) => shortName(name) === given);
+  const shared = all.filter(({ guests }) => guests?.projects.includes(project));
+  const found = (shared.length > 0 ? shared : all.filter((one) => may("view", one.project))).map(
+    ({ name }) => name,
+  );
+  if (found.length < 2 || found.includes(given)) return found.sort()[0];
+  throw new GodwitError(
+    "invalid",
+    `the external network ${given} could be ${found.join(" or ")}: use the full name`,
+  );
+}
+
 export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
   checkSize(request);
   const project = projectOf(request);
   // Something that the project has had under its plain name keeps that name, and so its volumes.
   const own = (kind: Parameters<typeof fullName>[1], given: string): string =>
     fullName(names, kind, given.includes(".") ? given : `${given}.${project}`, project);
+  const foreign = new Map(
+    request.networks
+      .filter(({ external, name }) => external && names.state().networks[own("network", name)] === undefined)
+      .map(({ name }) => [name, foreignNetwork(names, name, project)]),
+  );
   const ownNetwork = (given: string): string =>
     names.state().networks[given]?.project === "" &&
     !request.networks.some(({ external, name }) => name === given && !external)
       ? given
-      : own("network", given);
+      : (foreign.get(given) ?? own("network", given));
   const ofRule = (from: string): string =>
     from.replace(/^(container|service):(.+)$/s, (_, kind: "container" | "service", name: string) =>
       [kind, own(kind, name)].join(":"),
@@ -149,6 +183,8 @@ export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
 
   return {
     ...{ name: request.name, project, adopt: request.adopt, quota: request.quota },
+    keepsLeftovers: request.keepsLeftovers,
+    restarts: request.restarts.slice(0, MAX_SERVICES_APPLIED).map((name) => own("service", name)),
     networks: request.networks.map((one) => part("network", ownNetwork(one.name), one)),
     values: request.values.map((one) => part(kindOf(one), one.name, one)),
     volumes: volumesOf(request).map((one) => part("volume", own("volume", one.name), one)),

@@ -1,6 +1,10 @@
 /** Applies the jobs and services of an application, through the same handlers as their own calls. */
 
 import { partKey } from "../../../proto/contract/applications.ts";
+import { derivedName } from "../../../proto/contract/full-names.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
+import { hasNewerMounts, isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isWithin } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
@@ -22,7 +26,11 @@ export function assumeImages(pass: Pass): void {
     if (spec.template === undefined || spec.template.image === "") continue;
     const { image: name } = withFullNames(rehearsal, spec.template, undefined, true);
     const image = rehearsal.state().images[name];
-    if (image !== undefined && seesImage(image)) continue;
+    if (image !== undefined && seesImage(image)) {
+      if (/:[^/@]*[A-Z][^/]*$/.test(spec.template.image) && name === name.toLowerCase())
+        pass.notice(WHOLE, `${name} stands in for ${spec.template.image}: pull that if it is another image`);
+      continue;
+    }
     rehearsal.assumeImage(name);
     pass.change({ kind: "image", name: spec.template.image }, "create");
   }
@@ -71,6 +79,30 @@ function noteUnkeptData(pass: Pass, part: WantedPart, template: ContainerSpec | 
       );
 }
 
+/** The roll-out would stop the old container, and then find that it cannot make a new one. */
+function checkPlaceable({ target }: Pass, { name: service, spec }: WantedPart<Workload>): void {
+  const [old] =
+    Object.entries(target.state().nodes).find(
+      ([, { info, state }]) =>
+        state === NodeState.READY && info?.features.includes(Feature.compose) === false,
+    ) ?? [];
+  if (old !== undefined && service in target.state().services && hasNewerMounts(spec.template ?? {}))
+    throw new GodwitError(
+      "refused",
+      `the mounts of ${service} need a newer agent than that of ${old}: upgrade it first`,
+    );
+  const first = { service, spec: { name: derivedName(service, 1) } };
+  const placed = (spec.template?.volumes.filter(isVolume) ?? [])
+    .flatMap((mount) => target.state().volumes[volumeNameOf(first, mount)] ?? [])
+    .filter(({ node }) => node !== "");
+  if (placed.every(({ node }) => node === placed[0]?.node)) return;
+  const places = placed.map(({ name, node }) => `${name} on ${node}`).join(", ");
+  throw new GodwitError(
+    "refused",
+    `the volumes of ${service} are on different nodes (${places}): move them or their containers together first`,
+  );
+}
+
 export async function convergeWorkloads(pass: Pass): Promise<void> {
   const { means, rehearsal, target, wanted } = pass;
   const waves = wavesOf(wanted);
@@ -78,6 +110,7 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
     const message = `these would wait for each other: ${waves.cycle.map(({ given }) => given).join(" → ")}`;
     await pass.attempt(waves.cycle[0] ?? WHOLE, () => Promise.reject(new GodwitError("invalid", message)));
   }
+  for (const part of wanted.services) await pass.attempt(part, () => checkPlaceable(pass, part));
   const services = new ServiceService(target, means.volumes);
   // A rehearsal stores no services or jobs, so it has to check all of a kind at once.
   for (const wave of rehearsal === undefined && "list" in waves ? waves.list : [wanted]) {
@@ -90,7 +123,8 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
     await together(
       pass,
       wave.services,
-      async (list, dryRun) => (await services.apply({ services: list, dryRun }, true)).services,
+      async (list, dryRun) =>
+        (await services.apply({ services: list, dryRun }, true, wanted.restarts)).services,
       (part, service) => {
         pass.change(part, service.action, { service });
         for (const notice of service.notices) pass.notice(part, notice);

@@ -61,13 +61,17 @@ test("every field of every call is shown, or is declared secret and has its valu
     "ContainerSpec.env",
     "ExecRequest.stdin",
     "ExecStart.env",
+    "FileEdit.data",
     "HealthCommand.arguments",
     "ImageConfig.cmd",
     "ImageConfig.entrypoint",
     "ImageConfig.env",
     "ImportImageRequest.data",
     "ImportVolumeRequest.data",
+    "InspectVolumeFilesRequest.paths",
     "SetSecretRequest.value",
+    "SourceFile.path",
+    "VolumeSource.listing",
   ]);
 });
 

@@ -27,8 +27,8 @@ export function replicaNames(service: string, count: number, isTaken: (name: str
 }
 
 /** Leaves out what the cluster has chosen itself, and changes with every new member. */
-export const definedNetwork = (network: Network): Network =>
-  Network.fromPartial({ ...network, number: 0, next: 0, createdAtMs: 0 });
+export const definedNetwork = (network: DeepReadonlyState["networks"][string]): Network =>
+  Network.fromPartial({ ...(network as Network), number: 0, next: 0, createdAtMs: 0 });
 
 const inOrder = <T>(byName: Readonly<Record<string, T>>): T[] =>
   Object.entries(byName)

@@ -27,10 +27,12 @@ import { type DeepReadonlyState, type Scheduler } from "../../../scheduler/mod.t
 import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import { demand, may } from "../access/scope.ts";
+import { withAnonymousVolumes } from "../applications/anonymous.ts";
 import { claim, converge } from "../applications/converge.ts";
 import { leftoversOf } from "../applications/leftovers.ts";
 import { versionOf } from "../applications/ownership.ts";
 import { type Means, Pass } from "../applications/pass.ts";
+import { stopOrder } from "../applications/stop-order.ts";
 import { stateOf } from "../applications/view.ts";
 import { partsOf, projectOf, type Wanted, wantedOf } from "../applications/wanted.ts";
 import type { Calls } from "../calls.ts";
@@ -81,9 +83,14 @@ export class ApplicationService {
     return this.#scheduler.state().applications[applicationKey(ref)];
   }
 
+  #wanted(request: ApplicationRequest): Wanted {
+    return withAnonymousVolumes(this.#scheduler, wantedOf(this.#scheduler, request), request.filled);
+  }
+
+  /** Volumes have no versions, and some are wanted only until they are filled. */
   #versions(wanted: Wanted): Map<string, number> {
     const state = this.#scheduler.state();
-    const parts = partsOf(wanted).filter(({ external }) => !external);
+    const parts = partsOf(wanted).filter(({ external, kind }) => !external && kind !== "volume");
     return new Map(parts.map((part) => [partKey(part), versionOf(state, wanted.project, part) ?? 0]));
   }
 
@@ -99,12 +106,16 @@ export class ApplicationService {
     const pass = new Pass(this.#scheduler.rehearse(), wanted, this.#options, versions);
     await converge(pass, "");
     const { changes, notices, refusals } = pass;
+    for (const { name } of wanted.keepsLeftovers ? standing.inTheWay : []) {
+      const message = `the service ${name} is no longer in the files, and has a volume, name or port that another one is to get: --prune removes it first`;
+      if (standing.renamed.every(({ from }) => from !== name)) refusals.push({ kind: "", name: "", message, code: "refused" });
+    }
     return { name: wanted.name, project: wanted.project, ...standing, changes, notices, refusals };
   }
 
   async plan(request: ApplicationRequest): Promise<ApplicationPlan> {
     return await this.#inTurn(projectOf(request), () => {
-      const wanted = wantedOf(this.#scheduler, request);
+      const wanted = this.#wanted(request);
       return this.#rehearse(wanted, this.#versions(wanted));
     });
   }
@@ -113,7 +124,7 @@ export class ApplicationService {
     if (application === undefined) throw new GodwitError("invalid", "the request has no application");
     const requestId = this.#scheduler.applications.beginRequest();
     return await this.#inTurn(projectOf(application), async () => {
-      const wanted = wantedOf(this.#scheduler, application);
+      const wanted = this.#wanted(application);
       const versions = this.#versions(wanted);
       const plan = await this.#rehearse(wanted, versions);
       const record = this.#record(wanted);
@@ -125,9 +136,9 @@ export class ApplicationService {
       const pass = new Pass(this.#scheduler, wanted, this.#options, versions);
       const undone = plan.changes.find(({ fill, kind }) => kind === "image" || fill !== undefined);
       if (claimOnly) {
-        for (const { action, fill, name } of plan.changes)
+        for (const { action, earlier, fill, name } of plan.changes)
           if (fill !== undefined && action === "update")
-            await this.#options.volumes.remove({ name, now: true });
+            await this.#options.volumes.remove({ name, now: earlier === undefined });
         await claim(pass, requestId);
       } else if (undone !== undefined)
         throw new GodwitError("not-found", `the ${partKey(undone)} has to be imported first`);
@@ -171,6 +182,9 @@ export class ApplicationService {
       const version = this.#record(request)?.version ?? 0;
       const answer: PruneApplicationResponse = { version, left: [], notices: [] };
       const missing = await this.#dropMissing(request, request.down ? record.parts : parts);
+      for (const [service, dependents] of stopOrder(this.#scheduler.state(), partsWithout(parts, missing)))
+        if (this.#scheduler.state().services[service]?.removing === false)
+          await this.#services.remove({ name: service }, dependents);
       for (const part of partsWithout(parts, missing)) await this.#remove(project, part, answer);
       return answer;
     });
@@ -187,9 +201,7 @@ export class ApplicationService {
     const { kind, name } = part;
     const scheduler = this.#scheduler;
     try {
-      if (kind === "service") {
-        if (scheduler.state().services[name]?.removing === false) await this.#services.remove({ name });
-      } else if (kind === "job") {
+      if (kind === "job") {
         if (scheduler.state().jobs[name]?.removing === false) await scheduler.jobs.remove(name);
       } else if (kind === "network") await scheduler.networks.remove(name);
       else if (kind === "volume") {
@@ -197,7 +209,8 @@ export class ApplicationService {
         answer.notices.push(...notices);
         if (keptCopy !== "")
           answer.notices.push(`'godwit kept restore ${keptCopy}' brings the files of ${name} back`);
-      } else await scheduler.secrets.remove({ project, name, config: kind === "config" });
+      } else if (kind !== "service")
+        await scheduler.secrets.remove({ project, name, config: kind === "config" });
     } catch (error) {
       const { code, message } = GodwitError.from(error);
       if (code === "refused") answer.left.push({ kind, name, state: "in-use", message });

@@ -24,7 +24,7 @@ import type { ImageRemoval } from "../image/image-removal.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import type { ImportSettings } from "../image/import.ts";
 import type { ProjectImports } from "../image/project-imports.ts";
-import { imageInfo, type ImageRecord, referencedLayers } from "../view/image.ts";
+import { imageInfo, type ImageRecord, listingObject, referencedLayers } from "../view/image.ts";
 import { splitUpload } from "../upload.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
@@ -127,7 +127,10 @@ export class ImageService {
       swept = true;
       try {
         await this.#scheduler.confirm();
-        await this.#settings.ledger.sweep(referenced, this.#settings.nowMs());
+        const listings = new Set(
+          Object.values(this.#scheduler.state().volumes).map(({ id }) => listingObject(id)),
+        );
+        await this.#settings.ledger.sweep(() => referenced().union(listings), this.#settings.nowMs());
       } catch (error) {
         this.#logger.warn(
           { err: error },

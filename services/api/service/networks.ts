@@ -10,6 +10,7 @@ import {
   type Network,
   type NetworkInfo,
   type NetworkRef,
+  type NetworkShared,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import { isLan, type Scheduler } from "../../../scheduler/mod.ts";
 import { demand, may, ownName, projectFor, sight } from "../access/scope.ts";
@@ -25,14 +26,16 @@ export class NetworkService {
 
   #all(): Network[] {
     // A LAN without a project is shared by all projects.
-    return Object.values(this.#scheduler.state().networks).filter(
-      ({ project }) => !project || may("view", project),
+    return (Object.values(this.#scheduler.state().networks) as Network[]).filter(
+      ({ guests, project }) =>
+        !project || [project, ...(guests?.projects ?? [])].some((one) => may("view", one)),
     );
   }
 
   #info(network: Network): NetworkInfo {
     const members = this.#scheduler.networks.membersOf(network.name);
-    if (may("view", network.project || undefined)) return { network: { ...network }, members };
+    if (may("view", (network.guests === undefined && network.project) || undefined))
+      return { network: { ...network }, members };
     const sees = sight();
     const own = Object.values(this.#scheduler.state().containers).filter(({ spec }) =>
       sees(projectOfSpec(spec)),
@@ -57,6 +60,7 @@ export class NetworkService {
 
   async create(network: Network): Promise<NetworkInfo> {
     if (isLan(network)) demand(undefined, "hosts", "a range of the LAN");
+    if (network.guests !== undefined) demand(undefined, "admin", "sharing a network");
     const project = isLan(network) ? network.project : projectFor(network.project, "run", network.name);
     const name = fullName(this.#scheduler, "network", network.name, project);
     await this.#scheduler.networks.create({ ...network, name, project });
@@ -69,6 +73,12 @@ export class NetworkService {
     else demand(network.project);
     await this.#scheduler.networks.remove(network?.name ?? name);
     return { name };
+  }
+
+  async share(change: NetworkShared): Promise<NetworkInfo> {
+    const name = this.inspect(change.name).network?.name ?? "";
+    await this.#scheduler.networks.share({ ...change, name });
+    return this.inspect(name);
   }
 
   async set(change: ConnectivitySet): Promise<Connectivity> {
@@ -87,5 +97,6 @@ export const networkHandlers = (calls: Calls, networks: NetworkService) =>
       calls.unary(async ({ name }) => networks.inspect(name, { byPrefix: true })),
     ],
     removeNetwork: [inProject("run"), calls.change((request) => networks.remove(request))],
+    shareNetwork: [inCluster("admin"), calls.change((request) => networks.share(request))],
     setConnectivity: [inCluster("admin"), calls.change((request) => networks.set(request))],
   }) satisfies Handlers;

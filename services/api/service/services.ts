@@ -48,6 +48,7 @@ export class ServiceService {
   async apply(
     { dryRun, services }: ApplyServicesRequest,
     ofApplication = false,
+    restarts: readonly string[] = [],
   ): Promise<ApplyServicesResponse> {
     if (services.length === 0) throw new GodwitError("invalid", "the request contains no service");
     if (services.length > MAX_SERVICES_APPLIED)
@@ -57,7 +58,11 @@ export class ServiceService {
       );
     const applications = services.map(({ expectedVersion, spec }) => {
       if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");
-      return { spec: this.#authorize(spec), ...(expectedVersion === undefined ? {} : { expectedVersion }) };
+      return {
+        spec: this.#authorize(spec),
+        restarts: restarts.includes(spec.name),
+        ...(expectedVersion === undefined ? {} : { expectedVersion }),
+      };
     });
     const planned = this.#scheduler.services.plan(applications);
     if (!ofApplication)
@@ -174,10 +179,12 @@ export class ServiceService {
     return await waitFor(this.#scheduler, signal, OUTPUT_MS, late, read);
   }
 
-  async remove({ name }: ServiceRef): Promise<ServiceInfo> {
+  async remove({ name }: ServiceRef, dependents?: string[]): Promise<ServiceInfo> {
     const found = this.#find(name);
     const before = this.#info(found);
-    await this.#charged([{ name: found, replicas: 0 }], () => this.#scheduler.services.remove(found));
+    await this.#charged([{ name: found, replicas: 0 }], () =>
+      this.#scheduler.services.remove(found, dependents),
+    );
     return this.#view(found) ?? before;
   }
 
@@ -200,7 +207,12 @@ export class ServiceService {
       if (container === undefined || !may("view", projectOfSpec(container.spec))) return [];
       const info = containerInfo(state, container, runtime.container(id));
       return [
-        { info, isAvailable: services.isAvailable(id), isLeaving: container.retiring || container.removing },
+        {
+          info,
+          isAvailable: services.isAvailable(id),
+          hasCompleted: services.hasCompleted(id),
+          isLeaving: container.retiring || container.removing,
+        },
       ];
     });
     return serviceInfo(service, members, {

@@ -59,13 +59,13 @@ export class VolumeService {
     ) as Volume;
   }
 
-  #usersOf({ name }: Volume) {
+  usersOf({ name }: Volume) {
     return this.#scheduler.volumes
       .usersOf(name)
       .flatMap((id) => this.#scheduler.state().containers[id] ?? []);
   }
 
-  async #ask(volume: Volume, action?: VolumeQuestion["action"], patienceMs?: number): Promise<VolumeAnswer> {
+  async ask(volume: Volume, action?: VolumeQuestion["action"], patienceMs?: number): Promise<VolumeAnswer> {
     return await askAboutVolume(
       this.#connection,
       this.#nodeOf(volume),
@@ -88,14 +88,14 @@ export class VolumeService {
   async #info(volume: Volume): Promise<VolumeInfo> {
     const info = VolumeInfo.fromPartial({
       volume,
-      container: this.#usersOf(volume)
+      container: this.usersOf(volume)
         .map(({ spec }) => spec?.name)
         .join(),
       copiedAtMs: this.#scheduler.volumes.copiedAtMs(volume.name),
     });
     if (volume.node === "") return info;
     try {
-      const { snapshots, usedBytes, ...answer } = await this.#ask(volume, undefined, LOOK_MS);
+      const { snapshots, usedBytes, ...answer } = await this.ask(volume, undefined, LOOK_MS);
       const valid = snapshots.filter(
         ({ name, takenAtMs }) => isName(name) && !Number.isNaN(new Date(takenAtMs).getTime()),
       );
@@ -223,7 +223,7 @@ export class VolumeService {
     wanted: boolean,
   ): Promise<void> {
     for (const { name } of mounts) {
-      const { snapshots } = await this.#ask(this.#settled(name));
+      const { snapshots } = await this.ask(this.settled(name));
       if (snapshots.some((one) => one.name === snapshot) === wanted) continue;
       throw wanted
         ? new GodwitError("not-found", `the volume ${name} has no snapshot ${snapshot}`)
@@ -234,15 +234,15 @@ export class VolumeService {
   /** Deletes the volume snapshot from those of the volumes that have it. */
   async dropSnapshots(mounts: readonly VolumeMount[], snapshot: string): Promise<void> {
     for (const { name } of mounts) {
-      const volume = this.#settled(name);
-      const { snapshots } = await this.#ask(volume);
+      const volume = this.settled(name);
+      const { snapshots } = await this.ask(volume);
       if (snapshots.some((one) => one.name === snapshot))
-        await this.#ask(volume, { $case: "drop", value: snapshot });
+        await this.ask(volume, { $case: "drop", value: snapshot });
     }
   }
 
   async *export({ name, snapshot }: ExportVolumeRequest): AsyncGenerator<{ data: Buffer }> {
-    const volume = this.#settled(name);
+    const volume = this.settled(name);
     for await (const { data } of fetchLayer(this.#connection, this.#nodeOf(volume), {
       volumeId: volume.id,
       snapshot,
@@ -253,10 +253,10 @@ export class VolumeService {
   async #unpack(volume: Volume, tar: AsyncIterable<Buffer>, signal: AbortSignal): Promise<void> {
     let number = 0;
     for await (const data of inPieces(tar))
-      await this.#ask(volume, { $case: "unpack", value: { number: number++, data } });
+      await this.ask(volume, { $case: "unpack", value: { number: number++, data } });
     // The stream of a client that has disconnected ends like a complete one.
     signal.throwIfAborted();
-    await this.#ask(volume, { $case: "unpack", value: { number, data: Buffer.alloc(0) } });
+    await this.ask(volume, { $case: "unpack", value: { number, data: Buffer.alloc(0) } });
   }
 
   /** Fills a new volume with a tar, and yields a tar of the result. The caller removes the volume, which nobody can use. */
@@ -274,7 +274,7 @@ export class VolumeService {
   async checkSize(name: string, sizeBytes: number | undefined): Promise<void> {
     const volume = this.find(name);
     if (sizeBytes !== undefined && sizeBytes < volume.sizeBytes && volume.node !== "") {
-      const { usedBytes = 0 } = await this.#ask(volume);
+      const { usedBytes = 0 } = await this.ask(volume);
       if (usedBytes > sizeBytes)
         throw new GodwitError(
           "refused",
@@ -286,7 +286,7 @@ export class VolumeService {
   async update({ copies, fileSystem, name, sizeBytes }: UpdateVolumeRequest): Promise<VolumeInfo> {
     const volume = this.find(name);
     await this.checkSize(volume.name, sizeBytes);
-    if (fileSystem !== undefined) await this.#convert(this.#settled(name), fileSystem);
+    if (fileSystem !== undefined) await this.#convert(this.settled(name), fileSystem);
     const change = { name: volume.name, sizeBytes, copies, fileSystem, imported: false };
     await this.#scheduler.volumes.change(change);
     return await this.#info(this.find(volume.name));
@@ -295,13 +295,13 @@ export class VolumeService {
   /** The log records the conversion afterwards. Until then, other copies harmlessly keep their file system. */
   async #convert(volume: Volume, fileSystem: string): Promise<void> {
     this.#scheduler.volumes.checkConversion(volume, fileSystem);
-    if (volume.node === "" || fileSystemOf(await this.#ask(volume)) === fileSystem) return;
+    if (volume.node === "" || fileSystemOf(await this.ask(volume)) === fileSystem) return;
     this.#checkStopped(volume);
-    await this.#ask(volume, { $case: "convert", value: fileSystem });
+    await this.ask(volume, { $case: "convert", value: fileSystem });
   }
 
   #checkStopped(volume: Volume): void {
-    const user = this.#usersOf(volume).find(({ desired }) => desired === DesiredState.RUNNING);
+    const user = this.usersOf(volume).find(({ desired }) => desired === DesiredState.RUNNING);
     if (user !== undefined)
       throw new GodwitError(
         "refused",
@@ -330,7 +330,7 @@ export class VolumeService {
   }
 
   /** Finds a volume that has its files and is not moving. */
-  #settled(name: string): Volume {
+  settled(name: string): Volume {
     const volume = this.find(name);
     if (volume.importing)
       throw new GodwitError("refused", `the import of the volume ${volume.name} has not finished`);
@@ -342,14 +342,14 @@ export class VolumeService {
     what: "take" | "restore" | "drop",
     { name, snapshot }: VolumeSnapshotRequest,
   ): Promise<VolumeInfo> {
-    const volume = this.#settled(name);
+    const volume = this.settled(name);
     if (what === "take") checkSnapshotName(snapshot);
     if (what === "restore") {
       this.#checkStopped(volume);
       await this.checkSnapshots([volume], snapshot, true);
       await this.#scheduler.volumes.change({ name: volume.name, imported: false, rewound: true });
     }
-    const { dropped } = await this.#ask(volume, { $case: what, value: snapshot });
+    const { dropped } = await this.ask(volume, { $case: what, value: snapshot });
     const notices = dropped
       .filter(isName)
       .map((one) => `${one} was deleted, because too many earlier restores are kept`);

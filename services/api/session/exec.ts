@@ -10,7 +10,7 @@ import type { ExecRequest, ExecResponse, ExecStart } from "../../../proto/gen/go
 import { GodwitError } from "../../../shared/error.ts";
 import { execSubject } from "../../../proto/contract/subjects.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { findContainer } from "../find.ts";
+import { findContainerOrReplica } from "../find.ts";
 import { waitFor } from "../follow.ts";
 import { askAgent } from "./agent-request.ts";
 import { AgentInput } from "./exec-input.ts";
@@ -51,7 +51,7 @@ export async function* runExec(
   }
   const start = first.value.part.value;
   if (start.command.length === 0) throw new GodwitError("invalid", "no command given; put it after --");
-  const { id } = findContainer(scheduler.state(), start.nameOrId);
+  const { id } = findContainerOrReplica(scheduler.state(), start.nameOrId);
 
   using inbox = new Inbox(connection, MAX_QUEUED_BYTES);
   const { place, inputSubject } = await openSession(scheduler, connection, id, start, inbox.subject, signal);

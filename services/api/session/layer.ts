@@ -15,7 +15,7 @@ const REMIND_MS = 20_000;
 export async function* fetchLayer(
   connection: NatsConnection,
   node: string,
-  subject: Partial<Pick<LayerQuestion, "containerId" | "snapshot" | "volumeId">>,
+  subject: Partial<Pick<LayerQuestion, "containerId" | "path" | "snapshot" | "volumeId">>,
 ): AsyncGenerator<LayerAnswer, void, undefined> {
   const session = randomBytes(8).toString("hex");
   const ask = async (piece: number, close: boolean): Promise<LayerAnswer> => {

@@ -4,7 +4,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError } from "../../../shared/error.ts";
 import type { LogsRequest, LogsResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { findContainer } from "../find.ts";
+import { findContainerOrReplica } from "../find.ts";
 import type { FeedPiece, LogFeed, LogFeeds } from "./log-feed.ts";
 import { BETWEEN_LINES, type LineState, type Piece, readLines } from "./log-lines.ts";
 import { type LogPiece, type LogRequest, LogSource } from "./log-source.ts";
@@ -14,7 +14,7 @@ export async function* readLogs(
   request: LogsRequest,
   signal: AbortSignal,
 ): AsyncGenerator<LogsResponse> {
-  const { id, spec } = findContainer(scheduler.state(), request.nameOrId, { byPrefix: true });
+  const { id, spec } = findContainerOrReplica(scheduler.state(), request.nameOrId, { byPrefix: true });
   const name = spec?.name ?? id;
   const { follow, fromOffset, tail } = request;
   const read = (how: Partial<LogRequest>, until: AbortSignal): AsyncGenerator<LogPiece> =>

@@ -28,3 +28,6 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
 export function referencedLayers(state: DeepReadonlyState): Set<string> {
   return new Set(Object.values(state.images).flatMap((image) => image.layers.map((layer) => layer.object)));
 }
+
+/** The image store also has the listing of each volume's source, which is too large for the log. */
+export const listingObject = (volumeId: string): string => `source-${volumeId}`;

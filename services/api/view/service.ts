@@ -23,6 +23,7 @@ type Revision = ServiceRecord["history"][number];
 export interface ServiceMember {
   readonly info: ContainerInfo;
   readonly isAvailable: boolean;
+  readonly hasCompleted?: boolean;
   /** True when its service no longer needs it. */
   readonly isLeaving: boolean;
 }
@@ -122,7 +123,7 @@ export function serviceInfo(
     version: service.version,
     revision: service.revision,
     stableRevision: service.stableRevision,
-    state: serviceState(service, available),
+    state: serviceState(service, available + sorted.filter(({ hasCompleted }) => hasCompleted).length),
     message: serviceMessage(service, sorted, wait?.reason ?? ""),
     ...(wait?.overdue === true && { overdue: true }),
     available,

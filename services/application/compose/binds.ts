@@ -1,16 +1,16 @@
-/** Turns bind mounts into what can move between hosts: a small file becomes a config, and a large one or a folder a volume. */
+/** Turns bind mounts into what can move between hosts: a small read-only file becomes a config, and all else a volume. */
 
 import { basename, isAbsolute, relative } from "node:path";
 
-import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
+import { MAX_SECRET_BYTES, secretFolderAbove } from "../../../proto/contract/secrets.ts";
 import { SecretMount, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isPlainPath } from "../../../scheduler/model/sandbox-check.ts";
 import { isWithin } from "../../../scheduler/model/volume-check.ts";
 import { formatBytes } from "../../cli/quantity.ts";
 import type { DeclaredVolume } from "../model.ts";
 import type { Declarations } from "./declarations.ts";
-import { NO_FILES, pathOf, whyMissing } from "./files.ts";
-import { nameOfPath } from "./names.ts";
+import { type Access, NO_FILES, pathOf, whyMissing } from "./files.ts";
+import { nameOfPath } from "../../../shared/text/path-name.ts";
 import type { Value } from "./section.ts";
 
 export interface Bind {
@@ -20,6 +20,8 @@ export interface Bind {
   readonly readOnly: boolean;
   /** Docker makes an empty folder of a source that is missing, unless the file forbids that. */
   readonly creates: boolean;
+  /** False if the service can take no volume for this source: it has too many, or mounts the source twice. */
+  readonly mayBeVolume: boolean;
   readonly settings: Pick<DeclaredVolume, "sizeBytes" | "copies" | "fileSystem">;
 }
 
@@ -29,6 +31,8 @@ export type Mounted = { readonly volume: VolumeMount } | { readonly file: Secret
 const OF_THE_HOST =
   /^\/(|etc|var|usr|var\/log|(dev|proc|sys|run|boot|var\/run|var\/lib\/docker|(usr\/)?lib\/modules|usr\/src)(\/.*)?|.*\.sock(et)?)$/s;
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
+/** Most mounted files are settings, but a database of SQLite must have room to grow. */
+const FILE_VOLUME_BYTES = 2 ** 30;
 const TOO_LARGE = `is larger than the ${formatBytes(MAX_SECRET_BYTES)} of a config`;
 
 export class Binds {
@@ -37,10 +41,17 @@ export class Binds {
   /** Says of each folder whether some container may write to it. */
   readonly #folders = new Map<string, { readonly value: Value; readonly isWritten: boolean }>();
 
+  readonly #written = new Set<string>();
+
   /** @param folder Names are made of the paths from here, so that they are the same on every machine. */
   constructor(declarations: Declarations, folder: string | undefined) {
     this.#declarations = declarations;
     this.#folder = folder ?? "/";
+  }
+
+  /** Call this for all mounts before the first `mount`, since readers must see what another service writes. */
+  announce({ readOnly, source, value }: Pick<Bind, "readOnly" | "source" | "value">): void {
+    if (!readOnly) this.#written.add(pathOf(this.#declarations.files, value.origin, source));
   }
 
   mount(bind: Bind): Mounted | undefined {
@@ -59,7 +70,7 @@ export class Binds {
       if (found.kind !== "file")
         return value.remark(`${whyMissing(files, source)}, so the image's time zone holds`);
       value.remark(`${source} is copied from this machine, whose time zone so holds on every node`);
-      return this.#config({ ...bind, readOnly: true }, local, title, false);
+      return this.#config({ ...bind, readOnly: true }, local, title, undefined);
     }
     const isLarge = found.kind === "file" && found.bytes > MAX_SECRET_BYTES;
     if (isLarge && !isPlainPath(`/${basename(local)}`))
@@ -71,16 +82,22 @@ export class Binds {
         `${source} is outside the application's folder, and would no longer be shared with this machine`,
         "it is copied",
       );
-    return found.kind === "file" && !isLarge
-      ? this.#config(bind, local, title, found.isExecutable)
-      : this.#volume(bind, local, title, found.kind);
+    if (found.kind === "file" && !isLarge) {
+      const isKept =
+        bind.mayBeVolume && isPlainPath(`/${basename(local)}`) && secretFolderAbove(bind.path) === undefined;
+      if (!isKept || !this.#written.has(local)) return this.#config(bind, local, title, found.access);
+      const settings = { ...bind.settings, sizeBytes: bind.settings.sizeBytes || FILE_VOLUME_BYTES };
+      return this.#volume({ ...bind, settings }, local, title, "small");
+    }
+    this.#folders.set(local, { value, isWritten: this.#written.has(local) });
+    return this.#volume(bind, local, title, found.kind);
   }
 
   #config(
     { path, readOnly, source, value }: Bind,
     local: string,
     title: string,
-    isExecutable: boolean,
+    access: Access | undefined,
   ): Mounted {
     const name = title
       .replaceAll("../", "up/")
@@ -95,7 +112,17 @@ export class Binds {
     }));
     if (!readOnly) value.remark(`${source} becomes the config ${name}, which the container cannot change`);
     return {
-      file: SecretMount.fromPartial({ name, config: true, path, ...(isExecutable && { mode: 0o555 }) }),
+      file: SecretMount.fromPartial({
+        name,
+        config: true,
+        path,
+        ...(access && {
+          readOnly: true,
+          mode: access.mode,
+          uid: access.uid || undefined,
+          gid: access.gid || undefined,
+        }),
+      }),
     };
   }
 
@@ -103,13 +130,14 @@ export class Binds {
     { path, readOnly, settings, source, value }: Bind,
     local: string,
     title: string,
-    kind: "file" | "folder" | "missing",
+    kind: "small" | "file" | "folder" | "missing",
   ): Mounted {
     const name = title === "./" ? "folder" : nameOfPath(title.replaceAll("../", "up/").replace(/^~/, "home"));
     this.#declarations.volumes.claim(name, title.replace(/(?<=..)\/+$/, ""), value, () => {
       const remarks = {
-        file: `${TOO_LARGE} and goes into the volume ${name}, which gets a copy of it once, when it is created`,
-        folder: `becomes the volume ${name}, which gets a copy of its files once, when it is created`,
+        small: `may be written, so it goes into the volume ${name}, which ties its containers to one node; add :ro if they only read it`,
+        file: `${TOO_LARGE} and goes into the volume ${name}, to which each apply brings its changes`,
+        folder: `becomes the volume ${name}, to which each apply brings its changes`,
         missing: `is not on this machine, and becomes the new volume ${name}`,
       };
       value.remark(`${source} ${remarks[kind]}`);
@@ -118,11 +146,11 @@ export class Binds {
         external: false,
         ...settings,
         fillFrom: kind === "missing" ? undefined : local,
+        follows: kind !== "missing" || undefined,
         place: value.place,
       };
     });
-    this.#folders.set(local, { value, isWritten: !readOnly || this.#folders.get(local)?.isWritten === true });
-    const subpath = kind === "file" ? basename(local) : undefined;
+    const subpath = kind === "file" || kind === "small" ? basename(local) : undefined;
     return { volume: VolumeMount.fromPartial({ name, path, readOnly, shared: true, subpath }) };
   }
 

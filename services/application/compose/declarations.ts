@@ -6,7 +6,8 @@ import { DEFAULT_NETWORK } from "../../../proto/contract/network.ts";
 import { formatBytes } from "../../cli/quantity.ts";
 import type { DeclaredNetwork, DeclaredValue, DeclaredVolume } from "../model.ts";
 import { type Files, pathOf, whyMissing } from "./files.ts";
-import { digestOf, plainName, Register } from "./names.ts";
+import { digestOf, plainName } from "../../../shared/text/path-name.ts";
+import { Register } from "./register.ts";
 import type { Section, Value } from "./section.ts";
 
 /** `convert` writes where a value comes from, and not the value. */

@@ -10,8 +10,10 @@ import { decodeText } from "../../cli/read-input.ts";
 import { cleanText } from "../input.ts";
 import type { Origin } from "./report.ts";
 
+export type Access = Readonly<Record<"gid" | "mode" | "uid", number>>;
+
 export type Found =
-  | { readonly kind: "file"; readonly bytes: number; readonly isExecutable: boolean }
+  | { readonly kind: "file"; readonly bytes: number; readonly access: Access }
   | { readonly kind: "folder" | "special" | "missing" };
 
 /** Paths are absolute. Both methods throw a GodwitError if the file cannot be read. */
@@ -36,7 +38,12 @@ export const localFiles = (home: string | undefined): Files => ({
   home,
   look(path) {
     const stats = attempt(path, () => statSync(path, { throwIfNoEntry: false }));
-    if (stats?.isFile()) return { kind: "file", bytes: stats.size, isExecutable: (stats.mode & 0o111) !== 0 };
+    if (stats?.isFile())
+      return {
+        kind: "file",
+        bytes: stats.size,
+        access: { mode: stats.mode & 0o777, uid: stats.uid, gid: stats.gid },
+      };
     return { kind: stats === undefined ? "missing" : stats.isDirectory() ? "folder" : "special" };
   },
   read: (path) => attempt(path, () => readFileSync(path)),

@@ -154,7 +154,6 @@ volumes: {data: }`,
   test.each([
     ["services: {a: {extends: b}, b: {image: b, extends: a}}", "extends itself"],
     ["services: {a: {image: a, extends: none}}", "there is no service none"],
-    ["include: [c.yaml]\nservices: {c: {image: a}}", "services.c is defined here and in the included file"],
     ["include: [loop.yaml]\nservices: {a: {image: a}}", "loop.yaml includes itself"],
     ["services: {a: {image: a, image: b}}", 'duplicate key "image"'],
     ["services: {a: {<<: *none, image: a}}", "*none is not defined above"],
@@ -213,4 +212,10 @@ secrets: {s: {file: "${here}"}}`;
     secrets: [{ value: "external" }],
     volumes: [{ fillFrom: undefined }],
   });
+});
+
+test("a file overrides what it includes", () => {
+  const files = { "c.yaml": "services: {c: {image: c, environment: [A=1, B=1]}}" };
+  const { containers } = project("include: [c.yaml]\nservices: {c: {environment: [B=2]}}", { files });
+  expect(containers).toMatchObject({ c: { image: "c", env: { A: "1", B: "2" } } });
 });

@@ -172,25 +172,14 @@ export class Loader {
     const given = childOf(root, "include");
     if (given === undefined) return root;
     const value = this.#value(given, "include");
-    let result = root;
+    let result: Tree = { kind: "map", entries: new Map(), origin: root.origin };
     for (const item of value.items()) {
       const included = item.attempt(() => this.#included(item, including));
-      for (const kind of KINDS_OF_THINGS) {
-        const [own, others] = [childOf(result, kind), childOf(included, kind)];
-        if (others === undefined) continue;
-        for (const [name, tree] of entriesOf(others)) {
-          const earlier = childOf(own, name);
-          // Two files may include the same third one.
-          const [here, there] = [tree, earlier ?? tree].map(({ origin }) => JSON.stringify(placeOf(origin)));
-          if (here !== there && tree.kind !== "null")
-            item.mistake(`${kind}.${name} is defined here and in the included file`);
-        }
-        const added = entriesOf(others).filter(([name]) => childOf(own, name) === undefined);
-        result = withEntries(result, [[kind, withEntries(own ?? others, added)]]);
-      }
+      const things = entriesOf(included).filter(([kind]) => KINDS_OF_THINGS.includes(kind));
+      result = merged(result, { kind: "map", entries: new Map(things), origin: root.origin });
     }
     value.finish();
-    return result;
+    return merged(result, root);
   }
 
   #included(item: Value, including: readonly string[]): Tree | undefined {

@@ -4,11 +4,11 @@ import { posix } from "node:path";
 
 import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { SecretMount, type Tmpfs, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isWithin } from "../../../scheduler/model/volume-check.ts";
-import { parseBytes } from "../../cli/quantity.ts";
+import { parseCount } from "../../cli/quantity.ts";
+import { tmpfsOption } from "../../cli/settings/sandbox.ts";
 import type { Binds } from "./binds.ts";
 import { type Declarations, volumeSettings } from "./declarations.ts";
-import { nameOfPath } from "./names.ts";
+import { nameOfPath } from "../../../shared/text/path-name.ts";
 import { quoted } from "./report.ts";
 import type { Section, Value } from "./section.ts";
 
@@ -25,7 +25,7 @@ export interface Mounting {
 }
 
 /** An entry of `volumes`, in its short or its long form. */
-interface Entry {
+export interface Entry {
   readonly value: Value;
   readonly long: Section;
   readonly type: string;
@@ -39,6 +39,8 @@ const WITHOUT_EFFECT = ["rw", "z", "Z", "cached", "delegated", "consistent", "pr
 const NO_COPY = "a new volume begins with the files that the image has at its path";
 /** No container can have more mounts than this, so longer lists need not be compared. */
 const MAX_MOUNTS = 128;
+/** A container has up to 16 volumes, and read-only folders and its image need some. */
+const MAX_WRITTEN = 12;
 
 const cleanPath = (path: string): string => posix.normalize(path).replace(/(?<=.)\/$/, "");
 
@@ -109,15 +111,26 @@ function volumeOf(
   return VolumeMount.fromPartial({ name: own, path, readOnly, shared: true });
 }
 
-function mountOf(entry: Entry, mounting: Mounting): Mount | undefined {
+function mountOf(entry: Entry, all: readonly Entry[], mounting: Mounting): Mount | undefined {
   const { long, path, type, value } = entry;
   if (!path.startsWith("/") || path === "/")
     return value.mistake(`expected an absolute path below / in the container, found ${quoted(path)}`);
   if (type === "volume") return { value, path, volume: volumeOf(entry, mounting) };
   if (type === "tmpfs") {
     const options = long.within("tmpfs");
-    options.refuse(["mode"], "a tmpfs has the mode 1777", ["1777", "01777", "0o1777", "1023"]);
-    return { value, path, tmpfs: { path, sizeBytes: options.get("size").bytes() ?? 0 } };
+    // This is a number of YAML, and so decimal without a leading zero. Nobody means that by 1777.
+    const mode = options
+      .get("mode")
+      .parsed((text) =>
+        /^(0o?[0-7]{1,4}|1777)$/.test(text)
+          ? Number.parseInt(text.replace("o", ""), 8)
+          : parseCount(text, "mode"),
+      );
+    return {
+      value,
+      path,
+      tmpfs: { path, sizeBytes: options.get("size").bytes() ?? 0, mode: mode === 0o1777 ? undefined : mode },
+    };
   }
   if (type !== "bind") {
     long.ignore(type);
@@ -128,22 +141,24 @@ function mountOf(entry: Entry, mounting: Mounting): Mount | undefined {
   options.ignore("selinux", "recursive");
   options.refuse(["propagation"], "no mounts propagate to or from a container", WITHOUT_EFFECT);
   const creates = options.get("create_host_path").flag() !== false;
-  const mounted = mounting.binds.mount({ ...entry, creates, settings: volumeSettings(long) });
+  const mayBeVolume =
+    all.filter(({ readOnly }) => !readOnly).length <= MAX_WRITTEN &&
+    all.every((one) => one === entry || one.source !== entry.source);
+  const mounted = mounting.binds.mount({ ...entry, creates, mayBeVolume, settings: volumeSettings(long) });
   return mounted && { value, path, ...mounted };
 }
 
 function tmpfsOf(value: Value): Mount {
   const [given = "", options = ""] = (value.text() ?? "").split(/:(.*)/s);
   const tmpfs = { path: cleanPath(given), sizeBytes: 0 };
-  for (const option of options.split(",")) {
-    if (option.startsWith("size="))
-      tmpfs.sizeBytes = value.attempt(() => parseBytes(option.slice("size=".length))) ?? 0;
-    else if (!/^(|rw|exec|nosuid|nodev|(no|rel)atime|mode=0?1?777|[ug]id=0)$/.test(option))
-      value.lose(
-        `a tmpfs is open to all users and programs, and has no option ${quoted(option)}`,
-        "the option is left out",
-      );
-  }
+  for (const option of options.split(","))
+    value.attempt(() =>
+      Object.assign(
+        tmpfs,
+        tmpfsOption(option) ??
+          value.lose(`a tmpfs has no option ${quoted(option)}`, "the option is left out"),
+      ),
+    );
   return { value, path: tmpfs.path, tmpfs };
 }
 
@@ -184,13 +199,19 @@ const lastOfEach = <T extends { readonly path: string }>(list: readonly T[]): T[
   ...new Map(list.map((one) => [one.path, one])).values(),
 ];
 
-/** Returns the mounts of the key `volumes`, which other services may take over with `volumes_from`. */
-export function volumesOf(service: Section, mounting: Mounting): Mount[] {
+/** Reads the key `volumes`. */
+export function volumeEntriesOf(service: Section, binds: Binds): Entry[] {
   const all = service.get("volumes").items().map(entryOf);
   const used = lastOfEach(all);
   for (const { long } of new Set(all).difference(new Set(used))) long.ignore("bind", "volume", "tmpfs");
-  return used.flatMap((entry) => mountOf(entry, mounting) ?? []);
+  if (used.length > MAX_MOUNTS) return service.value.mistake(`more than ${MAX_MOUNTS} mounts`) ?? [];
+  for (const entry of used) if (entry.type === "bind") binds.announce(entry);
+  return used;
 }
+
+/** Other services may take these mounts over with `volumes_from`. */
+export const volumesOf = (entries: readonly Entry[], mounting: Mounting): Mount[] =>
+  entries.flatMap((entry) => mountOf(entry, entries, mounting) ?? []);
 
 /** Returns all mounts of a service that Godwit can make together. */
 export function mountsOf(service: Section, volumes: readonly Mount[], declarations: Declarations): Mount[] {
@@ -210,11 +231,6 @@ export function mountsOf(service: Section, volumes: readonly Mount[], declaratio
     const { path, value } = mount;
     if (/^\/(dev|proc|sys)(\/|$)/.test(path)) return value.lose(`nothing can be mounted at ${path}`);
     if ("file" in mount) return true;
-    const outer = folders.find(
-      (one) => one !== mount && isWithin(path, one.path) && ("volume" in one || "volume" in mount),
-    );
-    if (outer !== undefined)
-      return value.lose(`${path} lies in the mount at ${outer.path}, and volumes cannot be nested`);
     const first = folders.find(
       (one) => "volume" in one && "volume" in mount && one.volume.name === mount.volume.name,
     );

@@ -4,7 +4,7 @@ import { MAX_PORT } from "../../../proto/contract/limits.ts";
 import { LOOPBACK } from "../../../proto/contract/network.ts";
 import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isIpv4 } from "../../../shared/net/ipv4.ts";
-import { digestOf } from "./names.ts";
+import { digestOf } from "../../../shared/text/path-name.ts";
 import { quoted } from "./report.ts";
 import type { Value } from "./section.ts";
 

@@ -10,7 +10,7 @@ import { Binds } from "./binds.ts";
 import { Declarations, type SourcedValue } from "./declarations.ts";
 import { type Files, localFiles, NO_FILES } from "./files.ts";
 import { type Loaded, Loader } from "./load.ts";
-import { plainName } from "./names.ts";
+import { plainName } from "../../../shared/text/path-name.ts";
 import type { ComposeOptions } from "./options.ts";
 import { Report, TooLarge } from "./report.ts";
 import { Value } from "./section.ts";

@@ -3,7 +3,7 @@
 import { ALL_CAPABILITIES, CAPABILITIES_NEEDING_FILTER } from "../../../proto/contract/sandbox.ts";
 import { Sandbox, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isIpv4 } from "../../../shared/net/ipv4.ts";
-import { sandboxFields } from "../../cli/settings/sandbox.ts";
+import { parseExtraHost, sandboxFields } from "../../cli/settings/sandbox.ts";
 import { quoted } from "./report.ts";
 import type { Section, Value } from "./section.ts";
 
@@ -83,6 +83,17 @@ const nameServersOf = (list: Value, hasNeighbours: boolean): string[] =>
     return isIpv4(text) ? text : value.lose("name servers need an IPv4 address");
   });
 
+function extraHostsOf(list: Value): string[] {
+  const read = (text: string, value: Value): string | undefined =>
+    /[:=]host-gateway$/.test(text)
+      ? value.lose("a container that moves has no fixed host; name the address of one")
+      : parseExtraHost(text);
+  if (list.tree?.kind !== "map") return each(list, read);
+  return list
+    .entries()
+    .flatMap(([name, addresses]) => each(addresses, (text, value) => read(`${name}=${text}`, value)));
+}
+
 /** Returns undefined if all settings are the defaults. */
 export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boolean): Sandbox | undefined {
   service.refuse(["privileged"], "no container is privileged; cap_add gives single capabilities", ["false"]);
@@ -113,6 +124,8 @@ export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boole
       .get("sysctls")
       .entries()
       .map(([name, value]) => ({ name, value: value.text() ?? value.required() })),
+    extraHosts: extraHostsOf(service.get("extra_hosts")),
+    groupAdd: each(service.get("group_add"), String),
     devices: devicesOf(service.get("devices")),
     nameServers: nameServersOf(service.get("dns"), hasNeighbours),
   });

@@ -115,19 +115,18 @@ test.each([
   ["privileged: true", "privileged"],
   ["network_mode: host", "network_mode"],
   ["devices: [/dev/dri]", "devices"],
-  ["extra_hosts: [a=192.0.2.1]", "extra_hosts"],
+  ["extra_hosts: [a=host-gateway]", "extra_hosts"],
   ["restart: on-failure:3", "restart"],
   ["command: []", "command"],
   ["env_file: none", "env_file"],
   ["healthcheck: {interval: 1s}", "healthcheck"],
   ["shm_size: 2g", "shm_size"],
   ["logging: {driver: syslog}", "logging.driver"],
-  ["deploy: {mode: global}", "deploy.mode"],
+  ["deploy: {mode: global-job}", "deploy.mode"],
   ["security_opt: ['seccomp:unconfined'], cap_add: [SYS_ADMIN]", "security_opt"],
   ["security_opt: ['seccomp:own.json']", "security_opt"],
   ["volumes: [/var/run/docker.sock:/s]", "volumes"],
   ["volumes: [../../proc:/p]", "volumes"],
-  ["volumes: [./a:/a, ./b:/a/b]", "volumes"],
   ["volumes: [./a:/a, ./a/b:/b]", "volumes"],
   ["volumes: [undeclared:/a]", "volumes"],
   ["ports: ['[::1]:1:1']", "ports"],
@@ -268,7 +267,7 @@ volumes: {db_data: {x-godwit: {size: 1g, copies: 2}}, unused: {driver: nfs}}`,
     expect(read.containers).toMatchObject({
       a: {
         volumes: [{ shared: true }, { path: "/s", readOnly: true }, {}],
-        secrets: [{ path: "/etc/a", mode: undefined }, { mode: 0o555 }, {}],
+        secrets: [{ path: "/etc/a", mode: 0o644, readOnly: true }, { mode: 0o755 }, {}],
       },
       c: {
         volumes: ["db-data", "home-new", "opt-new"].map((name) => ({ name, shared: true, readOnly: true })),
@@ -276,7 +275,7 @@ volumes: {db_data: {x-godwit: {size: 1g, copies: 2}}, unused: {driver: nfs}}`,
     });
   });
 
-  test("a large file is mounted from a volume that gets it once, and a subpath is kept", () => {
+  test("a large file is mounted from a volume, and a subpath is kept", () => {
     const read = project(
       `services: {a: {image: a, volumes: ["./logs/a.log:/in", {type: volume, source: v, target: /v, volume: {subpath: ./b/c/}}]}}
 volumes: {v: {}}`,
@@ -285,7 +284,7 @@ volumes: {v: {}}`,
     expect(read).toMatchObject({
       mistakes: [],
       configs: [],
-      said: [expect.stringContaining("gets a copy of it once")],
+      said: [expect.stringContaining("each apply brings")],
       volumes: [{ name: "logs-a-log", fillFrom: "/srv/My_Shop/logs/a.log" }, { name: "v" }],
       containers: {
         a: { volumes: [{ name: "logs-a-log", path: "/in", subpath: "a.log" }, { subpath: "b/c" }] },
@@ -331,5 +330,34 @@ secrets: {f: {file: f.txt}, e: {environment: P}, x: {external: true, name: tls}}
       { name: "tls", path: "/run/secrets/key", uid: 7, mode: 0o440 },
       { name: "c", config: true, path: "/c" },
     ]);
+  });
+});
+
+test("a small file that one service may write is a volume for all", () => {
+  const text = "services: {a: {image: a, volumes: ['./f:/f:ro']}, b: {image: a, volumes: [./f:/f]}}";
+  expect(project(text, { files: { f: "" } })).toMatchObject({
+    configs: [],
+    volumes: [{ name: "f", follows: true }],
+    containers: { a: { volumes: [{ subpath: "f", readOnly: true }] }, b: { volumes: [{ subpath: "f" }] } },
+  });
+});
+
+describe("x-godwit of a service", () => {
+  const keys = `environment: {A: "1.10", B: ""}, mem_limit: 1g, command: [a, "true"], ports: ["80:80"], healthcheck: {test: a b},
+    volumes: [/d, "./f:/f:ro"], tmpfs: ["/t:mode=700"], restart: on-failure, hostname: h`;
+  const specOf = (more: string) => web(keys + more, { files: { f: "" } }).services[0]?.spec;
+
+  test("changes only what it names", () => {
+    const plain = specOf("");
+    expect(specOf(", x-godwit: {backupEvery: 1h, spread: [{over: zone}], container: {env: {C: 3}}}")).toEqual({
+      ...plain,
+      spread: [{ label: "zone", maxSkew: 0 }],
+      template: { ...plain?.template, backupEverySeconds: 3_600, env: { A: "1.10", B: "", C: "3" } },
+    });
+  });
+
+  test.each(["backupEvry: 1h", "sleepAfter: soon", "image: b"])("refuses %s, also with a waiver", (entry) => {
+    const { mistakes } = web(`x-godwit: {${entry}}`, { waived: ["all"] });
+    expect(mistakes).toEqual([expect.stringContaining(entry.split(":", 1).join())]);
   });
 });

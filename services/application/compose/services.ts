@@ -4,7 +4,7 @@ import { MAX_RETRIES } from "../../../proto/contract/jobs.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import { cycleFrom } from "../../../proto/contract/order.ts";
 import { Condition, type Dependency, JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
-import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import { ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";
 import {
   ContainerSpec,
   FailoverPolicy,
@@ -12,13 +12,18 @@ import {
   RestartPolicy,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkSpec } from "../../../scheduler/model/spec-check.ts";
+import { serviceFields } from "../../cli/manifest/document.ts";
+import { jobFields, jobOf } from "../../cli/manifest/job.ts";
+import { serviceOf } from "../../cli/manifest/service.ts";
 import type { Application, Declared } from "../model.ts";
 import type { Binds } from "./binds.ts";
 import type { Declarations } from "./declarations.ts";
 import { constraintsOf, replicasOf, restartsOf, spreadOf, updateOf } from "./deploy.ts";
+import { extended } from "./extension.ts";
 import { limitsOf } from "./limits.ts";
-import { type Mount, mountsOf, volumesOf } from "./mounts.ts";
-import { plainName, Register } from "./names.ts";
+import { type Entry, type Mount, mountsOf, volumeEntriesOf, volumesOf } from "./mounts.ts";
+import { plainName } from "../../../shared/text/path-name.ts";
+import { Register } from "./register.ts";
 import { type Member, Neighbourhood } from "./networking.ts";
 import { portsOf } from "./ports.ts";
 import { commandOf, environmentOf, healthOf, labelsOf } from "./process.ts";
@@ -44,7 +49,8 @@ interface Service {
   readonly name: string;
   readonly replicas: number;
   readonly member: Member;
-  readonly volumes: readonly Mount[];
+  readonly entries: readonly Entry[];
+  readonly volumes: Mount[];
   readonly waitsFor: Wish[];
   readonly borrows: { readonly from: Service; readonly readOnly: boolean; readonly value: Value }[];
 }
@@ -58,8 +64,8 @@ const CONDITIONS = {
 function refuseTheRest(service: Section): void {
   service.ignore("extends", "expose", "attach", "develop", "annotations");
   service.refuse(
-    ["extra_hosts", "dns_search", "dns_opt", "domainname"],
-    "Godwit writes /etc/hosts and /etc/resolv.conf, and has no setting for this",
+    ["dns_search", "dns_opt", "domainname"],
+    "Godwit writes /etc/resolv.conf, and has no setting for this",
   );
   service.refuse(
     ["post_start", "pre_stop", "pre_start"],
@@ -70,7 +76,7 @@ function refuseTheRest(service: Section): void {
     "services of other projects are named SERVICE.PROJECT, and need a rule that lets this one in",
   );
   service.refuse(
-    ["group_add", "mac_address", "runtime", "isolation", "credential_spec", "use_api_socket", "provider", "models", "oom_kill_disable",
+    ["mac_address", "runtime", "isolation", "credential_spec", "use_api_socket", "provider", "models", "oom_kill_disable",
       "oom_score_adj", "mem_swappiness", "cpu_count", "cpu_percent", "cpu_rt_runtime", "cpu_rt_period"],
     "Godwit has no such setting",
     ["false", "runc", "default"],
@@ -78,7 +84,7 @@ function refuseTheRest(service: Section): void {
   service.within("deploy").refuse(["endpoint_mode"], "a service has one address", ["vip"]);
   service
     .within("deploy")
-    .refuse(["mode"], "a service has a number of replicas", ["replicated", "replicated-job"]);
+    .refuse(["mode"], "a job has one container", ["global", "replicated", "replicated-job"]);
 }
 
 function imageOf({ name, section }: Service, application: string): string {
@@ -127,6 +133,8 @@ class Services {
         this.#byTitle.set(title, this.#service(title, value.section()));
       }
     }
+    for (const { entries, name, replicas, volumes } of this.#byTitle.values())
+      volumes.push(...volumesOf(entries, { ...around, name, replicas }));
     for (const service of this.#byTitle.values()) this.#relate(service);
     this.#neighbourhood.finish();
     around.binds.finish();
@@ -145,8 +153,8 @@ class Services {
     section.ignore("profiles");
     const [name, replicas] = [plainName(title), replicasOf(section)];
     const member = this.#neighbourhood.join(section, title, name);
-    const volumes = volumesOf(section, { ...this.#around, name, replicas });
-    const service = { section, name, replicas, member, volumes, waitsFor: [], borrows: [] };
+    const entries = volumeEntriesOf(section, this.#around.binds);
+    const service = { section, name, replicas, member, entries, volumes: [], waitsFor: [], borrows: [] };
     if (section.within("deploy").get("mode").text() === "replicated-job") this.#jobs.add(service);
     return service;
   }
@@ -293,12 +301,15 @@ class Services {
       value.lose("Godwit does not count a service's restarts", "they have no limit");
     const deploy = section.within("deploy");
     const backoff = delayMs > 0 ? { initialMs: delayMs, maxMs: delayMs, resetAfterMs: 0 } : undefined;
+    const [mode, update] = [deploy.get("mode"), updateOf(deploy, replicas, template.health)];
+    if (mode.text() === "global" && template.volumes.length > 0)
+      mode.remark("its volumes are on one node, so it has one container");
+    const global = (mode.text() === "global" && template.volumes.length === 0) || undefined;
     return ServiceSpec.fromPartial({
-      name,
-      replicas,
+      ...{ name, replicas, global, likeCompose: true },
       template: { ...template, restart: policy, backoff },
       spread: spreadOf(deploy.within("placement")),
-      update: updateOf(deploy, replicas, template.health),
+      update: global && update ? { ...update, order: UpdateOrder.UNSPECIFIED } : update,
       after: this.#after(service),
     });
   }
@@ -314,8 +325,14 @@ class Services {
       // The scheduler's words for a value that was reported already would only confuse.
       if (value.report.mistakes.length === before)
         value.attempt(() => checkSpec({ ...template, name: "any" }));
-      if (this.#jobs.has(service)) jobs.push({ spec: this.#job(service, template), ...places });
-      else services.push({ spec: this.#replicated(service, template), ...places });
+      const own = service.section.get("x-godwit");
+      if (this.#jobs.has(service))
+        jobs.push({ spec: extended(this.#job(service, template), own, jobFields, jobOf), ...places });
+      else
+        services.push({
+          spec: extended(this.#replicated(service, template), own, serviceFields, serviceOf),
+          ...places,
+        });
     }
     return { services, jobs };
   }

@@ -24,10 +24,23 @@ function workloadFields(all: Fields): Fields {
   return compact(delays) === undefined ? { ...fields, container: { ...container, restart: policy } } : fields;
 }
 
-const volumeFields = ({ copies, external, fileSystem, fillFrom, sizeBytes }: DeclaredVolume): Fields =>
+const volumeFields = ({
+  copies,
+  external,
+  fileSystem,
+  fillFrom,
+  follows,
+  sizeBytes,
+}: DeclaredVolume): Fields =>
   external
     ? EXTERNAL
-    : { size: sizeText(sizeBytes), copies: unlessZero(copies), fs: fileSystem, from: fillFrom };
+    : {
+        size: sizeText(sizeBytes),
+        copies: unlessZero(copies),
+        fs: fileSystem,
+        from: fillFrom,
+        follow: follows,
+      };
 
 const networkFields = ({ external, range, range6 }: DeclaredNetwork): Fields =>
   external ? EXTERNAL : { range: unlessEmpty(range), range6: unlessEmpty(range6) };

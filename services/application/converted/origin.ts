@@ -8,7 +8,7 @@ import { kindOf } from "../../../proto/contract/secrets.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MapReader } from "../../cli/manifest/reader.ts";
 import { compact, type Fields } from "../../cli/settings/plain.ts";
-import { plainName } from "../compose/names.ts";
+import { plainName } from "../../../shared/text/path-name.ts";
 import { asMapping, childOf, entriesOf, itemsOf, type Tree } from "../compose/tree.ts";
 import type { Application, ComposeOrigin } from "../model.ts";
 

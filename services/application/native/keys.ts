@@ -69,7 +69,8 @@ function volumeOf(map: MapReader) {
     copies: map.count("copies", "how many nodes have its files", 1, 2) ?? 0,
     fileSystem: map.choice("fs", Object.fromEntries(FILE_SYSTEMS.map((name) => [name, name]))),
     from: map.text("from", "the path of a folder or a file"),
-    external: externalOf(map, "volume", ["size", "copies", "fs", "from"]),
+    follows: map.flag("follow"),
+    external: externalOf(map, "volume", ["size", "copies", "fs", "from", "follow"]),
   };
 }
 

@@ -36,6 +36,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "volumes.*.copies": "2 keeps a replica on a second node",
   "volumes.*.fs": "its file system",
   "volumes.*.from": "a folder whose files it gets when it is created, or a single file",
+  "volumes.*.follow":
+    "each apply also brings the [later changes](../compose.md#mounted-files-and-folders) of `from`",
   "volumes.*.external": "it exists already, and the application does not change it",
   networks: "its private [networks](../networks.md) by name",
   "networks.*.range": "its addresses (default: a free /24)",
@@ -52,6 +54,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "secrets.*.external": "`godwit secret set` has made it",
   name: "the service's name: 1 to 56 lower-case letters, digits and dashes (required)",
   replicas: "how many containers the scheduler keeps running (default 1)",
+  global: "it has [one container on each node](../services.md#one-on-each-node) instead",
+  likeCompose: "it lives like [a service of a compose file](../compose.md#from-day-to-day)",
   after:
     "services that must have `started` or be `healthy`, and jobs that must have `succeeded`, before a new revision [starts](../jobs.md#order)",
   update: "how containers are replaced when the template changes",

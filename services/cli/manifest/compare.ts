@@ -97,6 +97,7 @@ const HOW: Readonly<Record<string, string>> = {
   scale: "scaled",
   "in-place": "changed in place",
   rolling: "containers replaced",
+  start: "ended containers started",
   resume: "roll-out restarted",
 };
 

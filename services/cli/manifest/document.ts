@@ -21,6 +21,8 @@ export const serviceFields = (spec: ServiceSpec): Fields => {
   return {
     name: spec.name,
     replicas: spec.replicas,
+    global: spec.global || undefined,
+    likeCompose: spec.likeCompose || undefined,
     after: afterFields(spec.after),
     spread: spread.length === 0 ? undefined : spread.map(spreadFields),
     update: compact({

@@ -171,7 +171,7 @@ describe("errors in a manifest", () => {
     [
       "an unknown key that resembles no valid one",
       body("wibble: 3"),
-      '4:1: unknown key "wibble": valid keys are name, replicas, update, disruption, after, spread, container',
+      '4:1: unknown key "wibble": valid keys are name, replicas, update, disruption, global, likeCompose, after, spread, container',
     ],
     [
       "a key in snake case",

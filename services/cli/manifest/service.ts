@@ -96,6 +96,8 @@ export const serviceOf = (map: MapReader, given?: string): ServiceSpec => {
   return ServiceSpec.fromPartial({
     name,
     replicas,
+    global: map.flag("global") || undefined,
+    likeCompose: map.flag("likeCompose") || undefined,
     after: afterOf(map),
     spread: map.each("spread", "a list such as [{over: node}]", spread) ?? [],
     ...(updates === undefined ? {} : { update: updates }),

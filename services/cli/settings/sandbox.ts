@@ -43,13 +43,38 @@ const parseSysctl = (text: string): Sysctl => {
   return { name, value };
 };
 
+/** Returns what an option of mount(8) says of a tmpfs; undefined if Godwit does not have it. */
+export function tmpfsOption(option: string): Partial<Tmpfs> | undefined {
+  if (/^(|rw|exec|nosuid|nodev|(no|rel)atime|mode=0?1777|[ug]id=0)$/.test(option)) return {};
+  const [, size, mode, owner, id] =
+    /^(?:(?:size=)?(\d[\w.]*)|mode=0?([0-7]{1,4})|([ug]id)=(\d{1,9}))$/.exec(option) ?? [];
+  if (size !== undefined) return { sizeBytes: parseBytes(size) };
+  if (mode !== undefined) return { mode: Number.parseInt(mode, 8) };
+  if (owner !== undefined) return { [owner]: Number(id) };
+  return option === "noexec" ? { noExec: true } : undefined;
+}
+
 const parseTmpfs = (text: string): Tmpfs => {
-  const [, path, size] = /^([^:]+?)\/?(?::(?:size=)?(\d[\w.]*))?$/.exec(text) ?? [];
-  if (path === undefined) throw wrong("tmpfs", text, "PATH[:SIZE], such as /tmp:64m");
-  return { path, sizeBytes: size === undefined ? 0 : parseBytes(size) };
+  const [, path, given] = /^([^:]+?)\/?(?::(.+))?$/.exec(text) ?? [];
+  const options = given?.split(",").map(tmpfsOption) ?? [];
+  if (path === undefined || options.includes(undefined))
+    throw wrong(
+      "tmpfs",
+      text,
+      "PATH[:SIZE], such as /tmp:64m, or with options /tmp:64m,mode=770,uid=33,gid=33,noexec",
+    );
+  return Object.assign({ path, sizeBytes: 0 }, ...options) as Tmpfs;
 };
-const tmpfsText = ({ path, sizeBytes }: Tmpfs): string =>
-  sizeBytes === 0 ? path : `${path}:${sizeText(sizeBytes)}`;
+function tmpfsText({ gid, mode, noExec, path, sizeBytes, uid }: Tmpfs): string {
+  const named = Object.entries({ mode: mode?.toString(8), uid, gid }).map(
+    ([name, value]) => value !== undefined && `${name}=${value}`,
+  );
+  const options = [sizeBytes > 0 && sizeText(sizeBytes), ...named, noExec && "noexec"].filter(Boolean);
+  return options.length === 0 ? path : `${path}:${options.join()}`;
+}
+
+/** Docker also takes NAME:ADDRESS, and brackets around an address. */
+export const parseExtraHost = (text: string): string => text.replace(/^([^:=]*)[:=]\[?(.*?)\]?$/, "$1=$2");
 
 type SecurityOption = keyof Pick<Sandbox, "noNewPrivileges" | "seccompUnconfined">;
 
@@ -104,7 +129,10 @@ const SANDBOX: Table<Sandbox> = {
   readOnly: toggle("readOnly", bareFlag("--read-only", "mount its root file system read-only", true)),
   tmpfs: list(
     ["tmpfs", "a path such as /tmp or /tmp:64m"],
-    ["--tmpfs <path[:size]>", "mount a file system in memory, which moves with it"],
+    [
+      "--tmpfs <path[:size]>",
+      "mount a file system in memory, which moves with it; after the size: ,mode=770,uid=N,gid=N,noexec",
+    ],
     parseTmpfs,
     tmpfsText,
   ),
@@ -119,6 +147,18 @@ const SANDBOX: Table<Sandbox> = {
   nameServers: list(
     ["dns", "an IPv4 address"],
     ["--dns <address>", "a name server for its /etc/resolv.conf"],
+    String,
+    String,
+  ),
+  extraHosts: list(
+    ["extraHosts", "NAME=ADDRESS"],
+    ["--add-host <name=address>", "add a line to its /etc/hosts"],
+    parseExtraHost,
+    String,
+  ),
+  groupAdd: list(
+    ["groupAdd", "a group"],
+    ["--group-add <group>", "give its processes a further group"],
     String,
     String,
   ),

@@ -8,10 +8,11 @@ import { listKey } from "./keys.ts";
 
 const FORM = "NAME[:PATH][:mode=0440,uid=1000,gid=1000]";
 
-export function secretText({ gid, mode, name, path, uid }: SecretMount): string {
+export function secretText({ gid, mode, name, path, readOnly, uid }: SecretMount): string {
   const options = Object.entries({ mode: mode?.toString(8).padStart(4, "0"), uid, gid }).flatMap(
     ([key, value]) => (value === undefined ? [] : `${key}=${value}`),
   );
+  if (readOnly === true) options.push("ro=true");
   return [name, path, options.join(",")].filter((part) => part !== "").join(":");
 }
 
@@ -21,7 +22,8 @@ export function parseMount(text: string, config: boolean): SecretMount {
   const mount: SecretMount = { name, config, path: rest.join(":") };
   for (const option of options) {
     const [, mode, owner, id] = /^(?:mode=0?([0-7]{1,3})|(uid|gid)=([0-9]{1,9}))$/.exec(option) ?? [];
-    if (mode !== undefined) mount.mode = parseInt(mode, 8);
+    if (option === "ro=true") mount.readOnly = true;
+    else if (mode !== undefined) mount.mode = parseInt(mode, 8);
     else if (owner === "uid" || owner === "gid") mount[owner] = Number(id);
     else throw new GodwitError("invalid", `invalid option ${JSON.stringify(option)}: use ${FORM}`);
   }
@@ -34,7 +36,7 @@ function listOfKind(config: boolean): Field<SecretMount[]> {
     parseMount(text, config),
   ];
   const kind = kindOf({ config });
-  const help = `give it a ${kind} of its project as ${secretFolder({ config })}/NAME, and at the path; options: mode=0440,uid=N,gid=N; can be repeated`;
+  const help = `give it a ${kind} of its project as ${secretFolder({ config })}/NAME, and at the path; options: mode=0440,uid=N,gid=N,ro=true; can be repeated`;
   return {
     flag: flag<SecretMount[]>(`--${kind} <name[:path][:options]>`, help, add),
     key: listKey(`${kind}s`, `a list of ${FORM}`, add, secretText),

@@ -20,6 +20,7 @@ export const networkRow = ({ members, network = NONE }: NetworkInfo): Record<str
   name: network.name,
   kind: kindOf(network),
   project: textOrNull(network.project),
+  sharedWith: network.guests?.projects ?? [],
   range: network.range,
   range6: textOrNull(network.range6),
   external: textOrNull(network.external),
@@ -39,8 +40,10 @@ const FIELDS: readonly (readonly [title: string, (network: Network) => string])[
   ["Interface", ({ external }) => dash(external)],
 ];
 
-export const networkFields = ({ network = NONE }: NetworkInfo): (readonly [string, string])[] =>
-  FIELDS.map(([title, text]) => [title, text(network)]);
+export const networkFields = ({ network = NONE }: NetworkInfo): (readonly [string, string])[] => [
+  ...FIELDS.map(([title, text]) => [title, text(network)] as const),
+  ...(network.guests?.projects[0] ? [["Shared with", network.guests.projects.join(", ")] as const] : []),
+];
 
 export const NETWORK_COLUMNS: readonly Column<NetworkInfo>[] = [
   ...FIELDS.map(([title, text]) => ({

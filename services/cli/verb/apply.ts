@@ -23,6 +23,7 @@ interface FileOptions {
   readonly reading: ReadOptions;
   readonly prune: boolean;
   readonly adopt: boolean;
+  readonly overwrite: boolean;
 }
 export interface ApplyOptions extends FileOptions {
   readonly dryRun: boolean;

@@ -1,6 +1,11 @@
 /** `network`: creates, lists and removes networks, and changes what holds for all of them. */
 
-import { Connectivity, type ConnectivitySet, type Network } from "../../../proto/gen/godwit/v1/network.ts";
+import {
+  Connectivity,
+  type ConnectivitySet,
+  type Network,
+  type NetworkShared,
+} from "../../../proto/gen/godwit/v1/network.ts";
 import { type OutputFormat, printFields, printJson, printList, table } from "../output.ts";
 import { say } from "../say.ts";
 import { connectApi } from "../session.ts";
@@ -53,6 +58,13 @@ export async function removeNetworks(names: readonly string[], options: Pick<Opt
     await api.call("removeNetwork", { name });
     say(`${name} removed`);
   }
+}
+
+export async function shareNetwork(change: NetworkShared, options: Options): Promise<void> {
+  using api = await connectApi(options.api);
+  const info = await api.call("shareNetwork", change);
+  if (options.output === "json") printJson(networkRow(info));
+  else say(`${info.network?.name} is ${change.ends ? "no longer " : ""}shared with ${change.project}`);
 }
 
 /** Shows the settings of the cluster, after a change if one is given. */

@@ -8,7 +8,7 @@ import { shortName } from "../../../../proto/contract/full-names.ts";
 import { contains, isIpv4, numberOf, rangeOf, withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR, SERVICE_CIDR } from "../../../../proto/contract/network.ts";
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
-import { aliasKey, type Directory, privateKey } from "../directory.ts";
+import { aliasKey, type Directory, memberKey, privateKey } from "../directory.ts";
 
 /** A short TTL: a container keeps its addresses for life, but its name may soon belong to another container. */
 const TTL_SECONDS = 5;
@@ -54,6 +54,19 @@ function addressesOfAlias(directory: Directory, asker: ListedContainer, alias: s
   return found.length === 0 ? undefined : found;
 }
 
+/** The asker's own service hides another project's, also while it has no container. */
+function addressesOfGuest(directory: Directory, asker: ListedContainer, name: string): string[] | undefined {
+  if (directory.services.has(`${name}.${asker.project}`)) return undefined;
+  const bearers = (asker.addresses?.links ?? []).flatMap(({ network }) => [
+    ...(directory.byAlias.get(memberKey(network, name)) ?? []),
+  ]);
+  const names = new Set(
+    bearers.flatMap((one) => (one.project === asker.project ? [] : one.service || one.name)),
+  );
+  const found = [...names].flatMap((one) => addressesOf(directory, asker, one) ?? []);
+  return found.length === 0 ? undefined : found;
+}
+
 /** Returns the address that a reverse name stands for, in its shortest form. */
 function reversed(labels: readonly string[]): string | undefined {
   const zone = labels.slice(-2).join(".");
@@ -95,7 +108,8 @@ export function answersTo(directory: Directory, asker: ListedContainer, { name, 
   const found =
     named(`${short}.${project ?? asker.project}`) ??
     addressesOfAlias(directory, asker, labels.join(".")) ??
-    named(short, project);
+    named(short, project) ??
+    addressesOfGuest(directory, asker, labels.join("."));
   if (type !== "A" && type !== "AAAA") return found === undefined ? "outside" : [];
   // A name without a dot was meant for a container, so it is not forwarded upstream.
   if (found === undefined) return labels.length === 1 ? "no such name" : "outside";

@@ -126,6 +126,7 @@ import {
   Network,
   NetworkInfo,
   NetworkRef,
+  NetworkShared,
 } from "./network.ts";
 import { Attention, ContainerUsageHistory, VolumeList, WorkloadList } from "./overview.ts";
 import { NodePowerSet } from "./power.ts";
@@ -139,6 +140,13 @@ import {
 } from "./secret.ts";
 import { FailureOutput, RevisionFailure, ServiceSpec } from "./service.ts";
 import { SleepInfo } from "./sleep.ts";
+import {
+  EditVolumeRequest,
+  ExportPathRequest,
+  InspectVolumeFilesRequest,
+  SourceFiles,
+  VolumeSource,
+} from "./source.ts";
 import {
   BalanceAdvice,
   BalanceForecast,
@@ -1019,7 +1027,7 @@ export interface ServiceChange {
   name: string;
   /** create|update|none */
   action: string;
-  /** How the change is made: scale, in-place, rolling, resume. */
+  /** How the change is made: scale, in-place, rolling, resume, start. */
   how: string[];
   /** version before the change; 0: the service is new */
   version: number;
@@ -1283,6 +1291,12 @@ export interface ApplicationRequest {
     | undefined;
   /** Takes over parts that exist in the project and belong to no application. */
   adopt: boolean;
+  /** The containers of these services are replaced, even if nothing else has changed. */
+  restarts: string[];
+  /** Full names of the volumes that the client has filled for this plan. */
+  filled: string[];
+  /** The client removes only renamed services, so any other leftover that is in the way is a refusal. */
+  keepsLeftovers: boolean;
 }
 
 /** An external part must exist. The application uses it without owning it. */
@@ -1341,8 +1355,24 @@ export interface ApplicationPlan {
   notices: PartRemark[];
   /** The application owns these, and the request no longer has them. */
   leftovers: ApplicationPart[];
-  /** These leftover services publish a port of a new service, or write to its volume. A client that prunes removes them first. */
+  /** These leftover services have a port or a name of a new service, or write to its volume. A client removes them first. */
   inTheWay: ApplicationPart[];
+  /** Those of them that live on under a new name. */
+  renamed: RenamedService[];
+}
+
+export interface RenamedService {
+  from: string;
+  to: string;
+}
+
+/** The files that a container has at a path. Without a volume and a config, they are among its own. */
+export interface EarlierFiles {
+  container: string;
+  path: string;
+  volume: string;
+  config: string;
+  node: string;
 }
 
 export interface PartChange {
@@ -1360,7 +1390,11 @@ export interface PartChange {
     | JobChange
     | undefined;
   /** The client has to send this to ImportVolume. With the action "update", an earlier import has broken off. */
-  fill: CreateVolumeRequest | undefined;
+  fill:
+    | CreateVolumeRequest
+    | undefined;
+  /** The volume has to begin with these files. */
+  earlier: EarlierFiles | undefined;
 }
 
 /** An empty text means that the setting is absent. */
@@ -15128,6 +15162,9 @@ function createBaseApplicationRequest(): ApplicationRequest {
     values: [],
     quota: undefined,
     adopt: false,
+    restarts: [],
+    filled: [],
+    keepsLeftovers: false,
   };
 }
 
@@ -15159,6 +15196,15 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
     }
     if (message.adopt !== false) {
       writer.uint32(72).bool(message.adopt);
+    }
+    for (const v of message.restarts) {
+      writer.uint32(82).string(v!);
+    }
+    for (const v of message.filled) {
+      writer.uint32(90).string(v!);
+    }
+    if (message.keepsLeftovers !== false) {
+      writer.uint32(96).bool(message.keepsLeftovers);
     }
     return writer;
   },
@@ -15248,6 +15294,30 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
             message.adopt = reader.bool();
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.restarts.push(reader.string());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.filled.push(reader.string());
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.keepsLeftovers = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15279,6 +15349,13 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
         : [],
       quota: isSet(object.quota) ? SetProjectRequest.fromJSON(object.quota) : undefined,
       adopt: isSet(object.adopt) ? globalThis.Boolean(object.adopt) : false,
+      restarts: globalThis.Array.isArray(object?.restarts) ? object.restarts.map((e: any) => globalThis.String(e)) : [],
+      filled: globalThis.Array.isArray(object?.filled) ? object.filled.map((e: any) => globalThis.String(e)) : [],
+      keepsLeftovers: isSet(object.keepsLeftovers)
+        ? globalThis.Boolean(object.keepsLeftovers)
+        : isSet(object.keeps_leftovers)
+        ? globalThis.Boolean(object.keeps_leftovers)
+        : false,
     };
   },
 
@@ -15311,6 +15388,15 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
     if (message.adopt !== false) {
       obj.adopt = message.adopt;
     }
+    if (message.restarts?.length) {
+      obj.restarts = message.restarts;
+    }
+    if (message.filled?.length) {
+      obj.filled = message.filled;
+    }
+    if (message.keepsLeftovers !== false) {
+      obj.keepsLeftovers = message.keepsLeftovers;
+    }
     return obj;
   },
 
@@ -15330,6 +15416,9 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
       ? SetProjectRequest.fromPartial(object.quota)
       : undefined;
     message.adopt = object.adopt ?? false;
+    message.restarts = object.restarts?.map((e) => e) || [];
+    message.filled = object.filled?.map((e) => e) || [];
+    message.keepsLeftovers = object.keepsLeftovers ?? false;
     return message;
   },
 };
@@ -15843,6 +15932,7 @@ function createBaseApplicationPlan(): ApplicationPlan {
     notices: [],
     leftovers: [],
     inTheWay: [],
+    renamed: [],
   };
 }
 
@@ -15874,6 +15964,9 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
     }
     for (const v of message.inTheWay) {
       ApplicationPart.encode(v!, writer.uint32(74).fork()).join();
+    }
+    for (const v of message.renamed) {
+      RenamedService.encode(v!, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -15963,6 +16056,14 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
             message.inTheWay.push(ApplicationPart.decode(reader, reader.uint32()));
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.renamed.push(RenamedService.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15993,6 +16094,9 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
         ? object.inTheWay.map((e: any) => ApplicationPart.fromJSON(e))
         : globalThis.Array.isArray(object?.in_the_way)
         ? object.in_the_way.map((e: any) => ApplicationPart.fromJSON(e))
+        : [],
+      renamed: globalThis.Array.isArray(object?.renamed)
+        ? object.renamed.map((e: any) => RenamedService.fromJSON(e))
         : [],
     };
   },
@@ -16026,6 +16130,9 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
     if (message.inTheWay?.length) {
       obj.inTheWay = message.inTheWay.map((e) => ApplicationPart.toJSON(e));
     }
+    if (message.renamed?.length) {
+      obj.renamed = message.renamed.map((e) => RenamedService.toJSON(e));
+    }
     return obj;
   },
 
@@ -16043,6 +16150,225 @@ export const ApplicationPlan: MessageFns<ApplicationPlan> = {
     message.notices = object.notices?.map((e) => PartRemark.fromPartial(e)) || [];
     message.leftovers = object.leftovers?.map((e) => ApplicationPart.fromPartial(e)) || [];
     message.inTheWay = object.inTheWay?.map((e) => ApplicationPart.fromPartial(e)) || [];
+    message.renamed = object.renamed?.map((e) => RenamedService.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseRenamedService(): RenamedService {
+  return { from: "", to: "" };
+}
+
+export const RenamedService: MessageFns<RenamedService> = {
+  encode(message: RenamedService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.from !== "") {
+      writer.uint32(10).string(message.from);
+    }
+    if (message.to !== "") {
+      writer.uint32(18).string(message.to);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RenamedService {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRenamedService();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.to = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): RenamedService {
+    return {
+      from: isSet(object.from) ? globalThis.String(object.from) : "",
+      to: isSet(object.to) ? globalThis.String(object.to) : "",
+    };
+  },
+
+  toJSON(message: RenamedService): unknown {
+    const obj: any = {};
+    if (message.from !== "") {
+      obj.from = message.from;
+    }
+    if (message.to !== "") {
+      obj.to = message.to;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<RenamedService>): RenamedService {
+    return RenamedService.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<RenamedService>): RenamedService {
+    const message = createBaseRenamedService();
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
+    return message;
+  },
+};
+
+function createBaseEarlierFiles(): EarlierFiles {
+  return { container: "", path: "", volume: "", config: "", node: "" };
+}
+
+export const EarlierFiles: MessageFns<EarlierFiles> = {
+  encode(message: EarlierFiles, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.container !== "") {
+      writer.uint32(10).string(message.container);
+    }
+    if (message.path !== "") {
+      writer.uint32(18).string(message.path);
+    }
+    if (message.volume !== "") {
+      writer.uint32(26).string(message.volume);
+    }
+    if (message.config !== "") {
+      writer.uint32(34).string(message.config);
+    }
+    if (message.node !== "") {
+      writer.uint32(42).string(message.node);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EarlierFiles {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEarlierFiles();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.container = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.volume = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.config = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EarlierFiles {
+    return {
+      container: isSet(object.container) ? globalThis.String(object.container) : "",
+      path: isSet(object.path) ? globalThis.String(object.path) : "",
+      volume: isSet(object.volume) ? globalThis.String(object.volume) : "",
+      config: isSet(object.config) ? globalThis.String(object.config) : "",
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+    };
+  },
+
+  toJSON(message: EarlierFiles): unknown {
+    const obj: any = {};
+    if (message.container !== "") {
+      obj.container = message.container;
+    }
+    if (message.path !== "") {
+      obj.path = message.path;
+    }
+    if (message.volume !== "") {
+      obj.volume = message.volume;
+    }
+    if (message.config !== "") {
+      obj.config = message.config;
+    }
+    if (message.node !== "") {
+      obj.node = message.node;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EarlierFiles>): EarlierFiles {
+    return EarlierFiles.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EarlierFiles>): EarlierFiles {
+    const message = createBaseEarlierFiles();
+    message.container = object.container ?? "";
+    message.path = object.path ?? "";
+    message.volume = object.volume ?? "";
+    message.config = object.config ?? "";
+    message.node = object.node ?? "";
     return message;
   },
 };
@@ -16057,6 +16383,7 @@ function createBasePartChange(): PartChange {
     service: undefined,
     job: undefined,
     fill: undefined,
+    earlier: undefined,
   };
 }
 
@@ -16085,6 +16412,9 @@ export const PartChange: MessageFns<PartChange> = {
     }
     if (message.fill !== undefined) {
       CreateVolumeRequest.encode(message.fill, writer.uint32(66).fork()).join();
+    }
+    if (message.earlier !== undefined) {
+      EarlierFiles.encode(message.earlier, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -16166,6 +16496,14 @@ export const PartChange: MessageFns<PartChange> = {
             message.fill = CreateVolumeRequest.decode(reader, reader.uint32());
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.earlier = EarlierFiles.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -16190,6 +16528,7 @@ export const PartChange: MessageFns<PartChange> = {
       service: isSet(object.service) ? ServiceChange.fromJSON(object.service) : undefined,
       job: isSet(object.job) ? JobChange.fromJSON(object.job) : undefined,
       fill: isSet(object.fill) ? CreateVolumeRequest.fromJSON(object.fill) : undefined,
+      earlier: isSet(object.earlier) ? EarlierFiles.fromJSON(object.earlier) : undefined,
     };
   },
 
@@ -16219,6 +16558,9 @@ export const PartChange: MessageFns<PartChange> = {
     if (message.fill !== undefined) {
       obj.fill = CreateVolumeRequest.toJSON(message.fill);
     }
+    if (message.earlier !== undefined) {
+      obj.earlier = EarlierFiles.toJSON(message.earlier);
+    }
     return obj;
   },
 
@@ -16238,6 +16580,9 @@ export const PartChange: MessageFns<PartChange> = {
     message.job = (object.job !== undefined && object.job !== null) ? JobChange.fromPartial(object.job) : undefined;
     message.fill = (object.fill !== undefined && object.fill !== null)
       ? CreateVolumeRequest.fromPartial(object.fill)
+      : undefined;
+    message.earlier = (object.earlier !== undefined && object.earlier !== null)
+      ? EarlierFiles.fromPartial(object.earlier)
       : undefined;
     return message;
   },
@@ -18878,6 +19223,15 @@ export const GodwitService = {
     responseSerialize: (value: NetworkRef): Buffer => Buffer.from(NetworkRef.encode(value).finish()),
     responseDeserialize: (value: Buffer): NetworkRef => NetworkRef.decode(value),
   },
+  shareNetwork: {
+    path: "/godwit.v1.Godwit/ShareNetwork" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NetworkShared): Buffer => Buffer.from(NetworkShared.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NetworkShared => NetworkShared.decode(value),
+    responseSerialize: (value: NetworkInfo): Buffer => Buffer.from(NetworkInfo.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NetworkInfo => NetworkInfo.decode(value),
+  },
   setConnectivity: {
     path: "/godwit.v1.Godwit/SetConnectivity" as const,
     requestStream: false as const,
@@ -18914,6 +19268,53 @@ export const GodwitService = {
     responseSerialize: (value: ExportVolumeResponse): Buffer =>
       Buffer.from(ExportVolumeResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): ExportVolumeResponse => ExportVolumeResponse.decode(value),
+  },
+  exportPath: {
+    path: "/godwit.v1.Godwit/ExportPath" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: ExportPathRequest): Buffer => Buffer.from(ExportPathRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExportPathRequest => ExportPathRequest.decode(value),
+    responseSerialize: (value: ExportVolumeResponse): Buffer =>
+      Buffer.from(ExportVolumeResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExportVolumeResponse => ExportVolumeResponse.decode(value),
+  },
+  readVolumeSource: {
+    path: "/godwit.v1.Godwit/ReadVolumeSource" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InspectVolumeRequest): Buffer => Buffer.from(InspectVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InspectVolumeRequest => InspectVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeSource): Buffer => Buffer.from(VolumeSource.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeSource => VolumeSource.decode(value),
+  },
+  setVolumeSource: {
+    path: "/godwit.v1.Godwit/SetVolumeSource" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: VolumeSource): Buffer => Buffer.from(VolumeSource.encode(value).finish()),
+    requestDeserialize: (value: Buffer): VolumeSource => VolumeSource.decode(value),
+    responseSerialize: (value: VolumeSource): Buffer => Buffer.from(VolumeSource.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeSource => VolumeSource.decode(value),
+  },
+  inspectVolumeFiles: {
+    path: "/godwit.v1.Godwit/InspectVolumeFiles" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: InspectVolumeFilesRequest): Buffer =>
+      Buffer.from(InspectVolumeFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InspectVolumeFilesRequest => InspectVolumeFilesRequest.decode(value),
+    responseSerialize: (value: SourceFiles): Buffer => Buffer.from(SourceFiles.encode(value).finish()),
+    responseDeserialize: (value: Buffer): SourceFiles => SourceFiles.decode(value),
+  },
+  editVolume: {
+    path: "/godwit.v1.Godwit/EditVolume" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: EditVolumeRequest): Buffer => Buffer.from(EditVolumeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): EditVolumeRequest => EditVolumeRequest.decode(value),
+    responseSerialize: (value: VolumeSource): Buffer => Buffer.from(VolumeSource.encode(value).finish()),
+    responseDeserialize: (value: Buffer): VolumeSource => VolumeSource.decode(value),
   },
   listVolumes: {
     path: "/godwit.v1.Godwit/ListVolumes" as const,
@@ -19920,10 +20321,16 @@ export interface GodwitServer extends UntypedServiceImplementation {
   listNetworks: handleUnaryCall<ListNetworksRequest, ListNetworksResponse>;
   inspectNetwork: handleUnaryCall<NetworkRef, NetworkInfo>;
   removeNetwork: handleUnaryCall<NetworkRef, NetworkRef>;
+  shareNetwork: handleUnaryCall<NetworkShared, NetworkInfo>;
   setConnectivity: handleUnaryCall<ConnectivitySet, Connectivity>;
   createVolume: handleUnaryCall<CreateVolumeRequest, VolumeInfo>;
   importVolume: handleClientStreamingCall<ImportVolumeRequest, VolumeInfo>;
   exportVolume: handleServerStreamingCall<ExportVolumeRequest, ExportVolumeResponse>;
+  exportPath: handleServerStreamingCall<ExportPathRequest, ExportVolumeResponse>;
+  readVolumeSource: handleUnaryCall<InspectVolumeRequest, VolumeSource>;
+  setVolumeSource: handleUnaryCall<VolumeSource, VolumeSource>;
+  inspectVolumeFiles: handleUnaryCall<InspectVolumeFilesRequest, SourceFiles>;
+  editVolume: handleUnaryCall<EditVolumeRequest, VolumeSource>;
   listVolumes: handleUnaryCall<ListVolumesRequest, ListVolumesResponse>;
   inspectVolume: handleUnaryCall<InspectVolumeRequest, VolumeInfo>;
   moveVolume: handleUnaryCall<MoveVolumeRequest, VolumeInfo>;
@@ -20590,6 +20997,21 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: NetworkRef) => void,
   ): ClientUnaryCall;
+  shareNetwork(
+    request: NetworkShared,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  shareNetwork(
+    request: NetworkShared,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
+  shareNetwork(
+    request: NetworkShared,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: NetworkInfo) => void,
+  ): ClientUnaryCall;
   setConnectivity(
     request: ConnectivitySet,
     callback: (error: ServiceError | null, response: Connectivity) => void,
@@ -20645,6 +21067,72 @@ export interface GodwitClient extends Client {
     metadata?: Metadata,
     options?: Partial<CallOptions>,
   ): ClientReadableStream<ExportVolumeResponse>;
+  exportPath(request: ExportPathRequest, options?: Partial<CallOptions>): ClientReadableStream<ExportVolumeResponse>;
+  exportPath(
+    request: ExportPathRequest,
+    metadata?: Metadata,
+    options?: Partial<CallOptions>,
+  ): ClientReadableStream<ExportVolumeResponse>;
+  readVolumeSource(
+    request: InspectVolumeRequest,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  readVolumeSource(
+    request: InspectVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  readVolumeSource(
+    request: InspectVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  setVolumeSource(
+    request: VolumeSource,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  setVolumeSource(
+    request: VolumeSource,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  setVolumeSource(
+    request: VolumeSource,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  inspectVolumeFiles(
+    request: InspectVolumeFilesRequest,
+    callback: (error: ServiceError | null, response: SourceFiles) => void,
+  ): ClientUnaryCall;
+  inspectVolumeFiles(
+    request: InspectVolumeFilesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: SourceFiles) => void,
+  ): ClientUnaryCall;
+  inspectVolumeFiles(
+    request: InspectVolumeFilesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: SourceFiles) => void,
+  ): ClientUnaryCall;
+  editVolume(
+    request: EditVolumeRequest,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  editVolume(
+    request: EditVolumeRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
+  editVolume(
+    request: EditVolumeRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: VolumeSource) => void,
+  ): ClientUnaryCall;
   listVolumes(
     request: ListVolumesRequest,
     callback: (error: ServiceError | null, response: ListVolumesResponse) => void,

@@ -54,6 +54,8 @@ export interface LayerQuestion {
   volumeId: string;
   /** With a container: its volumes get a snapshot of this name, at the moment in which its files are copied. */
   snapshot: string;
+  /** With a container: see ExportPathRequest. */
+  path: string;
 }
 
 export interface LayerAnswer {
@@ -428,7 +430,7 @@ export const ExportImageResponse: MessageFns<ExportImageResponse> = {
 };
 
 function createBaseLayerQuestion(): LayerQuestion {
-  return { session: "", containerId: "", piece: 0, close: false, volumeId: "", snapshot: "" };
+  return { session: "", containerId: "", piece: 0, close: false, volumeId: "", snapshot: "", path: "" };
 }
 
 export const LayerQuestion: MessageFns<LayerQuestion> = {
@@ -450,6 +452,9 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
     }
     if (message.snapshot !== "") {
       writer.uint32(50).string(message.snapshot);
+    }
+    if (message.path !== "") {
+      writer.uint32(58).string(message.path);
     }
     return writer;
   },
@@ -515,6 +520,14 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
             message.snapshot = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -543,6 +556,7 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
         ? globalThis.String(object.volume_id)
         : "",
       snapshot: isSet(object.snapshot) ? globalThis.String(object.snapshot) : "",
+      path: isSet(object.path) ? globalThis.String(object.path) : "",
     };
   },
 
@@ -566,6 +580,9 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
     if (message.snapshot !== "") {
       obj.snapshot = message.snapshot;
     }
+    if (message.path !== "") {
+      obj.path = message.path;
+    }
     return obj;
   },
 
@@ -580,6 +597,7 @@ export const LayerQuestion: MessageFns<LayerQuestion> = {
     message.close = object.close ?? false;
     message.volumeId = object.volumeId ?? "";
     message.snapshot = object.snapshot ?? "";
+    message.path = object.path ?? "";
     return message;
   },
 };

@@ -54,6 +54,7 @@ import {
   Network,
   NetworkCreated,
   NetworkRemoved,
+  NetworkShared,
 } from "./network.ts";
 import {
   NodePower,
@@ -609,6 +610,7 @@ export interface Command {
     | { $case: "applicationPartsDropped"; value: ApplicationPartsDropped }
     | { $case: "networkCreated"; value: NetworkCreated }
     | { $case: "networkRemoved"; value: NetworkRemoved }
+    | { $case: "networkShared"; value: NetworkShared }
     | { $case: "connectivitySet"; value: ConnectivitySet }
     | { $case: "entryMoved"; value: EntryMoved }
     | { $case: "hostInvited"; value: HostInvited }
@@ -1184,7 +1186,11 @@ export interface ServiceApplied {
   spec: ServiceSpec | undefined;
   expectedVersion: number;
   restored?: RestoredReplicas | undefined;
-  restarts?: boolean | undefined;
+  restarts?:
+    | boolean
+    | undefined;
+  /** Makes a revision even of the same template, whose roll-out starts the containers that have ended. */
+  revives?: boolean | undefined;
 }
 
 /** Replicas that begin with the files of their backups. Each has an image of its own: the template's, and those files. */
@@ -1253,8 +1259,14 @@ export interface ServiceOutputKept {
   output: FailureOutput | undefined;
 }
 
+/** The containers of a service that is removed stop after those of these services, if they are removed too. */
+export interface Dependents {
+  services: string[];
+}
+
 export interface ServiceRemoveRequested {
   name: string;
+  dependents?: Dependents | undefined;
 }
 
 export interface ServiceRemoved {
@@ -1858,7 +1870,11 @@ export interface Allocation {
     | boolean
     | undefined;
   /** Memory that was saved for a shutdown does not make it wait for its host; see NodeFenced. */
-  leavesSaved?: boolean | undefined;
+  leavesSaved?:
+    | boolean
+    | undefined;
+  /** The value of `restarts` when the present revision of its service started it again. */
+  restartsWhenRevived?: number | undefined;
 }
 
 export interface Service {
@@ -1891,6 +1907,7 @@ export interface Service {
   /** Absent: it has never had a template with `networking`. */
   address?: string | undefined;
   restored?: RestoredReplicas | undefined;
+  dependents?: Dependents | undefined;
 }
 
 export interface ServiceRevision {
@@ -2438,6 +2455,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "networkRemoved":
         NetworkRemoved.encode(message.command.value, writer.uint32(3210).fork()).join();
+        break;
+      case "networkShared":
+        NetworkShared.encode(message.command.value, writer.uint32(28802).fork()).join();
         break;
       case "connectivitySet":
         ConnectivitySet.encode(message.command.value, writer.uint32(3218).fork()).join();
@@ -3378,6 +3398,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "networkRemoved", value: NetworkRemoved.decode(reader, reader.uint32()) };
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.command = { $case: "networkShared", value: NetworkShared.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 402: {
             if (tag !== 3218) {
               break;
@@ -3988,6 +4016,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "networkRemoved", value: NetworkRemoved.fromJSON(object.networkRemoved) }
         : isSet(object.network_removed)
         ? { $case: "networkRemoved", value: NetworkRemoved.fromJSON(object.network_removed) }
+        : isSet(object.networkShared)
+        ? { $case: "networkShared", value: NetworkShared.fromJSON(object.networkShared) }
+        : isSet(object.network_shared)
+        ? { $case: "networkShared", value: NetworkShared.fromJSON(object.network_shared) }
         : isSet(object.connectivitySet)
         ? { $case: "connectivitySet", value: ConnectivitySet.fromJSON(object.connectivitySet) }
         : isSet(object.connectivity_set)
@@ -4278,6 +4310,8 @@ export const Command: MessageFns<Command> = {
       obj.networkCreated = NetworkCreated.toJSON(message.command.value);
     } else if (message.command?.$case === "networkRemoved") {
       obj.networkRemoved = NetworkRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "networkShared") {
+      obj.networkShared = NetworkShared.toJSON(message.command.value);
     } else if (message.command?.$case === "connectivitySet") {
       obj.connectivitySet = ConnectivitySet.toJSON(message.command.value);
     } else if (message.command?.$case === "entryMoved") {
@@ -4986,6 +5020,12 @@ export const Command: MessageFns<Command> = {
       case "networkRemoved": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "networkRemoved", value: NetworkRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "networkShared": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "networkShared", value: NetworkShared.fromPartial(object.command.value) };
         }
         break;
       }
@@ -11832,7 +11872,7 @@ export const VolumeChanges: MessageFns<VolumeChanges> = {
 };
 
 function createBaseServiceApplied(): ServiceApplied {
-  return { spec: undefined, expectedVersion: 0, restored: undefined, restarts: undefined };
+  return { spec: undefined, expectedVersion: 0, restored: undefined, restarts: undefined, revives: undefined };
 }
 
 export const ServiceApplied: MessageFns<ServiceApplied> = {
@@ -11848,6 +11888,9 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     }
     if (message.restarts !== undefined) {
       writer.uint32(16000).bool(message.restarts);
+    }
+    if (message.revives !== undefined) {
+      writer.uint32(28800).bool(message.revives);
     }
     return writer;
   },
@@ -11897,6 +11940,14 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
             message.restarts = reader.bool();
             continue;
           }
+          case 3600: {
+            if (tag !== 28800) {
+              break;
+            }
+
+            message.revives = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -11919,6 +11970,7 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
         : 0,
       restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
       restarts: isSet(object.restarts) ? globalThis.Boolean(object.restarts) : undefined,
+      revives: isSet(object.revives) ? globalThis.Boolean(object.revives) : undefined,
     };
   },
 
@@ -11936,6 +11988,9 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
     if (message.restarts !== undefined) {
       obj.restarts = message.restarts;
     }
+    if (message.revives !== undefined) {
+      obj.revives = message.revives;
+    }
     return obj;
   },
 
@@ -11952,6 +12007,7 @@ export const ServiceApplied: MessageFns<ServiceApplied> = {
       ? RestoredReplicas.fromPartial(object.restored)
       : undefined;
     message.restarts = object.restarts ?? undefined;
+    message.revives = object.revives ?? undefined;
     return message;
   },
 };
@@ -12814,14 +12870,86 @@ export const ServiceOutputKept: MessageFns<ServiceOutputKept> = {
   },
 };
 
+function createBaseDependents(): Dependents {
+  return { services: [] };
+}
+
+export const Dependents: MessageFns<Dependents> = {
+  encode(message: Dependents, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.services) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Dependents {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDependents();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.services.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Dependents {
+    return {
+      services: globalThis.Array.isArray(object?.services) ? object.services.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: Dependents): unknown {
+    const obj: any = {};
+    if (message.services?.length) {
+      obj.services = message.services;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Dependents>): Dependents {
+    return Dependents.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Dependents>): Dependents {
+    const message = createBaseDependents();
+    message.services = object.services?.map((e) => e) || [];
+    return message;
+  },
+};
+
 function createBaseServiceRemoveRequested(): ServiceRemoveRequested {
-  return { name: "" };
+  return { name: "", dependents: undefined };
 }
 
 export const ServiceRemoveRequested: MessageFns<ServiceRemoveRequested> = {
   encode(message: ServiceRemoveRequested, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
+    }
+    if (message.dependents !== undefined) {
+      Dependents.encode(message.dependents, writer.uint32(28802).fork()).join();
     }
     return writer;
   },
@@ -12847,6 +12975,14 @@ export const ServiceRemoveRequested: MessageFns<ServiceRemoveRequested> = {
             message.name = reader.string();
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.dependents = Dependents.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12860,13 +12996,19 @@ export const ServiceRemoveRequested: MessageFns<ServiceRemoveRequested> = {
   },
 
   fromJSON(object: any): ServiceRemoveRequested {
-    return { name: isSet(object.name) ? globalThis.String(object.name) : "" };
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      dependents: isSet(object.dependents) ? Dependents.fromJSON(object.dependents) : undefined,
+    };
   },
 
   toJSON(message: ServiceRemoveRequested): unknown {
     const obj: any = {};
     if (message.name !== "") {
       obj.name = message.name;
+    }
+    if (message.dependents !== undefined) {
+      obj.dependents = Dependents.toJSON(message.dependents);
     }
     return obj;
   },
@@ -12877,6 +13019,9 @@ export const ServiceRemoveRequested: MessageFns<ServiceRemoveRequested> = {
   fromPartial(object: DeepPartial<ServiceRemoveRequested>): ServiceRemoveRequested {
     const message = createBaseServiceRemoveRequested();
     message.name = object.name ?? "";
+    message.dependents = (object.dependents !== undefined && object.dependents !== null)
+      ? Dependents.fromPartial(object.dependents)
+      : undefined;
     return message;
   },
 };
@@ -20522,6 +20667,7 @@ function createBaseAllocation(): Allocation {
     sleepFailure: undefined,
     hasLastCheckpoint: undefined,
     leavesSaved: undefined,
+    restartsWhenRevived: undefined,
   };
 }
 
@@ -20580,6 +20726,9 @@ export const Allocation: MessageFns<Allocation> = {
     }
     if (message.leavesSaved !== undefined) {
       writer.uint32(28000).bool(message.leavesSaved);
+    }
+    if (message.restartsWhenRevived !== undefined) {
+      writer.uint32(28800).uint32(message.restartsWhenRevived);
     }
     return writer;
   },
@@ -20741,6 +20890,14 @@ export const Allocation: MessageFns<Allocation> = {
             message.leavesSaved = reader.bool();
             continue;
           }
+          case 3600: {
+            if (tag !== 28800) {
+              break;
+            }
+
+            message.restartsWhenRevived = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20809,6 +20966,11 @@ export const Allocation: MessageFns<Allocation> = {
         : isSet(object.leaves_saved)
         ? globalThis.Boolean(object.leaves_saved)
         : undefined,
+      restartsWhenRevived: isSet(object.restartsWhenRevived)
+        ? globalThis.Number(object.restartsWhenRevived)
+        : isSet(object.restarts_when_revived)
+        ? globalThis.Number(object.restarts_when_revived)
+        : undefined,
     };
   },
 
@@ -20868,6 +21030,9 @@ export const Allocation: MessageFns<Allocation> = {
     if (message.leavesSaved !== undefined) {
       obj.leavesSaved = message.leavesSaved;
     }
+    if (message.restartsWhenRevived !== undefined) {
+      obj.restartsWhenRevived = Math.round(message.restartsWhenRevived);
+    }
     return obj;
   },
 
@@ -20896,6 +21061,7 @@ export const Allocation: MessageFns<Allocation> = {
     message.sleepFailure = object.sleepFailure ?? undefined;
     message.hasLastCheckpoint = object.hasLastCheckpoint ?? undefined;
     message.leavesSaved = object.leavesSaved ?? undefined;
+    message.restartsWhenRevived = object.restartsWhenRevived ?? undefined;
     return message;
   },
 };
@@ -20915,6 +21081,7 @@ function createBaseService(): Service {
     releasedZone: undefined,
     address: undefined,
     restored: undefined,
+    dependents: undefined,
   };
 }
 
@@ -20958,6 +21125,9 @@ export const Service: MessageFns<Service> = {
     }
     if (message.restored !== undefined) {
       RestoredReplicas.encode(message.restored, writer.uint32(4642).fork()).join();
+    }
+    if (message.dependents !== undefined) {
+      Dependents.encode(message.dependents, writer.uint32(28802).fork()).join();
     }
     return writer;
   },
@@ -21079,6 +21249,14 @@ export const Service: MessageFns<Service> = {
             message.restored = RestoredReplicas.decode(reader, reader.uint32());
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.dependents = Dependents.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -21128,6 +21306,7 @@ export const Service: MessageFns<Service> = {
         : undefined,
       address: isSet(object.address) ? globalThis.String(object.address) : undefined,
       restored: isSet(object.restored) ? RestoredReplicas.fromJSON(object.restored) : undefined,
+      dependents: isSet(object.dependents) ? Dependents.fromJSON(object.dependents) : undefined,
     };
   },
 
@@ -21172,6 +21351,9 @@ export const Service: MessageFns<Service> = {
     if (message.restored !== undefined) {
       obj.restored = RestoredReplicas.toJSON(message.restored);
     }
+    if (message.dependents !== undefined) {
+      obj.dependents = Dependents.toJSON(message.dependents);
+    }
     return obj;
   },
 
@@ -21198,6 +21380,9 @@ export const Service: MessageFns<Service> = {
     message.address = object.address ?? undefined;
     message.restored = (object.restored !== undefined && object.restored !== null)
       ? RestoredReplicas.fromPartial(object.restored)
+      : undefined;
+    message.dependents = (object.dependents !== undefined && object.dependents !== null)
+      ? Dependents.fromPartial(object.dependents)
       : undefined;
     return message;
   },

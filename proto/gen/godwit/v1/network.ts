@@ -30,6 +30,12 @@ export interface Network {
   /** The search for a free address begins this far behind the first, so that none is reused soon. */
   next: number;
   createdAtMs: number;
+  /** Absent: only its own project may use it. */
+  guests?: NetworkGuests | undefined;
+}
+
+export interface NetworkGuests {
+  projects: string[];
 }
 
 /** A container's interface in a private network. */
@@ -93,6 +99,13 @@ export interface NetworkCreated {
 
 export interface NetworkRemoved {
   name: string;
+}
+
+/** Lets another project use a private network, or with `ends` no longer. */
+export interface NetworkShared {
+  name: string;
+  project: string;
+  ends: boolean;
 }
 
 /** Absent fields stay as they are. An entry without a network removes the entry address. */
@@ -213,6 +226,7 @@ function createBaseNetwork(): Network {
     number: 0,
     next: 0,
     createdAtMs: 0,
+    guests: undefined,
   };
 }
 
@@ -244,6 +258,9 @@ export const Network: MessageFns<Network> = {
     }
     if (message.createdAtMs !== 0) {
       writer.uint32(72).int64(message.createdAtMs);
+    }
+    if (message.guests !== undefined) {
+      NetworkGuests.encode(message.guests, writer.uint32(28802).fork()).join();
     }
     return writer;
   },
@@ -333,6 +350,14 @@ export const Network: MessageFns<Network> = {
             message.createdAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.guests = NetworkGuests.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -360,6 +385,7 @@ export const Network: MessageFns<Network> = {
         : isSet(object.created_at_ms)
         ? globalThis.Number(object.created_at_ms)
         : 0,
+      guests: isSet(object.guests) ? NetworkGuests.fromJSON(object.guests) : undefined,
     };
   },
 
@@ -392,6 +418,9 @@ export const Network: MessageFns<Network> = {
     if (message.createdAtMs !== 0) {
       obj.createdAtMs = Math.round(message.createdAtMs);
     }
+    if (message.guests !== undefined) {
+      obj.guests = NetworkGuests.toJSON(message.guests);
+    }
     return obj;
   },
 
@@ -409,6 +438,78 @@ export const Network: MessageFns<Network> = {
     message.number = object.number ?? 0;
     message.next = object.next ?? 0;
     message.createdAtMs = object.createdAtMs ?? 0;
+    message.guests = (object.guests !== undefined && object.guests !== null)
+      ? NetworkGuests.fromPartial(object.guests)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseNetworkGuests(): NetworkGuests {
+  return { projects: [] };
+}
+
+export const NetworkGuests: MessageFns<NetworkGuests> = {
+  encode(message: NetworkGuests, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.projects) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NetworkGuests {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNetworkGuests();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.projects.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): NetworkGuests {
+    return {
+      projects: globalThis.Array.isArray(object?.projects) ? object.projects.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: NetworkGuests): unknown {
+    const obj: any = {};
+    if (message.projects?.length) {
+      obj.projects = message.projects;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<NetworkGuests>): NetworkGuests {
+    return NetworkGuests.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NetworkGuests>): NetworkGuests {
+    const message = createBaseNetworkGuests();
+    message.projects = object.projects?.map((e) => e) || [];
     return message;
   },
 };
@@ -1102,6 +1203,107 @@ export const NetworkRemoved: MessageFns<NetworkRemoved> = {
   fromPartial(object: DeepPartial<NetworkRemoved>): NetworkRemoved {
     const message = createBaseNetworkRemoved();
     message.name = object.name ?? "";
+    return message;
+  },
+};
+
+function createBaseNetworkShared(): NetworkShared {
+  return { name: "", project: "", ends: false };
+}
+
+export const NetworkShared: MessageFns<NetworkShared> = {
+  encode(message: NetworkShared, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(18).string(message.project);
+    }
+    if (message.ends !== false) {
+      writer.uint32(24).bool(message.ends);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NetworkShared {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNetworkShared();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.ends = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): NetworkShared {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      ends: isSet(object.ends) ? globalThis.Boolean(object.ends) : false,
+    };
+  },
+
+  toJSON(message: NetworkShared): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.ends !== false) {
+      obj.ends = message.ends;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<NetworkShared>): NetworkShared {
+    return NetworkShared.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NetworkShared>): NetworkShared {
+    const message = createBaseNetworkShared();
+    message.name = object.name ?? "";
+    message.project = object.project ?? "";
+    message.ends = object.ends ?? false;
     return message;
   },
 };

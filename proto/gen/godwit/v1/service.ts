@@ -139,6 +139,15 @@ export interface ServiceSpec {
     | undefined;
   /** No container of a new revision starts before these hold. */
   after: Dependency[];
+  /**
+   * Its containers may exit with 0 or be restarted a few times during a roll-out, and an apply starts those that have
+   * ended. In an application, each VOLUME of its image is a volume, and the service can be renamed.
+   */
+  likeCompose?:
+    | boolean
+    | undefined;
+  /** It has one container on each node that suits it. The scheduler sets `replicas`. */
+  global?: boolean | undefined;
 }
 
 export interface SpreadRule {
@@ -203,6 +212,8 @@ function createBaseServiceSpec(): ServiceSpec {
     update: undefined,
     disruption: undefined,
     after: [],
+    likeCompose: undefined,
+    global: undefined,
   };
 }
 
@@ -228,6 +239,12 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
     }
     for (const v of message.after) {
       Dependency.encode(v!, writer.uint32(14402).fork()).join();
+    }
+    if (message.likeCompose !== undefined) {
+      writer.uint32(28800).bool(message.likeCompose);
+    }
+    if (message.global !== undefined) {
+      writer.uint32(28808).bool(message.global);
     }
     return writer;
   },
@@ -301,6 +318,22 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
             message.after.push(Dependency.decode(reader, reader.uint32()));
             continue;
           }
+          case 3600: {
+            if (tag !== 28800) {
+              break;
+            }
+
+            message.likeCompose = reader.bool();
+            continue;
+          }
+          case 3601: {
+            if (tag !== 28808) {
+              break;
+            }
+
+            message.global = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -322,6 +355,12 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
       update: isSet(object.update) ? UpdatePolicy.fromJSON(object.update) : undefined,
       disruption: isSet(object.disruption) ? DisruptionBudget.fromJSON(object.disruption) : undefined,
       after: globalThis.Array.isArray(object?.after) ? object.after.map((e: any) => Dependency.fromJSON(e)) : [],
+      likeCompose: isSet(object.likeCompose)
+        ? globalThis.Boolean(object.likeCompose)
+        : isSet(object.like_compose)
+        ? globalThis.Boolean(object.like_compose)
+        : undefined,
+      global: isSet(object.global) ? globalThis.Boolean(object.global) : undefined,
     };
   },
 
@@ -348,6 +387,12 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
     if (message.after?.length) {
       obj.after = message.after.map((e) => Dependency.toJSON(e));
     }
+    if (message.likeCompose !== undefined) {
+      obj.likeCompose = message.likeCompose;
+    }
+    if (message.global !== undefined) {
+      obj.global = message.global;
+    }
     return obj;
   },
 
@@ -369,6 +414,8 @@ export const ServiceSpec: MessageFns<ServiceSpec> = {
       ? DisruptionBudget.fromPartial(object.disruption)
       : undefined;
     message.after = object.after?.map((e) => Dependency.fromPartial(e)) || [];
+    message.likeCompose = object.likeCompose ?? undefined;
+    message.global = object.global ?? undefined;
     return message;
   },
 };

@@ -814,7 +814,11 @@ export interface SecretMount {
     | number
     | undefined;
   /** The scheduler sets this once all hosts can mount a file at `path`. Absent: a symbolic link is made there. */
-  bound?: boolean | undefined;
+  bound?:
+    | boolean
+    | undefined;
+  /** Writes to the file at `path` fail. Otherwise they last until the next start. */
+  readOnly?: boolean | undefined;
 }
 
 /** The privileges, mounts and kernel settings of a container. */
@@ -857,7 +861,13 @@ export interface Sandbox {
     | boolean
     | undefined;
   /** The container has no seccomp filter. This needs the right `hosts`. */
-  seccompUnconfined?: boolean | undefined;
+  seccompUnconfined?:
+    | boolean
+    | undefined;
+  /** Further lines of /etc/hosts, each as "NAME=ADDRESS". */
+  extraHosts: string[];
+  /** Further groups of its processes: ids, or names that are looked up in the image. */
+  groupAdd: string[];
 }
 
 /** A file system in memory. It moves with the running container, and is empty after each start. */
@@ -865,6 +875,11 @@ export interface Tmpfs {
   path: string;
   /** 0: half of the container's memory limit */
   sizeBytes: number;
+  /** absent: 1777 */
+  mode?: number | undefined;
+  uid?: number | undefined;
+  gid?: number | undefined;
+  noExec?: boolean | undefined;
 }
 
 /** A limit of setrlimit(2), such as "nofile". An absent value means unlimited. */
@@ -3511,6 +3526,7 @@ function createBaseSecretMount(): SecretMount {
     gid: undefined,
     version: undefined,
     bound: undefined,
+    readOnly: undefined,
   };
 }
 
@@ -3539,6 +3555,9 @@ export const SecretMount: MessageFns<SecretMount> = {
     }
     if (message.bound !== undefined) {
       writer.uint32(64).bool(message.bound);
+    }
+    if (message.readOnly !== undefined) {
+      writer.uint32(28800).bool(message.readOnly);
     }
     return writer;
   },
@@ -3620,6 +3639,14 @@ export const SecretMount: MessageFns<SecretMount> = {
             message.bound = reader.bool();
             continue;
           }
+          case 3600: {
+            if (tag !== 28800) {
+              break;
+            }
+
+            message.readOnly = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3642,6 +3669,11 @@ export const SecretMount: MessageFns<SecretMount> = {
       gid: isSet(object.gid) ? globalThis.Number(object.gid) : undefined,
       version: isSet(object.version) ? globalThis.Number(object.version) : undefined,
       bound: isSet(object.bound) ? globalThis.Boolean(object.bound) : undefined,
+      readOnly: isSet(object.readOnly)
+        ? globalThis.Boolean(object.readOnly)
+        : isSet(object.read_only)
+        ? globalThis.Boolean(object.read_only)
+        : undefined,
     };
   },
 
@@ -3671,6 +3703,9 @@ export const SecretMount: MessageFns<SecretMount> = {
     if (message.bound !== undefined) {
       obj.bound = message.bound;
     }
+    if (message.readOnly !== undefined) {
+      obj.readOnly = message.readOnly;
+    }
     return obj;
   },
 
@@ -3687,6 +3722,7 @@ export const SecretMount: MessageFns<SecretMount> = {
     message.gid = object.gid ?? undefined;
     message.version = object.version ?? undefined;
     message.bound = object.bound ?? undefined;
+    message.readOnly = object.readOnly ?? undefined;
     return message;
   },
 };
@@ -3709,6 +3745,8 @@ function createBaseSandbox(): Sandbox {
     interactive: undefined,
     attached: undefined,
     seccompUnconfined: undefined,
+    extraHosts: [],
+    groupAdd: [],
   };
 }
 
@@ -3761,6 +3799,12 @@ export const Sandbox: MessageFns<Sandbox> = {
     }
     if (message.seccompUnconfined !== undefined) {
       writer.uint32(19200).bool(message.seccompUnconfined);
+    }
+    for (const v of message.extraHosts) {
+      writer.uint32(28802).string(v!);
+    }
+    for (const v of message.groupAdd) {
+      writer.uint32(28810).string(v!);
     }
     return writer;
   },
@@ -3906,6 +3950,22 @@ export const Sandbox: MessageFns<Sandbox> = {
             message.seccompUnconfined = reader.bool();
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.extraHosts.push(reader.string());
+            continue;
+          }
+          case 3601: {
+            if (tag !== 28810) {
+              break;
+            }
+
+            message.groupAdd.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3964,6 +4024,16 @@ export const Sandbox: MessageFns<Sandbox> = {
         : isSet(object.seccomp_unconfined)
         ? globalThis.Boolean(object.seccomp_unconfined)
         : undefined,
+      extraHosts: globalThis.Array.isArray(object?.extraHosts)
+        ? object.extraHosts.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.extra_hosts)
+        ? object.extra_hosts.map((e: any) => globalThis.String(e))
+        : [],
+      groupAdd: globalThis.Array.isArray(object?.groupAdd)
+        ? object.groupAdd.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.group_add)
+        ? object.group_add.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -4017,6 +4087,12 @@ export const Sandbox: MessageFns<Sandbox> = {
     if (message.seccompUnconfined !== undefined) {
       obj.seccompUnconfined = message.seccompUnconfined;
     }
+    if (message.extraHosts?.length) {
+      obj.extraHosts = message.extraHosts;
+    }
+    if (message.groupAdd?.length) {
+      obj.groupAdd = message.groupAdd;
+    }
     return obj;
   },
 
@@ -4041,12 +4117,14 @@ export const Sandbox: MessageFns<Sandbox> = {
     message.interactive = object.interactive ?? undefined;
     message.attached = object.attached ?? undefined;
     message.seccompUnconfined = object.seccompUnconfined ?? undefined;
+    message.extraHosts = object.extraHosts?.map((e) => e) || [];
+    message.groupAdd = object.groupAdd?.map((e) => e) || [];
     return message;
   },
 };
 
 function createBaseTmpfs(): Tmpfs {
-  return { path: "", sizeBytes: 0 };
+  return { path: "", sizeBytes: 0, mode: undefined, uid: undefined, gid: undefined, noExec: undefined };
 }
 
 export const Tmpfs: MessageFns<Tmpfs> = {
@@ -4056,6 +4134,18 @@ export const Tmpfs: MessageFns<Tmpfs> = {
     }
     if (message.sizeBytes !== 0) {
       writer.uint32(16).uint64(message.sizeBytes);
+    }
+    if (message.mode !== undefined) {
+      writer.uint32(24).uint32(message.mode);
+    }
+    if (message.uid !== undefined) {
+      writer.uint32(32).uint32(message.uid);
+    }
+    if (message.gid !== undefined) {
+      writer.uint32(40).uint32(message.gid);
+    }
+    if (message.noExec !== undefined) {
+      writer.uint32(48).bool(message.noExec);
     }
     return writer;
   },
@@ -4089,6 +4179,38 @@ export const Tmpfs: MessageFns<Tmpfs> = {
             message.sizeBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.mode = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.uid = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.gid = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.noExec = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4109,6 +4231,14 @@ export const Tmpfs: MessageFns<Tmpfs> = {
         : isSet(object.size_bytes)
         ? globalThis.Number(object.size_bytes)
         : 0,
+      mode: isSet(object.mode) ? globalThis.Number(object.mode) : undefined,
+      uid: isSet(object.uid) ? globalThis.Number(object.uid) : undefined,
+      gid: isSet(object.gid) ? globalThis.Number(object.gid) : undefined,
+      noExec: isSet(object.noExec)
+        ? globalThis.Boolean(object.noExec)
+        : isSet(object.no_exec)
+        ? globalThis.Boolean(object.no_exec)
+        : undefined,
     };
   },
 
@@ -4120,6 +4250,18 @@ export const Tmpfs: MessageFns<Tmpfs> = {
     if (message.sizeBytes !== 0) {
       obj.sizeBytes = Math.round(message.sizeBytes);
     }
+    if (message.mode !== undefined) {
+      obj.mode = Math.round(message.mode);
+    }
+    if (message.uid !== undefined) {
+      obj.uid = Math.round(message.uid);
+    }
+    if (message.gid !== undefined) {
+      obj.gid = Math.round(message.gid);
+    }
+    if (message.noExec !== undefined) {
+      obj.noExec = message.noExec;
+    }
     return obj;
   },
 
@@ -4130,6 +4272,10 @@ export const Tmpfs: MessageFns<Tmpfs> = {
     const message = createBaseTmpfs();
     message.path = object.path ?? "";
     message.sizeBytes = object.sizeBytes ?? 0;
+    message.mode = object.mode ?? undefined;
+    message.uid = object.uid ?? undefined;
+    message.gid = object.gid ?? undefined;
+    message.noExec = object.noExec ?? undefined;
     return message;
   },
 };

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { FileEdits, SourceFile, SourceFiles } from "./source.ts";
 import { Image } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
@@ -349,6 +350,10 @@ export interface VolumeQuestion {
     | //
     /** Names a file system. */
     { $case: "convert"; value: string }
+    | //
+    /** Only the paths count. */
+    { $case: "inspect"; value: SourceFiles }
+    | { $case: "edit"; value: FileEdits }
     | undefined;
 }
 
@@ -370,7 +375,11 @@ export interface VolumeAnswer {
   /** For `restore`: names of the snapshots that were deleted to make room for another one. */
   dropped: string[];
   /** The one that the node's copy has. Absent from version 0.2, which has only btrfs. */
-  fileSystem?: string | undefined;
+  fileSystem?:
+    | string
+    | undefined;
+  /** For `inspect`. */
+  files: SourceFile[];
 }
 
 export interface VolumeSnapshot {
@@ -3249,6 +3258,12 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       case "convert":
         writer.uint32(5122).string(message.action.value);
         break;
+      case "inspect":
+        SourceFiles.encode(message.action.value, writer.uint32(28802).fork()).join();
+        break;
+      case "edit":
+        FileEdits.encode(message.action.value, writer.uint32(28810).fork()).join();
+        break;
     }
     return writer;
   },
@@ -3346,6 +3361,22 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
             message.action = { $case: "convert", value: reader.string() };
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.action = { $case: "inspect", value: SourceFiles.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 3601: {
+            if (tag !== 28810) {
+              break;
+            }
+
+            message.action = { $case: "edit", value: FileEdits.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3384,6 +3415,10 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
         ? { $case: "unpack", value: TarPiece.fromJSON(object.unpack) }
         : isSet(object.convert)
         ? { $case: "convert", value: globalThis.String(object.convert) }
+        : isSet(object.inspect)
+        ? { $case: "inspect", value: SourceFiles.fromJSON(object.inspect) }
+        : isSet(object.edit)
+        ? { $case: "edit", value: FileEdits.fromJSON(object.edit) }
         : undefined,
     };
   },
@@ -3412,6 +3447,10 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       obj.unpack = TarPiece.toJSON(message.action.value);
     } else if (message.action?.$case === "convert") {
       obj.convert = message.action.value;
+    } else if (message.action?.$case === "inspect") {
+      obj.inspect = SourceFiles.toJSON(message.action.value);
+    } else if (message.action?.$case === "edit") {
+      obj.edit = FileEdits.toJSON(message.action.value);
     }
     return obj;
   },
@@ -3469,6 +3508,18 @@ export const VolumeQuestion: MessageFns<VolumeQuestion> = {
       case "convert": {
         if (object.action?.value !== undefined && object.action?.value !== null) {
           message.action = { $case: "convert", value: object.action.value };
+        }
+        break;
+      }
+      case "inspect": {
+        if (object.action?.value !== undefined && object.action?.value !== null) {
+          message.action = { $case: "inspect", value: SourceFiles.fromPartial(object.action.value) };
+        }
+        break;
+      }
+      case "edit": {
+        if (object.action?.value !== undefined && object.action?.value !== null) {
+          message.action = { $case: "edit", value: FileEdits.fromPartial(object.action.value) };
         }
         break;
       }
@@ -3572,6 +3623,7 @@ function createBaseVolumeAnswer(): VolumeAnswer {
     keptCopy: "",
     dropped: [],
     fileSystem: undefined,
+    files: [],
   };
 }
 
@@ -3600,6 +3652,9 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     }
     if (message.fileSystem !== undefined) {
       writer.uint32(5122).string(message.fileSystem);
+    }
+    for (const v of message.files) {
+      SourceFile.encode(v!, writer.uint32(28802).fork()).join();
     }
     return writer;
   },
@@ -3681,6 +3736,14 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
             message.fileSystem = reader.string();
             continue;
           }
+          case 3600: {
+            if (tag !== 28802) {
+              break;
+            }
+
+            message.files.push(SourceFile.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3723,6 +3786,9 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
         : isSet(object.file_system)
         ? globalThis.String(object.file_system)
         : undefined,
+      files: globalThis.Array.isArray(object?.files)
+        ? object.files.map((e: any) => SourceFile.fromJSON(e))
+        : [],
     };
   },
 
@@ -3752,6 +3818,9 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     if (message.fileSystem !== undefined) {
       obj.fileSystem = message.fileSystem;
     }
+    if (message.files?.length) {
+      obj.files = message.files.map((e) => SourceFile.toJSON(e));
+    }
     return obj;
   },
 
@@ -3768,6 +3837,7 @@ export const VolumeAnswer: MessageFns<VolumeAnswer> = {
     message.keptCopy = object.keptCopy ?? "";
     message.dropped = object.dropped?.map((e) => e) || [];
     message.fileSystem = object.fileSystem ?? undefined;
+    message.files = object.files?.map((e) => SourceFile.fromPartial(e)) || [];
     return message;
   },
 };

@@ -33,7 +33,11 @@ function filesOf(given: NonNullable<Beside["files"]>): Files {
     look(path) {
       const file = all.get(path);
       if (file !== undefined)
-        return { kind: "file", bytes: file.length, isExecutable: file.indexOf("#!") === 0 };
+        return {
+          kind: "file",
+          bytes: file.length,
+          access: { mode: file.indexOf("#!") === 0 ? 0o755 : 0o644, uid: 0, gid: 0 },
+        };
       return { kind: all.keys().some((one) => one.startsWith(`${path}/`)) ? "folder" : "missing" };
     },
     read: (path) => all.get(path) ?? Buffer.alloc(0),

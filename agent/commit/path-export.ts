@@ -1,0 +1,52 @@
+/** Reads what a container has at a path that is about to get a volume. */
+
+import { MAX_SECRET_BYTES, MAX_SECRET_MOUNTS, targetOf } from "../../proto/contract/secrets.ts";
+import { hasRootVolume } from "../../proto/contract/volumes.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { isGuest } from "../model/guest.ts";
+import { folderInside, readInside } from "../native/read-inside.ts";
+import { unmountAndRemove } from "../native/remove-tree.ts";
+import { boundFolder } from "../runtime/container/memory-mounts.ts";
+import { containerPaths } from "../runtime/container/paths.ts";
+import { prepareOverlay } from "../runtime/container/rootfs.ts";
+import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
+import { inLayerPieces, tarOfFolder } from "../volumes/volume-tar.ts";
+import type { Committable, LayerPieces } from "./committed-layer.ts";
+
+/** See ExportPathRequest. `scratch` names a folder that does not exist yet. */
+export async function* exportPath(
+  { config, images }: Pick<RuntimeHost, "config" | "images">,
+  { record: { containerId, image, spec, status }, upper }: Committable,
+  path: string,
+  scratch: string,
+  signal: AbortSignal,
+): LayerPieces {
+  const index = spec.secrets.findIndex((one) => one.config && one.bound && targetOf(one) === path);
+  if (index >= 0) {
+    const folder = boundFolder(containerPaths(config, containerId));
+    const bytes = readInside(folder, `/${index}`, MAX_SECRET_MOUNTS * MAX_SECRET_BYTES);
+    if (bytes === undefined) throw new GodwitError("not-found", `${spec.name} has no file at ${path} now`);
+    return yield* inLayerPieces([bytes]);
+  }
+  if (isGuest(spec) || hasRootVolume(spec))
+    throw new GodwitError("refused", `${spec.name} is a system container, or has its files in a volume`);
+  if (status.kind !== "stopped") throw new GodwitError("refused", `${spec.name} is not stopped`);
+  try {
+    const lower = [upper, ...(await images.ensure(image, signal)).lowerDirs];
+    const target = `${scratch}/root`;
+    (
+      await prepareOverlay({
+        lower,
+        upper: `${scratch}/upper`,
+        work: `${scratch}/work`,
+        target,
+        allowsSetuid: false,
+      })
+    )();
+    using folder = folderInside(target, path);
+    // A folder that the container has never made is like the empty one on top.
+    yield* tarOfFolder(folder?.path.replace("self", String(process.pid)) ?? `${scratch}/upper`, signal);
+  } finally {
+    await unmountAndRemove(scratch);
+  }
+}
