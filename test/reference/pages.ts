@@ -1,6 +1,7 @@
 /** Generates the pages of docs/reference. `npm run docs` writes them, and test/ci/docs.test.ts checks them. */
 
 import { commandsPage } from "./commands.ts";
+import { composePage } from "./compose.ts";
 import { configurationPage } from "./configuration.ts";
 import { eventsPage } from "./events.ts";
 import { metricsPage } from "./metrics.ts";
@@ -19,6 +20,7 @@ const page = (path: string, blocks: () => Promise<string[]> | string[]) => ({
 export const REFERENCE = [
   page("commands.md", commandsPage),
   page("yaml.md", yamlPage),
+  page("compose-differences.md", composePage),
   page("configuration.md", configurationPage),
   page("states.md", conditionsPage),
   page("events.md", eventsPage),

@@ -28,7 +28,11 @@ export async function checkDeploy(godwit: Command, scratch: string): Promise<voi
   const names = async (...list: string[]): Promise<string[]> =>
     (JSON.parse(await godwit(...list, "-o", "json")) as { name: string }[]).map(({ name }) => name);
   const services = await names("service", "ls");
-  match(await deploy(godwit, scratch), /nothing to change/);
+  // An application of 0.3 gets one setting, without a new revision.
+  match(
+    await deploy(godwit, scratch),
+    /nothing to change|in place\n +\+ likeCompose: true\n.* at revision 1:/,
+  );
   await deploy(godwit, scratch, "tuesday");
   deepStrictEqual(await names("service", "ls"), services);
   const replica = (await names("ps")).find((name) => name.startsWith("db-")) ?? "";

@@ -19,6 +19,7 @@ import { RedisClient } from "../demo/client-process.ts";
 import { ClusterUser, type ContainerRow, type MoveRow } from "../e2e/cluster-user.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { CommandProcess } from "../e2e/command-process.ts";
+import { checkCompose, deployCompose } from "./compose-application.ts";
 import { checkDeploy, deploy } from "./deploy-script.ts";
 import { Parts } from "./parts.ts";
 import { checkWakes, putToSleep, SLEEPERS } from "./sleepers.ts";
@@ -124,6 +125,7 @@ await writeFile(join(scratch, "site.yaml"), SITE);
 await released("apply", join(scratch, "site.yaml"));
 if (!isFirst) await deploy(released, scratch);
 if (sleepers.length > 0) await putToSleep(released);
+if (RELEASE === "v3") await deployCompose(released, scratch);
 
 const rows = async (): Promise<ContainerRow[]> =>
   JSON.parse(await released("ps", "-o", "json")) as ContainerRow[];
@@ -343,6 +345,10 @@ if (sleepers.length > 0) {
 if (!isFirst) {
   await checkDeploy((...args) => user.must(...args), scratch);
   say("convert and apply have updated the release's service, with its data");
+}
+if (RELEASE === "v3") {
+  await checkCompose((...args) => user.must(...args), scratch);
+  say("a compose application has kept what it had written");
 }
 
 if (backupId !== undefined) {
