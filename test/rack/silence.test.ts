@@ -41,7 +41,9 @@ test("PostgreSQL answers from its replica when the leader's machine is silent, a
   await desk.sh("godwit ps");
   const psMs = Date.now() - cutAtMs - 15_000;
   const { awayMs, lostMs } = await postgres.outageSince(cutAtMs);
-  process.stdout.write(`away ${Math.round(awayMs)} ms, lost ${Math.round(lostMs)} ms, ps at 15 s took ${psMs} ms\n`);
+  process.stdout.write(
+    `away ${Math.round(awayMs)} ms, lost ${Math.round(lostMs)} ms, ps at 15 s took ${psMs} ms\n`,
+  );
 
   await rack.setSilent(victim, false);
   await until("the machine to be back", async () => (await readyNodes(desk)).includes(leader));

@@ -108,7 +108,8 @@ export class ApplicationService {
     const { changes, notices, refusals } = pass;
     for (const { name } of wanted.keepsLeftovers ? standing.inTheWay : []) {
       const message = `the service ${name} is no longer in the files, and has a volume, name or port that another one is to get: --prune removes it first`;
-      if (standing.renamed.every(({ from }) => from !== name)) refusals.push({ kind: "", name: "", message, code: "refused" });
+      if (standing.renamed.every(({ from }) => from !== name))
+        refusals.push({ kind: "", name: "", message, code: "refused" });
     }
     return { name: wanted.name, project: wanted.project, ...standing, changes, notices, refusals };
   }

@@ -349,11 +349,13 @@ describe("x-godwit of a service", () => {
 
   test("changes only what it names", () => {
     const plain = specOf("");
-    expect(specOf(", x-godwit: {backupEvery: 1h, spread: [{over: zone}], container: {env: {C: 3}}}")).toEqual({
-      ...plain,
-      spread: [{ label: "zone", maxSkew: 0 }],
-      template: { ...plain?.template, backupEverySeconds: 3_600, env: { A: "1.10", B: "", C: "3" } },
-    });
+    expect(specOf(", x-godwit: {backupEvery: 1h, spread: [{over: zone}], container: {env: {C: 3}}}")).toEqual(
+      {
+        ...plain,
+        spread: [{ label: "zone", maxSkew: 0 }],
+        template: { ...plain?.template, backupEverySeconds: 3_600, env: { A: "1.10", B: "", C: "3" } },
+      },
+    );
   });
 
   test.each(["backupEvry: 1h", "sleepAfter: soon", "image: b"])("refuses %s, also with a waiver", (entry) => {
