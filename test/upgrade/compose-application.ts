@@ -1,4 +1,4 @@
-/** What a compose application of version 0.3 has written outside its volumes must outlast the next apply. */
+/** The next apply must keep the files that a compose application of version 0.3 wrote outside its volumes. */
 
 import { match, strictEqual } from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";

@@ -94,7 +94,7 @@ export function leftoversOf(
 ): Pick<ApplicationPlan, "inTheWay" | "leftovers" | "renamed"> {
   const leftovers = unwanted(state, wanted);
   const renamed = Array.from(pairs(state, wanted, isTwin), ([to, from]) => ({ from, to }));
-  // What has run beside a leftover so far may go on doing so.
+  // A service that already runs beside a leftover may go on doing so.
   const isInTheWay = (old: Workload): boolean =>
     renamed.some(({ from }) => from === old.name) ||
     [...wanted.services, ...wanted.jobs].some(({ kind, name, spec }) => {
