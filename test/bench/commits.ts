@@ -20,26 +20,31 @@ const RUNS = 5;
 /** A replica is updated every two seconds, so each run has at least one round. */
 const RUN_SECONDS = 3;
 
+/** Starts a PostgreSQL on a volume with these options, or without them in a folder. */
+export async function startCommitter(cluster: TestCluster, name: string, options?: string): Promise<void> {
+  if (options === undefined) {
+    const folder = `${cluster.dev.dataDir}/shared/${name}`;
+    mkdirSync(folder);
+    chownSync(folder, POSTGRES_ID, POSTGRES_ID);
+  }
+  const mount = options === undefined ? `shared:/${name}:${HOME}` : `${name}:${HOME}:${options}`;
+  const run = `run --node n1 --memory 1g -u postgres -e PGDATA=${HOME}/data --volume ${mount} ${name} postgres -- sh -c`;
+  await cluster.must(...run.split(" "), "initdb -A trust && exec postgres");
+  await until("PostgreSQL to answer", () => cluster.sh(name, "psql -c 'select 1'"));
+  await cluster.sh(name, "pgbench -iq -s 4 && psql -c checkpoint");
+}
+
+export async function commitsPerSecond(cluster: TestCluster, name: string): Promise<number> {
+  const said = await cluster.sh(name, `pgbench -n -T ${RUN_SECONDS}`);
+  const found = /^tps = ([\d.]+)/m.exec(said);
+  assert(found !== null, said);
+  return Number(found[1]);
+}
+
 /** Prints the table. The cluster needs the nodes n1 and n2, and the image "postgres". */
 export async function measureCommits(cluster: TestCluster): Promise<void> {
   const godwit = (line: string, ...rest: string[]): Promise<string> =>
     cluster.must(...line.split(" "), ...rest);
-
-  async function start(name: string, mount: string): Promise<void> {
-    await godwit(
-      `run --node n1 --memory 1g -u postgres -e PGDATA=${HOME}/data --volume ${mount} ${name} postgres -- sh -c`,
-      "initdb -A trust && exec postgres",
-    );
-    await until("PostgreSQL to answer", () => cluster.sh(name, "psql -c 'select 1'"));
-    await cluster.sh(name, "pgbench -iq -s 4 && psql -c checkpoint");
-  }
-
-  async function commitsPerSecond(name: string): Promise<number> {
-    const said = await cluster.sh(name, `pgbench -n -T ${RUN_SECONDS}`);
-    const found = /^tps = ([\d.]+)/m.exec(said);
-    assert(found !== null, said);
-    return Number(found[1]);
-  }
 
   const table = new Table({
     head: ["one client's commits a second", "folder", ...FILE_SYSTEMS.flatMap((name) => [name, "share"])],
@@ -50,7 +55,7 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
     for (const volume of ON_VOLUMES) await change?.(volume);
     const rates = new Map([IN_FOLDER, ...ON_VOLUMES].map((name): [string, number[]] => [name, []]));
     for (let run = 0; run < RUNS; run += 1)
-      for (const [name, found] of rates) found.push(await commitsPerSecond(name));
+      for (const [name, found] of rates) found.push(await commitsPerSecond(cluster, name));
     const [folder = NaN, ...volumes] = [...rates.values()].map((found) => Math.round(median(found)));
     table.push([
       state,
@@ -59,12 +64,9 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
     ]);
   }
 
-  const folder = `${cluster.dev.dataDir}/shared/${IN_FOLDER}`;
-  mkdirSync(folder);
-  chownSync(folder, POSTGRES_ID, POSTGRES_ID);
-  await start(IN_FOLDER, `shared:/${IN_FOLDER}:${HOME}`);
+  await startCommitter(cluster, IN_FOLDER);
   for (const fileSystem of FILE_SYSTEMS)
-    await start(`commits-${fileSystem}`, `commits-${fileSystem}:${HOME}:size=20g,fs=${fileSystem}`);
+    await startCommitter(cluster, `commits-${fileSystem}`, `size=20g,fs=${fileSystem}`);
 
   await measure("new");
   await measure("after a snapshot", (volume) => godwit(`volume snapshot create ${volume} first`));

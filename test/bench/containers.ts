@@ -5,20 +5,18 @@
  * lines. Asserts nothing.
  */
 
-import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 
 import Table from "cli-table3";
 
-import { CLI } from "../e2e/cluster-user.ts";
 import { AS_IN_PRODUCTION, type MoveRow, PREFIX, TestCluster, until } from "../e2e/cluster.ts";
-import { BenchAddress } from "./bench-address.ts";
-import { BenchHost, type HostAnswer } from "./bench-host.ts";
-import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
+import { PYTHON_IMAGE } from "../e2e/workload-program.ts";
+import type { HostAnswer } from "./bench-host.ts";
+import { type Engine, enginesOf, firstOutputMs, hostForEngines } from "./engines.ts";
 import { median } from "./statistics.ts";
 import { usedMebibytes } from "./memory-use.ts";
 
-const PYTHON_IMAGE = `${PREFIX}/images/python.tar`;
 const WORK = ["python3", "-c", readFileSync(`${import.meta.dirname}/overhead.py`, "utf8")];
 
 const { values } = parseArgs({
@@ -30,14 +28,6 @@ const { values } = parseArgs({
 });
 const [idle, rounds] = [Number(values.idle), Number(values.rounds)];
 
-interface Engine {
-  readonly name: string;
-  readonly command: (...args: string[]) => Promise<HostAnswer>;
-  readonly run: (name: string, ...argv: string[]) => Promise<unknown>;
-  readonly exec: (name: string, ...argv: string[]) => Promise<HostAnswer>;
-  readonly remove: (...names: string[]) => Promise<unknown>;
-}
-
 const figures: Record<string, Record<string, number>> = {};
 function note(what: string, engine: string, value: number): void {
   (figures[what] ??= {})[engine] = Number(value.toFixed(1));
@@ -48,17 +38,6 @@ async function repeated<T>(measure: (round: number) => Promise<T>): Promise<T[]>
   const results: T[] = [];
   for (let round = 0; round < rounds; round += 1) results.push(await measure(round));
   return results;
-}
-
-async function firstOutputMs(engine: Engine): Promise<number> {
-  const begunMs = Date.now();
-  await engine.run("first", "sh", "-c", "echo here; exec sleep 9999");
-  const line = await until(
-    "its output",
-    async () => (await engine.command("logs", "--timestamps", "first")).stdout || undefined,
-  );
-  await engine.remove("first");
-  return Date.parse(line.split(" ", 1)[0] ?? "") - begunMs;
 }
 
 async function measureIdle(engine: Engine): Promise<void> {
@@ -116,46 +95,9 @@ async function measureGuest(cluster: TestCluster): Promise<void> {
   await cluster.must("rm", "-f", "server");
 }
 
-async function enginesOf(cluster: TestCluster, host: BenchHost, sharedDir: string): Promise<Engine[]> {
-  const env = { NODE_COMPILE_CACHE: `${host.scratch}/code-cache`, GODWIT_API: cluster.target };
-  const godwit: Engine = {
-    name: "godwit",
-    command: (...args) => host.must([process.execPath, CLI, ...args], { env }),
-    run: (name, ...argv) => godwit.command("run", "--node", host.name, name, "python", "--", ...argv),
-    exec: (name, ...argv) => godwit.command("exec", name, "--", ...argv),
-    remove: (...names) => godwit.command("rm", "--force", ...names),
-  };
-  await godwit.command("image", "import", "python", PYTHON_IMAGE);
-  const baseline = new PodmanBaseline({
-    sharedDir,
-    imageTar: PYTHON_IMAGE,
-    command: [],
-    address: new BenchAddress(host),
-  });
-  const missing = await baseline.missing(host);
-  if (missing !== undefined) {
-    process.stderr.write(`no baseline: ${missing}\n`);
-    return [godwit];
-  }
-  await baseline.prepare([host]);
-  const podman: Engine = {
-    name: "podman",
-    command: (...args) => baseline.must(host, ...args),
-    run: (name, ...argv) =>
-      podman.command("run", "--detach", "--ulimit", "host", "--name", name, IMAGE, ...argv),
-    exec: (name, ...argv) => podman.command("exec", name, ...argv),
-    remove: (...names) => podman.command("rm", "--force", "--time", "0", ...names),
-  };
-  return [godwit, podman];
-}
-
-// podman keeps its state here. The host's runner covers these folders with memory, but cannot make them.
-for (const folder of ["/var/lib/cni", "/var/lib/containers"]) mkdirSync(folder, { recursive: true });
 using shared = mkdtempDisposableSync("/dev/shm/godwit-bench-");
 await using cluster = await TestCluster.start(2, { ...AS_IN_PRODUCTION, lxcfs: true });
-const { dataDir } = cluster.dev;
-const { underlayAddress } = cluster.dev.node("n1");
-await using host = new BenchHost({ name: "n1", underlayAddress, dataDir, toolsDir: `${PREFIX}/tools/bin` });
+await using host = hostForEngines(cluster);
 const root = `${host.scratch}/python`;
 await host.must(["mkdir", root]);
 await host.must(["tar", "-xf", PYTHON_IMAGE, "-C", root]);

@@ -61,14 +61,22 @@ export async function underRedisLoad(
   };
 }
 
-/** The clients together make 200 transactions a second, on tables that fill the buffers. pgbench runs in the container `client`. */
+/** By default the clients together make 200 transactions a second, on tables that fill the buffers. pgbench runs in the container `client`. */
 export async function postgres(
   cluster: TestCluster,
   buffersMb: number,
-  { hasVolume = true, fileSystem = "btrfs", flags = "", clients = 8, idleClients = 0, spareMb = 3072 } = {},
+  {
+    hasVolume = true,
+    fileSystem = "",
+    pace = "-R 200",
+    flags = "",
+    clients = 8,
+    idleClients = 0,
+    spareMb = 3072,
+  } = {},
 ): Promise<Subject> {
   const home = "/var/lib/postgresql";
-  const volume = hasVolume ? ` --volume db:${home}:size=20g,fs=${fileSystem}` : "";
+  const volume = hasVolume ? ` --volume db:${home}:size=20g${fileSystem && `,fs=${fileSystem}`}` : "";
   await run(
     cluster,
     `--memory ${buffersMb + spareMb}m -u postgres -e PGDATA=${home}/data${volume}`,
@@ -91,7 +99,7 @@ export async function postgres(
   return {
     during: async (move) => {
       const load = client(
-        `rm -f pgbench_log.*; echo $$ >load.pid; exec pgbench -n -c ${clients} -R 200 -T 390 --log ${flags}`,
+        `rm -f pgbench_log.*; echo $$ >load.pid; exec pgbench -n -c ${clients} ${pace} -T 390 --log ${flags}`,
       );
       load.catch(() => undefined); // awaited below, unless the move fails
       await until("pgbench to connect", () => client("find pgbench_log.*"));

@@ -16,7 +16,8 @@ const MEGABYTES = 1024;
 /** Each measurement begins this long after the last, when that one's memory has been filled in or freed. */
 const SETTLE_MS = 3_000;
 
-async function copyMs(cluster: TestCluster, bytes: number): Promise<number> {
+/** Returns how long a plain TCP copy takes from n1 into fresh memory on n2. */
+export async function copyMs(cluster: TestCluster, bytes: number): Promise<number> {
   const script = fileURLToPath(new URL("tcp-copy.ts", import.meta.url));
   await using ends = new AsyncDisposableStack();
   const endOn = (node: string): LineProcess =>

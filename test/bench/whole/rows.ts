@@ -1,0 +1,190 @@
+/** Measures each row of the benchmark and its baseline in turns, because a machine's speed drifts. */
+
+import assert from "node:assert/strict";
+import { mkdtempDisposableSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+
+import { REDIS_COMMAND } from "../../e2e/cluster.ts";
+import { slowLinkTo } from "../../e2e/slow-link.ts";
+import { commitsPerSecond, startCommitter } from "../commits.ts";
+import { postgres, redis } from "../database-subjects.ts";
+import { enginesOf, firstOutputMs, hostForEngines } from "../engines.ts";
+import { feltIn } from "../requests.ts";
+import { median } from "../statistics.ts";
+import { copyMs } from "../whole-move.ts";
+import { type Move, type Stage, timed } from "./stage.ts";
+
+export type Figure = readonly [what: string, godwit: number, baseline: number];
+type Row = (stage: Stage, times: number) => AsyncGenerator<Figure>;
+
+const DRAINED = 30;
+const VOLUME = "--volume db:/data:size=20g ";
+/** Makes COUNT files of BYTES random bytes in FOLDER, a hundred in each folder. */
+const MAKE_FILES = `import os, sys
+folder, count, size = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
+for at in range(count):
+    if at % 100 == 0: os.makedirs(f"{folder}/{at // 100}")
+    with open(f"{folder}/{at // 100}/{at}", "wb") as file: file.write(os.urandom(size))`;
+/** Rewrites 400 MiB of random bytes at 200 MiB/s. It does not make up for time in which it could not run. */
+const REWRITE = `import os, random, time
+M = 2 ** 20
+memory, noise = memoryview(bytearray(400 * M)), memoryview(os.urandom(4 * M))
+while True:
+    for at in range(400):
+        began, start = time.time(), random.randrange(3 * M)
+        memory[at * M:(at + 1) * M] = noise[start:start + M]
+        time.sleep(max(0, began + 0.005 - time.time()))`;
+
+const forecasts = ({ blackoutMs, predicted, totalMs }: Move): Figure[] => [
+  ["ms, forecast", totalMs, predicted.totalMs],
+  ["ms of blackout, forecast", blackoutMs, predicted.blackoutMs],
+];
+
+const files = (flags: string, count: number, bytes: number): Row =>
+  async function* (stage, times) {
+    const make = (folder: string): string[] => ["python3", "-c", MAKE_FILES, folder, `${count}`, `${bytes}`];
+    await stage.use("python");
+    await stage.shell('"$@"', ...make("plain/from"));
+    for (let at = 0; at < times; at += 1) {
+      await stage.godwit(`run --node n1 --stop-signal KILL ${flags}db python -- sleep 9999`);
+      await stage.godwit("exec db --", ...make("/data"));
+      await stage.settle();
+      const copy = `cd plain; mkdir ${at}; tar -C from -c . | tar -C ${at} -x; sync -f .`;
+      const tarMs = await timed(() => stage.shell(copy));
+      const move = await stage.move();
+      yield* [["ms, tar", move.totalMs, tarMs] as const, ...forecasts(move)];
+      await stage.clear();
+    }
+    await stage.shell("rm -r --one-file-system plain");
+  };
+
+const memory: Row = async function* (stage, times) {
+  await stage.use("redis");
+  for (let at = 0; at < times; at += 1) {
+    await (await redis(stage.cluster, { megabytes: 1024 }))[Symbol.asyncDispose]();
+    await stage.settle();
+    const move = await stage.move();
+    assert.equal(move.way, "nats");
+    await stage.settle();
+    yield* [
+      ["ms, TCP", move.totalMs, await copyMs(stage.cluster, move.memoryBytes)] as const,
+      ...forecasts(move),
+    ];
+    await stage.settle();
+    const write = `dd if=/dev/zero of=plain bs=1M count=${Math.round(move.memoryBytes / 2 ** 20)} conv=fsync`;
+    yield [
+      "ms to fall asleep, dd",
+      await timed(() => stage.godwit("sleep db")),
+      await timed(() => stage.shell(write)),
+    ];
+    await stage.shell("rm plain");
+    await stage.clear();
+  }
+};
+
+const busyPostgres: Row = async function* (stage, times) {
+  const { cluster } = stage;
+  await stage.use("postgres");
+  await stage.godwit("run --node n3 --stop-signal KILL client postgres -- sleep 99999");
+  await using _ = await slowLinkTo(cluster, "n2", "1gbit");
+  // The link limits a plain copy, so a part of the bytes gives its pace.
+  const msPerByte = (await copyMs(cluster, 5e8)) / 5e8;
+  for (let at = 0; at < times; at += 1) {
+    const figures: Figure[] = [];
+    {
+      await using subject = await postgres(cluster, 1024, { clients: 32, pace: "" });
+      const fileBytes = parseInt(await cluster.sh("db", "du -sk $PGDATA")) * 1024;
+      await subject.during(async () => {
+        await delay(3_000);
+        const move = await stage.move();
+        figures.push(
+          ["ms, TCP", move.totalMs, (move.memoryBytes + fileBytes) * msPerByte],
+          ...forecasts(move),
+        );
+      });
+    }
+    yield* figures;
+    await stage.clear();
+  }
+  await stage.godwit("rm -f client");
+};
+
+const rewriter: Row = async function* (stage, times) {
+  await stage.use("python");
+  await using _ = await slowLinkTo(stage.cluster, "n2", "1gbit");
+  for (let at = 0; at < times; at += 1) {
+    await stage.godwit("run --node n1 --stop-signal KILL db python -- python3 -c", REWRITE);
+    await delay(4_000);
+    const move = await stage.move();
+    yield* [["MB sent, memory", move.sentBytes / 1e6, move.memoryBytes / 1e6] as const, ...forecasts(move)];
+    await stage.clear();
+  }
+};
+
+/** Returns U: how long the client of an empty redis waits in a move. */
+async function unitMs(stage: Stage): Promise<number> {
+  const waits: number[] = [];
+  {
+    await using subject = await redis(stage.cluster, {});
+    for (const node of ["n2", "n1", "n2", "n1", "n2"]) {
+      const askedAtMs = Date.now();
+      const requests = await subject.during(async () => void (await stage.godwit(`move db ${node}`)));
+      waits.push(feltIn(requests, askedAtMs).waitMs);
+    }
+  }
+  await stage.clear();
+  return median(waits);
+}
+
+const drain: Row = async function* (stage, times) {
+  const names = Array.from({ length: DRAINED }, (_, at) => `small-${at}`);
+  for (let at = 0; at < times; at += 1) {
+    const pauseMs = await unitMs(stage);
+    for (const name of names)
+      await stage.godwit(`run --node n1 --memory 64m ${name} redis --`, ...REDIS_COMMAND);
+    await stage.settle();
+    const drainMs = await timed(() => stage.godwit("node drain n1"));
+    yield ["ms for each, U", drainMs / DRAINED, pauseMs];
+    await stage.godwit("rm -f", ...names);
+    await stage.godwit("node uncordon n1");
+  }
+};
+
+const commits: Row = async function* (stage, times) {
+  const { cluster } = stage;
+  await stage.use("postgres");
+  await startCommitter(cluster, "db", "size=20g");
+  await startCommitter(cluster, "folder");
+  await stage.settle();
+  for (let at = 0; at < times; at += 1)
+    yield [
+      "a second, folder",
+      await commitsPerSecond(cluster, "db"),
+      await commitsPerSecond(cluster, "folder"),
+    ];
+  await stage.godwit("rm -f folder");
+  await stage.clear();
+};
+
+const start: Row = async function* ({ cluster }, times) {
+  using shared = mkdtempDisposableSync("/dev/shm/godwit-bench-");
+  await using host = hostForEngines(cluster);
+  const [godwit, podman] = await enginesOf(cluster, host, shared.path);
+  if (godwit === undefined || podman === undefined) return;
+  // The first start unpacks the image.
+  for (const engine of [godwit, podman]) await firstOutputMs(engine);
+  for (let at = 0; at < times; at += 1)
+    yield ["ms, podman", await firstOutputMs(godwit), await firstOutputMs(podman)];
+};
+
+export const ROWS: Readonly<Record<string, Row>> = {
+  "start to first output": start,
+  "commits on a default volume": commits,
+  "a drain of 30 small containers": drain,
+  "1 GB in large files, volume": files(VOLUME, 16, 2 ** 26),
+  "50,000 small files, volume": files(VOLUME, 50_000, 2_000),
+  "50,000 small files, no volume": files("", 50_000, 2_000),
+  "1 GB of memory": memory,
+  "400 MB rewritten, 1 Gbit/s": rewriter,
+  "busy PostgreSQL, 1 Gbit/s": busyPostgres,
+};
