@@ -4,10 +4,12 @@ import { withCrowd } from "./crowd-size.ts";
 import { DirtyCurve, type DirtySample } from "./dirty-curve.ts";
 import { departureMs, type MoveCosts, type MoveSize, overheadMs, scanMs } from "./move-costs.ts";
 import { PAGE_BYTES } from "./page-size.ts";
-import { type CopiedRound, type CopyDecision, decideAfterRound } from "./freeze-rule.ts";
+import { type CopiedRound, type CopyDecision, decideAfterRound, HOT_AFTER_MS } from "./freeze-rule.ts";
 
 /** Upper limit for simulated rounds; the stop rule always ends a move earlier. */
 const MAX_ROUNDS = 100;
+/** The first round is simulated in this many steps. */
+const SLICES = 32;
 
 /** Measurements of a running container. */
 export interface MoveSubject {
@@ -145,12 +147,13 @@ export function forecastMove(terms: MoveToForecast): Forecast {
       if (decision.kind === "freeze" || decision.kind === "refuse") break;
       if (decision.kind === "throttle") cpuPercent = decision.cpuPercent;
       const before = rounds.at(-1);
+      const hotPages = before === undefined ? hotPagesOf(subject, curve, bytesPerSecond) : 0;
       const changedPages =
         before === undefined
-          ? memoryPages
+          ? memoryPages - hotPages
           : curve.pagesAfter((before.tookMs * (before.cpuPercent ?? 100)) / 100);
       const tookMs = scanMs(costs, memoryBytes) + ((changedPages * PAGE_BYTES) / bytesPerSecond) * 1000;
-      rounds.push({ pages: memoryPages, changedPages, tookMs, cpuPercent });
+      rounds.push({ pages: memoryPages, changedPages, hotPages, tookMs, cpuPercent });
     }
   }
   const last = rounds.at(-1);
@@ -174,6 +177,21 @@ export function forecastMove(terms: MoveToForecast): Forecast {
     cpuPercent,
     isRefused: decision.kind === "refuse" || (budgetMs > 0 && blackoutMs > budgetMs),
   };
+}
+
+/** Estimates the pages that the first round leaves out, if writes are spread evenly over the private memory. */
+function hotPagesOf(
+  { memoryPages, sharedPages = 0 }: MoveSubject,
+  curve: DirtyCurve,
+  bytesPerSecond: number,
+): number {
+  const slicePages = Math.max(0, memoryPages - sharedPages) / SLICES;
+  let hotPages = 0;
+  for (let slice = 0; slice < SLICES; slice += 1) {
+    const elapsedMs = (((slice * slicePages - hotPages) * PAGE_BYTES) / bytesPerSecond) * 1000;
+    if (elapsedMs >= HOT_AFTER_MS) hotPages += (slicePages * curve.pagesAfter(elapsedMs)) / memoryPages;
+  }
+  return hotPages;
 }
 
 /** The refusal as shown to an operator; `what` begins the sentence. */

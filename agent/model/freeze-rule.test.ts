@@ -126,3 +126,18 @@ test("without a budget, each busy process keeps a hundredth of a core", () => {
   expect(decide(100)).toMatchObject({ kind: "freeze" });
   expect(decide(100, 200)).toMatchObject({ kind: "throttle", cpuPercent: 5 });
 });
+
+test("a round that cannot converge is not tried at full speed", () => {
+  const first = round(100_000, { tookMs: 3_000 });
+  const writing = (pages: number) => ({ curve: new DirtyCurve([{ windowMs: 1_000, pages }], 100_000) });
+  expect(kind([first], writing(50_000))).toBe("throttle");
+  expect(kind([first], { ...writing(50_000), budgetMs: 300 })).toBe("throttle");
+  expect(kind([first], writing(15_000))).toBe("copy");
+  // A sample alone never leads to a long freeze, or to a refusal.
+  expect(kind([first], { ...writing(50_000), budgetMs: 300, canThrottle: false })).toBe("copy");
+});
+
+test("hot pages that a round has put off are not left to the freeze, whatever the sample says", () => {
+  const curve = new DirtyCurve([{ windowMs: 100, pages: 0 }], 100_000);
+  expect(kind([round(90_000, { hotPages: 10_000 })], { curve })).toBe("copy");
+});

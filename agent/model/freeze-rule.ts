@@ -13,6 +13,8 @@ export interface CopiedRound {
   readonly changedPages: number;
   /** The changed pages that belong to processes which started after the previous round. */
   readonly forkedPages?: number;
+  /** The pages that were left for the next round, because they were written again during this one. */
+  readonly hotPages?: number;
   readonly tookMs: number;
   /**
    * CPU time that the container got during this round, in percent of what it used before the move; undefined
@@ -23,7 +25,7 @@ export interface CopiedRound {
 
 export interface CopyView {
   readonly rounds: readonly CopiedRound[];
-  /** Sampled before the first round. */
+  /** Sampled from before the first round until its end. */
   readonly curve?: DirtyCurve;
   /** Milliseconds from the freeze to the first instruction on the target if no page has changed. */
   readonly standstillMs: number;
@@ -47,6 +49,8 @@ export type CopyDecision =
 const SMALL_CHANGE_PAGES = (2 * 1024 * 1024) / PAGE_BYTES;
 /** Another round is worth its time if it reduces the number of changed pages to this share or less. */
 const WORTHWHILE = 0.7;
+/** The first round looks for hot pages when it has lasted this long, and then at such intervals. */
+export const HOT_AFTER_MS = 200;
 /** Largest number of rounds at one CPU share of the container. */
 export const MAX_ROUNDS = 5;
 /** Without a budget, a container is slowed down only if its blackout would be longer than this. */
@@ -74,8 +78,6 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   // The blackout would exceed the budget even if no page had changed, so copying cannot help.
   if (budgetMs > 0 && standstillMs > budgetMs) return { kind: "refuse", expectedMs: standstillMs };
   if (last === undefined) return { kind: "copy" };
-  // Only a second round measures what the container writes now. The sample is from before the move.
-  if (budgetMs > 0 && rounds.length === 1) return { kind: "copy" };
   const left = remainingPages(view);
   const expectedMs = standstillMs + left * pageMs;
   const goalMs =
@@ -85,13 +87,17 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   const fits = expectedMs <= goalMs;
   const cpuPercent = last.cpuPercent ?? 100;
   const atThisPace = rounds.filter((round) => (round.cpuPercent ?? 100) === cpuPercent);
-  if (fits && left <= SMALL_CHANGE_PAGES) return { kind: "freeze", expectedMs };
-  if (isShrinking(rounds, left) && atThisPace.length < MAX_ROUNDS) return { kind: "copy" };
-  if (fits) return { kind: "freeze", expectedMs };
   // With a budget, even a container with many forks or busy processes is slowed down, or the move might be refused.
-  if (budgetMs === 0 && keepsForking(rounds)) return { kind: "freeze", expectedMs };
   const least = Math.max(MIN_CPU_PERCENT, budgetMs === 0 ? (view.leastCpuPercent ?? 0) : 0);
-  if (view.canThrottle && cpuPercent > least) {
+  const mayThrottle =
+    !fits && view.canThrottle && cpuPercent > least && (budgetMs > 0 || !keepsForking(rounds));
+  // Only a second round measures what the container writes, and a budget needs more than a sample's word.
+  const isUnmeasured = budgetMs > 0 && rounds.length === 1;
+  if (fits && left <= SMALL_CHANGE_PAGES && !isUnmeasured) return { kind: "freeze", expectedMs };
+  const isWorthARound = isShrinking(rounds, left) && atThisPace.length < MAX_ROUNDS;
+  if (isWorthARound && !(mayThrottle && isFutile(view, last, left))) return { kind: "copy" };
+  if (fits) return { kind: "freeze", expectedMs };
+  if (mayThrottle) {
     const room = (goalMs - standstillMs) / Math.max(pageMs, Number.EPSILON);
     // Aim at half or less: a cut that turns out slightly too small would cost a round for nothing.
     const wanted = Math.floor(cpuPercent * Math.min(0.5, (CAUTION * room) / Math.max(1, left)));
@@ -107,6 +113,13 @@ export function decideAfterRound(view: CopyView): CopyDecision {
  */
 const keepsForking = (rounds: readonly CopiedRound[]): boolean =>
   rounds.slice(-2).every(({ changedPages, forkedPages = 0 }) => forkedPages > changedPages / 2);
+
+/** Whether the samples show that at full speed, the container writes about as much during the next round as that sends. */
+function isFutile({ curve }: CopyView, last: CopiedRound, left: number): boolean {
+  if (curve === undefined || (last.cpuPercent ?? 100) < 100) return false;
+  const nextMs = last.tookMs * Math.min(1, left / Math.max(1, last.changedPages));
+  return curve.pagesAfter(nextMs) > left * WORTHWHILE;
+}
 
 /** Whether another round promises to leave fewer pages than the last one did. */
 function isShrinking(rounds: readonly CopiedRound[], left: number): boolean {
@@ -127,7 +140,10 @@ function remainingPages({ rounds, curve }: CopyView): number {
   if (before === undefined) {
     // Only the samples tell how much was written during the first round. Without them, assume that every page
     // that was sent has changed again.
-    return curve?.isKnown === true ? curve.pagesAfter(last.tookMs) : last.changedPages;
+    return Math.max(
+      last.hotPages ?? 0,
+      curve?.isKnown === true ? curve.pagesAfter(last.tookMs) : last.changedPages,
+    );
   }
   // The last round found the pages written during the round before it. A freeze now would find those written
   // during the last round. So scale the number by how long the two rounds took, and by the container's CPU

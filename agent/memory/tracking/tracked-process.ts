@@ -44,7 +44,12 @@ export class TrackedProcess implements Disposable {
     return this.#doubted;
   }
 
-  /** @param doubted the pages of the round that could not be read, or may have been read too early */
+  /** Returns the pages that the kernel has marked since the round began. */
+  async writtenInRound(memory: ProcessMemory, turn: Turn): Promise<readonly Pages[]> {
+    return ((await this.#marks?.look(memory, turn)) ?? []).flatMap(({ written }) => written ?? []);
+  }
+
+  /** @param doubted the pages of the round that were not read, or may have been read too early */
   endRound(doubted: readonly Pages[]): void {
     if (this.#marks !== undefined) this.#doubted = doubted;
   }

@@ -13,12 +13,18 @@ import { MemorySample } from "./memory-sample.ts";
 
 /** Milliseconds after which the sampled pages are read again, counted from when the sample was taken. */
 const LOOKS_MS = [100, 300, 900];
+/** During a long first round, later looks tell whether the writes go to the same pages or to ever new ones. */
+const LATER_LOOKS_MS = [2_700, 8_100, 24_300];
 
 export class SubjectSampler implements Disposable {
+  /** A move begins to measure when it is ordered. This is that moment, by performance.now(). */
+  readonly beganAt = performance.now();
   readonly #abort = new AbortController();
   #sample: MemorySample | undefined;
   readonly #amounts: Amounts[] = [];
   #markedPages = 0;
+  #takenAtMs = 0;
+  #isCopied = false;
   /** Resolves after the first look, when there is enough to make a forecast from. */
   readonly first: Promise<void>;
   /**
@@ -50,16 +56,28 @@ export class SubjectSampler implements Disposable {
     const marked = host.writeTracking.kind === "soft-dirty" ? runtime.cgroup.processes() : [];
     signal.throwIfAborted();
     for (const pid of marked) clearBits(pid);
-    const takenAtMs = performance.now();
+    this.#takenAtMs = performance.now();
     for (const part of Object.values(PARTS))
       this.#amounts.push(await part.estimate({ ...subject, sample, signal }));
     this.#sample = sample;
     for (const lookMs of LOOKS_MS) {
-      await delay(Math.max(0, takenAtMs + lookMs - performance.now()), undefined, { signal });
-      await sample.look(signal);
-      this.#markedPages = await markedPages(marked, fairTurns(signal));
+      await this.#lookAfter(lookMs, signal);
+      // The rounds clear the marks.
+      if (!this.#isCopied) this.#markedPages = await markedPages(marked, fairTurns(signal));
       looked();
     }
+  }
+
+  async #lookAfter(lookMs: number, signal: AbortSignal): Promise<void> {
+    await delay(Math.max(0, this.#takenAtMs + lookMs - performance.now()), undefined, { signal });
+    await this.#sample?.look(signal);
+  }
+
+  /** Call this when the copy begins. The sampler then takes its later looks too, and rejects as `done` does. */
+  async followCopy(): Promise<void> {
+    this.#isCopied = true;
+    await this.done;
+    for (const lookMs of LATER_LOOKS_MS) await this.#lookAfter(lookMs, this.#abort.signal);
   }
 
   /** Returns the measurements so far; undefined before the sample has been taken. */

@@ -9,8 +9,9 @@
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
-import { pagesOf } from "../../memory/page-runs.ts";
+import { type Pages, pagesOf, union } from "../../memory/page-runs.ts";
 import { ProcessMemory } from "../../memory/process-memory.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
 import { cpuTimeNs } from "../../native/clocks.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { borrowsMemory } from "../../../shared/linux/process.ts";
@@ -21,6 +22,7 @@ import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { Recording } from "../page-cache/cache-writer.ts";
 import type { TrackedProcess } from "../../memory/tracking/tracked-process.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
+import { coldFirst } from "./cold-first.ts";
 import { type DumpToServe, LastRound } from "./last-round.ts";
 import { PageCopier, spaceOf } from "./page-copier.ts";
 import type { PageLedger } from "./page-ledger.ts";
@@ -32,6 +34,8 @@ import type { RoundFigures } from "./round-figures.ts";
  * round over all of the memory.
  */
 const MISSED_BYTES = 8 * 1024 * 1024;
+/** A process with less memory is sent sooner than its hot pages are found. */
+const SMALL_PROCESS_BYTES = 16 * 1024 * 1024;
 
 export interface MemoryRoundsOptions {
   readonly sender: ImageSender;
@@ -40,6 +44,8 @@ export interface MemoryRoundsOptions {
   readonly cached: CacheIndex | undefined;
   /** Receives the pages that are sent while the container runs. */
   readonly recording: Recording | undefined;
+  /** The first round may leave hot pages out. Another must follow then, or they are sent in the freeze. */
+  readonly putsOffHotPages?: boolean;
   /** The pages that an earlier copy has sent, if this one builds upon it. */
   readonly base?: PageLedger | undefined;
 }
@@ -47,6 +53,7 @@ export interface MemoryRoundsOptions {
 export class MemoryRounds {
   readonly #copier: PageCopier;
   readonly #tracker: WriteTracker;
+  readonly #putsOffHotPages: boolean;
   readonly #recording: Recording | undefined;
   /** The CPU time that each process had used when the last round began that left none of its pages in doubt. */
   readonly #copiedAtNs = new WeakMap<TrackedProcess, bigint | undefined>();
@@ -55,9 +62,10 @@ export class MemoryRounds {
   /** Pages that were sent as references to the target's cache, in all rounds. */
   cachedPages = 0;
 
-  constructor({ sender, tracker, cached, recording, base }: MemoryRoundsOptions) {
+  constructor({ sender, tracker, cached, recording, base, putsOffHotPages = false }: MemoryRoundsOptions) {
     this.#copier = new PageCopier(sender, cached, base?.fork());
     this.#tracker = tracker;
+    this.#putsOffHotPages = putsOffHotPages;
     this.#recording = recording;
   }
 
@@ -99,12 +107,25 @@ export class MemoryRounds {
       begun.some(({ tracked }) => tracked.knowsWrites) && (await pinnedWritesEnded(all, signal));
     trackingMs += performance.now() - waitedFrom;
     this.#copier.inherits = this.#copier.sender.takesInherited && this.ledger.pages === 0;
-    let [forkedPages, comparedPages] = [0, 0];
+    let [forkedPages, comparedPages, hotPages] = [0, 0, 0];
+    const sendingFrom = performance.now();
     for (const { memory, tracked, isNew, ranNs, runs } of begun) {
       const pagesBefore = writer.contentPages;
-      const unread = await this.#copier.send(memory, runs, writer, signal);
-      tracked.endRound(isSettled ? unread : runs);
-      if (isSettled || !tracked.knowsWrites) this.#copiedAtNs.set(tracked, ranNs);
+      const slices =
+        this.#putsOffHotPages && this.rounds === 0 && pagesOf(runs) * PAGE_BYTES > SMALL_PROCESS_BYTES
+          ? coldFirst(
+              runs,
+              () => tracked.writtenInRound(memory, turn),
+              () => performance.now() - sendingFrom,
+            )
+          : [{ cold: runs, hot: [] }];
+      const [unread, hotBefore]: [(readonly Pages[])[], number] = [[], hotPages];
+      for await (const { cold, hot } of slices) {
+        unread.push(union(hot, await this.#copier.send(memory, cold, writer, signal)));
+        hotPages += pagesOf(hot);
+      }
+      tracked.endRound(isSettled ? unread.flat() : runs);
+      if (hotPages === hotBefore && (isSettled || !tracked.knowsWrites)) this.#copiedAtNs.set(tracked, ranNs);
       if (isNew && this.rounds > 0) forkedPages += writer.contentPages - pagesBefore;
     }
     this.#copier.inherits = false;
@@ -118,8 +139,10 @@ export class MemoryRounds {
     if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
     const { contentPages: changedPages, cachedPages } = writer;
     const { pages } = this.#copier.ledger;
-    const counts = { pages, changedPages, cachedPages, forkedPages, comparedPages, skippedPages };
-    return { ...counts, busyProcesses: begun.length, trackingMs, askingMs, tookMs };
+    const counts = { pages, changedPages, cachedPages, forkedPages, hotPages, skippedPages };
+    // Hot pages are in doubt only until the next round.
+    comparedPages = Math.max(0, comparedPages - hotPages);
+    return { ...counts, comparedPages, busyProcesses: begun.length, trackingMs, askingMs, tookMs };
   }
 
   /**

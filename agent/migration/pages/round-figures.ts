@@ -7,6 +7,8 @@ export interface RoundFigures {
   readonly cachedPages: number;
   /** The changed pages that belong to processes which no earlier round has seen. */
   readonly forkedPages?: number;
+  /** The pages that were left for the next round; see cold-first.ts. */
+  readonly hotPages?: number;
   /** The pages of processes that have not run since the previous round, which this one has not scanned. */
   readonly skippedPages?: number;
   /** The number of processes that have run since the previous round. */

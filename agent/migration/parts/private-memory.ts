@@ -51,6 +51,7 @@ export class PrivateMemory implements Part {
       tracker,
       cached: offer?.index,
       recording,
+      putsOffHotPages: purpose.kind === "move",
       base: baseOf(copy)?.ledger,
     });
     return new PrivateMemory(copy, rounds, offer?.bytes ?? 0);

@@ -79,8 +79,8 @@ export class CopyPilot implements Disposable {
   readonly signal: AbortSignal;
   readonly #inputs: PilotInputs;
   readonly #move: MoveToForecast | undefined;
-  readonly #forecast: Forecast | undefined;
-  readonly #curve: DirtyCurve | undefined;
+  #forecast: Forecast | undefined;
+  #curve: DirtyCurve | undefined;
   readonly #overrun: AbortController;
   readonly #rounds: CopiedRound[] = [];
   readonly #beganAtMs = performance.now();
@@ -105,10 +105,28 @@ export class CopyPilot implements Disposable {
     this.#ownCpuMillis = inputs.record.spec.limits?.cpuMillis ?? 0;
     this.#cpuAtBegin = inputs.runtime.cgroup.cpuUsageUsec();
     if (move === undefined) return;
-    this.#forecast = forecastMove(move);
-    this.#curve = new DirtyCurve(move.subject.dirty, move.subject.memoryPages);
-    inputs.progress.forecast(forecastMessage(move, this.#forecast));
-    inputs.progress.estimate(this.#forecast.copiedBytes);
+    this.#makeForecast(move);
+    // The copy does not wait for the whole sample. If that fails or is cut short, the first forecast stands.
+    void Promise.allSettled([
+      inputs.sampler.done.then(() => this.#makeForecast(move)),
+      inputs.sampler.followCopy(),
+    ]);
+  }
+
+  #makeForecast(move: MoveToForecast): void {
+    const { progress, sampler } = this.#inputs;
+    const dirty = sampler.subject()?.dirty ?? [];
+    this.#forecast = forecastMove({ ...move, subject: { ...move.subject, dirty } });
+    progress.forecast(forecastMessage(move, this.#forecast));
+    progress.estimate(this.#forecast.copiedBytes);
+  }
+
+  /** After the first round, the rounds themselves find out what has been written. */
+  #endSampling(): void {
+    const { sampler } = this.#inputs;
+    sampler[Symbol.dispose]();
+    const subject = sampler.subject();
+    this.#curve ??= subject && new DirtyCurve(subject.dirty, subject.memoryPages);
   }
 
   /** Makes the forecast. A container that cannot be measured is moved without one. */
@@ -122,8 +140,6 @@ export class CopyPilot implements Disposable {
     });
     inputs.signal.throwIfAborted();
     const subject = sampler.subject();
-    // From here on the rounds themselves find out what has been written.
-    sampler[Symbol.dispose]();
     const move =
       subject === undefined || subject.memoryPages === 0
         ? undefined
@@ -196,6 +212,7 @@ export class CopyPilot implements Disposable {
       comparedPages = 0,
       forkedPages = 0,
       hashedPages = 0,
+      hotPages = 0,
       skippedPages = 0,
       trackingMs = 0,
       askingMs = 0,
@@ -204,7 +221,8 @@ export class CopyPilot implements Disposable {
     this.#measured = { comparedBytes: comparedPages * PAGE_BYTES, hashedBytes: hashedPages * PAGE_BYTES };
     this.#unsentFileBytes = round.unsentFileBytes ?? 0;
     this.#measureCpu(round);
-    this.#rounds.push({ pages, changedPages, forkedPages, tookMs, cpuPercent: this.#cpuPercent });
+    this.#endSampling();
+    this.#rounds.push({ pages, changedPages, forkedPages, hotPages, tookMs, cpuPercent: this.#cpuPercent });
     const { host, order } = this.#inputs;
     const changedBytes = changedPages * PAGE_BYTES;
     const size = this.#size();
@@ -233,6 +251,7 @@ export class CopyPilot implements Disposable {
   freezes(): void {
     const { order, runtime } = this.#inputs;
     clearInterval(this.#ticker);
+    this.#endSampling();
     // A CPU limit would also slow down the code that CRIU runs inside the container.
     runtime.cgroup.limitCpu(0);
     if (order.blackoutBudgetMs === 0) return;
@@ -269,6 +288,7 @@ export class CopyPilot implements Disposable {
   [Symbol.dispose](): void {
     clearInterval(this.#ticker);
     clearTimeout(this.#overrunTimer);
+    this.#endSampling();
     // A container that stays here gets its own CPU limit back. A frozen one gets it when it is thawed.
     this.#inputs.runtime.cgroup.limitCpu(this.#ownCpuMillis);
   }

@@ -1,0 +1,39 @@
+/**
+ * Leaves hot pages out of a first round. A page that is written again before the round gets to it is due in the next round
+ * anyway, so sending it now would only take the link's time.
+ */
+
+import { clipped, endOf, type Pages, without } from "../../memory/page-runs.ts";
+import { HOT_AFTER_MS } from "../../model/freeze-rule.ts";
+
+const SLICE_BYTES = 16 * 2 ** 20;
+/** Looking for written pages takes at most one part in this many of a round's time. */
+const LOOKING_PARTS = 20;
+
+/**
+ * Yields the runs slice by slice, each divided into its cold and its hot pages.
+ *
+ * @param written finds the pages that have been written since the round began
+ * @param elapsedMs tells how long ago that was
+ */
+export async function* coldFirst(
+  runs: readonly Pages[],
+  written: () => Promise<readonly Pages[]>,
+  elapsedMs: () => number,
+): AsyncGenerator<{ readonly cold: readonly Pages[]; readonly hot: readonly Pages[] }> {
+  let hot: readonly Pages[] = [];
+  let [end, looksAtMs] = [0, HOT_AFTER_MS];
+  for (const run of runs)
+    while (end < endOf(run)) {
+      const start = Math.max(end, run.address);
+      end = start + SLICE_BYTES;
+      const beganMs = elapsedMs();
+      if (beganMs >= looksAtMs) {
+        hot = await written();
+        looksAtMs = beganMs + Math.max(HOT_AFTER_MS, LOOKING_PARTS * (elapsedMs() - beganMs));
+      }
+      const slice = clipped(runs, start, end);
+      const cold = without(slice, clipped(hot, start, end));
+      yield { cold, hot: without(slice, cold) };
+    }
+}
