@@ -73,6 +73,8 @@ export interface ImageSender extends AsyncDisposable {
   readonly offersPages: boolean;
   /** True when the receiver has said that it takes shared memory ahead of the dump. */
   readonly takesSegments: boolean;
+  /** True when the receiver has said that it takes small files in batches. Stored streams have none. */
+  readonly takesBatches?: boolean;
   /** True when the receiver has said that the dump may have an archive. */
   readonly takesArchive: boolean;
   readonly takesCrowd: boolean;
@@ -206,6 +208,10 @@ class StreamSender implements LinkedSender {
 
   get offersPages(): boolean {
     return this.#said?.offersPages === true;
+  }
+
+  get takesBatches(): boolean {
+    return this.#said?.takesBatches === true;
   }
 
   get takesCrowd(): boolean {

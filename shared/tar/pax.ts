@@ -13,7 +13,7 @@ export const SPARSE_SIZE = "GODWIT.sparse.size";
  * SPARSE_SIZE. The value names the ranges that are filled with zeros before the body is written.
  */
 export const PATCH = "GODWIT.patch";
-/** Type of an entry for which tar has no type: "socket". */
+/** Type of an entry for which tar has no type: "socket", or "files" for a batch of small ones. */
 export const SPECIAL_TYPE = "GODWIT.type";
 /** Prefix of extended attributes, as GNU tar, bsdtar and Go's archive/tar write it, and so every OCI builder. */
 export const XATTR_PREFIX = "SCHILY.xattr.";

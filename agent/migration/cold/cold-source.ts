@@ -57,7 +57,10 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
   try {
     const writer = new RecordWriter(sender);
     const files = undo.use(
-      new TreeCopy({ name: "", folder: runtime.paths.upper, place: "" }, writer, { logger: host.logger }),
+      new TreeCopy({ name: "", folder: runtime.paths.upper, place: "" }, writer, {
+        logger: host.logger,
+        takesBatches: sender.takesBatches,
+      }),
     );
     const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));
     let layerBytes = 0;

@@ -3,6 +3,7 @@
 import { statSync } from "node:fs";
 
 import type { Amounts } from "../../model/forecast.ts";
+import { sizeOfFile } from "../../native/folder-status.ts";
 import { Journal } from "../../runtime/layer/journal.ts";
 import { walkLayer } from "../../runtime/layer/scan.ts";
 import type { Writers } from "../../runtime/layer/writers.ts";
@@ -18,13 +19,18 @@ export async function estimateTree(tree: Tree, writers: Writers, signal: AbortSi
   const hasJournal = await Journal.isAvailable(folder, !isInMemory);
   const open = new OpenInTree(tree, statSync(folder).dev, writers);
   let [files, filesystemBytes, comparedBytes, watchableBytes] = [0, 0, 0, 0];
-  for await (const { heldBytes, path, stamp } of walkLayer(Buffer.from(folder), signal)) {
+  // The copy waits for this, so files are counted while their folder is listed, which takes a fifth of the time.
+  const countFile = (path: string, parent: number, name: string): boolean => {
+    const file = sizeOfFile(parent, name);
+    if (file === undefined) return false;
     files += 1;
-    filesystemBytes += heldBytes;
-    if (!open.isUnsteady(path, stamp.inode) && (hasJournal || !isInMemory)) continue;
-    comparedBytes += heldBytes;
-    if (!isInMemory && stamp.sizeBytes >= WATCHED_FROM_BYTES) watchableBytes += heldBytes;
-  }
+    filesystemBytes += file.heldBytes;
+    if (!open.isUnsteady(path, file.inode) && (hasJournal || !isInMemory)) return true;
+    comparedBytes += file.heldBytes;
+    if (!isInMemory && file.sizeBytes >= WATCHED_FROM_BYTES) watchableBytes += file.heldBytes;
+    return true;
+  };
+  for await (const _ of walkLayer(Buffer.from(folder), signal, countFile)) files += 1;
   if (watchableBytes > 0 && (await WrittenBlocks.isAvailable(folder))) comparedBytes -= watchableBytes;
   return {
     files,

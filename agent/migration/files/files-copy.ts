@@ -12,11 +12,18 @@ import { findWriters, type KnownWriters, type Writers } from "../../runtime/laye
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
+import type { ImageSender } from "../../stream/sender.ts";
 import { type Tree, TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const MAX_PASSES = 4;
 /** A pass that has sent less than this is the last: the next would find next to nothing. */
 const LITTLE_BYTES = 1024 * 1024;
+
+interface FilesMeans {
+  readonly host: { readonly logger: Logger };
+  readonly runtime: ContainerRuntime;
+  readonly sender: Pick<ImageSender, "takesBatches">;
+}
 
 /** Dispose of it after the freeze, because that can take time. */
 export class FilesCopy implements Disposable {
@@ -31,7 +38,7 @@ export class FilesCopy implements Disposable {
 
   /** @param base what the other end has already */
   constructor(
-    { host, runtime }: { readonly host: { readonly logger: Logger }; readonly runtime: ContainerRuntime },
+    { host: { logger }, runtime, sender: { takesBatches } }: FilesMeans,
     trees: readonly Tree[],
     writer: RecordWriter,
     base: Pick<Copied, "trees"> | undefined,
@@ -39,7 +46,7 @@ export class FilesCopy implements Disposable {
     this.#runtime = runtime;
     this.#records = new HeldRecords(writer);
     this.#trees = trees.map(
-      (tree) => new TreeCopy(tree, this.#records, { base: base?.trees.get(tree.name), logger: host.logger }),
+      (tree) => new TreeCopy(tree, this.#records, { base: base?.trees.get(tree.name), logger, takesBatches }),
     );
   }
 

@@ -52,6 +52,8 @@ export interface TreeSink extends Pick<RecordWriter, "write" | "writePieces"> {
 export interface TreeCopyOptions {
   /** The other end has this state of the tree already. */
   readonly base?: TreeState | undefined;
+  /** The other end takes small files in batches. */
+  readonly takesBatches?: boolean | undefined;
   /** Logs each fallback to a slower way of finding changes. */
   readonly logger: Pick<Logger, "info">;
 }
@@ -72,15 +74,17 @@ export class TreeCopy implements Disposable {
   readonly #written: WrittenBlocks | undefined;
   readonly #logger: TreeCopyOptions["logger"];
   readonly #hasBase: boolean;
+  readonly #takesBatches: boolean;
   #journal: Journal | undefined;
   /** The files that were open when the last pass began. */
   #open: OpenInTree | undefined;
 
-  constructor(tree: Tree, writer: TreeSink, { base, logger }: TreeCopyOptions) {
+  constructor(tree: Tree, writer: TreeSink, { base, logger, takesBatches = false }: TreeCopyOptions) {
     this.#tree = tree;
     this.#writer = writer;
     this.#logger = logger;
     this.#hasBase = base !== undefined;
+    this.#takesBatches = takesBatches;
     this.#sent = new SentEntries(base?.sent);
     this.#blocks = base?.blocks.fork() ?? new SentBlocks();
     this.#open = base?.open;
@@ -213,6 +217,7 @@ export class TreeCopy implements Disposable {
       written: this.#written,
       isCompared: (path, { inode }) => isAlwaysCompared || this.#open?.isUnsteady(path, inode) === true,
       lookedAtMs: writers?.lookedAtMs,
+      makesBatches: this.#takesBatches && !isAlwaysCompared,
       lendsPieces: this.#writer.copiesBodies === true,
     });
     return await this.#writer.writePieces(RecordKind.LAYER, pack, name);

@@ -3,7 +3,10 @@
 import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { SPECIAL_TYPE } from "../../../shared/tar/pax.ts";
+import { collect } from "../../stream/record-bodies.ts";
 import { entryOf } from "./entries.ts";
+import { BATCH_TYPE, decodeBatch, MAX_BATCH_BYTES } from "./small-files.ts";
 import { readTar } from "./tar-reader.ts";
 import { TreeWriter } from "./tree-writer.ts";
 import type { UnsyncedFiles } from "./unsynced.ts";
@@ -38,6 +41,10 @@ export async function applyLayer(
     for await (const { header, body } of readTar(tar, options.signal)) {
       options.signal.throwIfAborted();
       if (writer.entries >= MAX_ENTRIES) throw new GodwitError("refused", "the layer has too many entries");
+      if (header.pax?.[SPECIAL_TYPE] === BATCH_TYPE) {
+        await writer.placeBatch(header.name, decodeBatch(await collect(body, MAX_BATCH_BYTES)));
+        continue;
+      }
       const entry = entryOf(header);
       await writer.place(header.name, entry, body);
       if (["file", "patch", "directory"].includes(entry.kind)) options.unsynced?.add(header.name);

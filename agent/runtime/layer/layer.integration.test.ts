@@ -108,19 +108,22 @@ function makeNastyTree(root: string): void {
   setModified(Buffer.from(root), 42_000_000_007n);
 }
 
-test("all kinds of files arrive unchanged, and applying the same tar twice changes nothing", async () => {
-  await using source = await temporaryFolder();
-  await using target = await temporaryFolder();
-  makeNastyTree(source.path);
-  const tar = await gather(packLayer(source.path, "all", frozen));
-  expect(tar.byteLength).toBeLessThan(400_000);
-  for (let round = 0; round < 2; round++) {
-    await applyLayer(target.path, once(tar, 777), { signal });
-    expect(portrait(target.path)).toEqual(portrait(source.path));
-    expect(lstatSync(join(target.path, "sparse")).blocks).toBeLessThan(64);
-    expect(lstatSync(join(target.path, "all-hole")).blocks).toBeLessThan(8);
-  }
-});
+test.each([false, true])(
+  "all kinds of files arrive unchanged, also twice (batches: %s)",
+  async (makesBatches) => {
+    await using source = await temporaryFolder();
+    await using target = await temporaryFolder();
+    makeNastyTree(source.path);
+    const tar = await gather(packLayer(source.path, "all", { ...frozen, makesBatches }));
+    expect(tar.byteLength).toBeLessThan(400_000);
+    for (let round = 0; round < 2; round++) {
+      await applyLayer(target.path, once(tar, 777), { signal });
+      expect(portrait(target.path)).toEqual(portrait(source.path));
+      expect(lstatSync(join(target.path, "sparse")).blocks).toBeLessThan(64);
+      expect(lstatSync(join(target.path, "all-hole")).blocks).toBeLessThan(8);
+    }
+  },
+);
 
 test("GNU tar extracts a packed layer, including its extended attributes", async () => {
   await using source = await temporaryFolder();

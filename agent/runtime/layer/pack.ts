@@ -29,6 +29,7 @@ import {
   type PaxRecords,
 } from "../../../shared/tar/pax.ts";
 import { isAt, statEntry, walkLayer } from "./scan.ts";
+import { BATCH_TYPE, BatchReader } from "./small-files.ts";
 import { boundSegments, encodeSegments, type Segment } from "./sparse.ts";
 import { checkSize, stampOf, type EntryStamp } from "./stamp.ts";
 import { TAR_END, encodeTarHeader, paddingOf, type TarMember } from "./tar-header.ts";
@@ -72,6 +73,8 @@ export interface PackOptions {
    * collects its whole heap several times a second.
    */
   readonly lendsPieces?: boolean;
+  /** The whole layer has its small files in batches, which only `applyLayer` reads, and only from version 0.4 on. */
+  readonly makesBatches?: boolean;
 }
 
 /**
@@ -88,7 +91,11 @@ export async function* packLayer(
   /** First path that was sent of each inode with several links. */
   const links = new Map<bigint, string>();
   const reader = new BlockReader();
-  for await (const path of paths === "all" ? everyPath(root, options.signal) : paths) {
+  const batches = paths === "all" && options.makesBatches === true ? new BatchReader() : undefined;
+  /** These files of the last folder are done. The walk lists a folder only when it is asked for the next path. */
+  let batched = new Set<string>();
+  const isBatched = (path: string): boolean => batched.has(path);
+  for await (const path of paths === "all" ? everyPath(root, options.signal, isBatched) : paths) {
     options.signal.throwIfAborted();
     using source = hasParent(path, options)
       ? openSource(root, path, links, options.lookedAtMs ?? Date.now())
@@ -120,6 +127,8 @@ export async function* packLayer(
     if (source.linkKey !== undefined && !links.has(source.linkKey)) links.set(source.linkKey, path);
     options.sent?.set(path, source.stamp);
     checkSize(options.sent?.size ?? 0);
+    if (batches !== undefined && stamp.kind === "directory")
+      batched = yield* packBatches(root, source, options, [batches, pieces]);
   }
   yield* pieces.add(TAR_END);
   yield* pieces.end();
@@ -132,8 +141,42 @@ const hasParent = (path: string, { sent, tolerateVanished }: PackOptions): boole
   path === ROOT_PATH ||
   sent.get(parentPath(path))?.kind === "directory";
 
-async function* everyPath(root: Buffer, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
-  for await (const { path } of walkLayer(root, signal)) yield path;
+async function* everyPath(
+  root: Buffer,
+  signal: AbortSignal,
+  isSkipped: (path: string) => boolean,
+): AsyncGenerator<string, void, undefined> {
+  for await (const { path } of walkLayer(root, signal, isSkipped)) yield path;
+}
+
+/** Sends the small files of a folder, and returns the paths that need nothing more. */
+async function* packBatches(
+  root: Buffer,
+  { member, stamp: { sizeBytes } }: Source,
+  { isCompared, lookedAtMs = Date.now(), sent, signal }: PackOptions,
+  [reader, pieces]: [BatchReader, Pieces],
+): AsyncGenerator<Uint8Array, Set<string>, undefined> {
+  const done = new Set<string>();
+  const prefix = member.name === ROOT_PATH ? "" : `${member.name}/`;
+  for await (const { body, stamps } of reader.read(atPath(root, member.name), sizeBytes, lookedAtMs)) {
+    signal.throwIfAborted();
+    const bodyBytes = body.reduce((sum, { byteLength }) => sum + byteLength, 0);
+    const header = encodeTarHeader({
+      ...member,
+      type: "file",
+      bodyBytes,
+      pax: { [SPECIAL_TYPE]: BATCH_TYPE },
+    });
+    for (const bytes of [header, ...body, ZEROS.subarray(0, paddingOf(bodyBytes))]) yield* pieces.add(bytes);
+    for (const [name, stamp] of stamps) {
+      const path = prefix + name;
+      sent?.set(path, stamp);
+      // A file that will be compared is sent once more, which notes the hashes of its blocks.
+      if (isCompared?.(path, stamp) !== true) done.add(path);
+    }
+    checkSize(sent?.size ?? 0);
+  }
+  return done;
 }
 
 /** Sends a file and remembers its blocks. If the file was sent before, only its changes are sent. */

@@ -69,6 +69,21 @@ export function statEntry(path: Buffer): BigIntStats | undefined {
   }
 }
 
+/** Returns a descriptor, or undefined if the folder is gone or something else is in its place. */
+export function openFolder(path: Buffer): number | undefined {
+  using undo = new DisposableStack();
+  try {
+    const flags = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
+    const descriptor = undo.adopt(openSync(path, flags), closeSync);
+    if (!isAt(descriptor, path)) return undefined;
+    undo.move();
+    return descriptor;
+  } catch (error) {
+    if (isGone(error)) return undefined;
+    throw error;
+  }
+}
+
 /**
  * Returns the names as byte strings, in no order. There are none if the folder is gone or something else is
  * in its place.
@@ -80,10 +95,9 @@ export async function listFolder(
   sizeBytes: bigint,
   isWanted?: (folder: number, name: string) => boolean,
 ): Promise<string[]> {
-  let descriptor: number | undefined;
+  const descriptor = openFolder(path);
+  if (descriptor === undefined) return [];
   try {
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
-    if (!isAt(descriptor, path)) return [];
     const opened = `/proc/self/fd/${descriptor}`;
     const names =
       sizeBytes < LONG_FOLDER_BYTES ? readdirSync(opened, { encoding: "latin1" }) : await listLong(opened);
@@ -98,7 +112,7 @@ export async function listFolder(
     if (isGone(error)) return [];
     throw error;
   } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
+    closeSync(descriptor);
   }
 }
 

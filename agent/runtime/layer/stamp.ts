@@ -52,6 +52,9 @@ export function checkSize(files: number, most = MAX_FILES): void {
 
 const SETTLED_AFTER_NS = 50_000_000n;
 
+export const isSettled = (ctimeNs: bigint, nowMs: number): boolean =>
+  ctimeNs < BigInt(Math.floor(nowMs)) * 1_000_000n - SETTLED_AFTER_NS;
+
 function kindOf(stats: BigIntStats): EntryKind {
   if (stats.isFile()) return "file";
   if (stats.isDirectory()) return "directory";
@@ -90,6 +93,6 @@ export function stampOf(stats: BigIntStats, nowMs: number): EntryStamp {
     mode: Number(stats.mode & 0o7777n),
     uid: Number(stats.uid),
     gid: Number(stats.gid),
-    settled: stats.ctimeNs < BigInt(Math.floor(nowMs)) * 1_000_000n - SETTLED_AFTER_NS,
+    settled: isSettled(stats.ctimeNs, nowMs),
   };
 }

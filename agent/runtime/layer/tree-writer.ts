@@ -32,6 +32,7 @@ import type { UnsyncedFiles } from "./unsynced.ts";
 import { ROOT_PATH, atPath, joinPath, splitPath } from "./paths.ts";
 import { removeUnlessMounted } from "./remove.ts";
 import { statEntry } from "./scan.ts";
+import { type Batch, writeBatch } from "./small-files.ts";
 import type { Segment } from "./sparse.ts";
 
 /** If a folder has a default ACL, new entries in it inherit an ACL that the tar did not specify. */
@@ -131,6 +132,14 @@ export class TreeWriter {
     }
     writeAttributes(full, entry.attributes, !this.#hasInherited(components));
     setModified(full, entry.mtimeNs);
+  }
+
+  /** Makes many files in the folder at `path`, which may be hostile. */
+  async placeBatch(path: string, batch: Batch): Promise<void> {
+    await writeBatch(this.folder(path), batch);
+    this.entries += batch.names.length;
+    this.bytes += batch.content.length;
+    for (const name of batch.names) this.#unsynced?.add(`${path}/${name}`);
   }
 
   #hasInherited(components: readonly string[]): boolean {

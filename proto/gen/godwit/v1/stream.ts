@@ -403,7 +403,11 @@ export interface Credit {
     | boolean
     | undefined;
   /** Another stream of the target's host carries a blackout's bytes, so the sender is to send little for now. */
-  giveWay?: boolean | undefined;
+  giveWay?:
+    | boolean
+    | undefined;
+  /** The target takes LAYER records with batches of small files, as agent/runtime/layer/small-files.ts describes them. */
+  takesBatches?: boolean | undefined;
 }
 
 /**
@@ -853,6 +857,7 @@ function createBaseCredit(): Credit {
     takesEarlyFiles: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
+    takesBatches: undefined,
   };
 }
 
@@ -899,6 +904,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.giveWay !== undefined) {
       writer.uint32(4968).bool(message.giveWay);
+    }
+    if (message.takesBatches !== undefined) {
+      writer.uint32(4976).bool(message.takesBatches);
     }
     return writer;
   },
@@ -1028,6 +1036,14 @@ export const Credit: MessageFns<Credit> = {
             message.giveWay = reader.bool();
             continue;
           }
+          case 622: {
+            if (tag !== 4976) {
+              break;
+            }
+
+            message.takesBatches = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1088,6 +1104,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.give_way)
         ? globalThis.Boolean(object.give_way)
         : undefined,
+      takesBatches: isSet(object.takesBatches)
+        ? globalThis.Boolean(object.takesBatches)
+        : isSet(object.takes_batches)
+        ? globalThis.Boolean(object.takes_batches)
+        : undefined,
     };
   },
 
@@ -1135,6 +1156,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.giveWay !== undefined) {
       obj.giveWay = message.giveWay;
     }
+    if (message.takesBatches !== undefined) {
+      obj.takesBatches = message.takesBatches;
+    }
     return obj;
   },
 
@@ -1157,6 +1181,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesEarlyFiles = object.takesEarlyFiles ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
+    message.takesBatches = object.takesBatches ?? undefined;
     return message;
   },
 };
