@@ -174,12 +174,28 @@ test("a connection wakes a sleeper, which runs before it has its shared memory",
   expect(JSON.stringify(loggedOf(cluster, sharer.container, "woke"))).toContain(SHARING_STEP);
 });
 
-test("volumes of both file systems and the writable layer move while they are written", async () => {
-  const files = "/var/file /xfs/file /file";
+/** Keeps writing to the last of 64 MiB, which a first round therefore puts off. */
+const HOT_PAGES = `import time
+memory = bytearray(b"x") * 2 ** 26
+while not time.sleep(0.05): memory[-9] ^= 1`;
+/** Asks for the container's own name at the address of Docker's resolver, over TCP and UDP. */
+const ASK_RESOLVER = String.raw`import _socket as s
+for kind, length in (s.SOCK_STREAM, b"\0\30"), (s.SOCK_DGRAM, b""):
+    line = s.socket(s.AF_INET, kind); line.settimeout(20); line.connect(("127.0.0.11", 53))
+    line.send(length + b"\0\1\1\0\0\1\0\0\0\0\0\0\6writer\0\0\1\0\1"); print(s.inet_ntoa(line.recv(512)[-4:]))`;
+
+test("volumes of both file systems, a mount inside one, the writable layer and hot pages move while they are written", async () => {
+  const files = "/var/file /xfs/file /xfs/inner/file /file";
   // The first volume is filled with what the image has there.
   const volumes = "--volume btrfs:/var:size=400m,fs=btrfs --volume xfs:/xfs:size=400m,fs=xfs";
   const write = `yes | head -c 5000000 | tee ${files} >/dev/null; while sleep 0.5; do echo $((n += 1)); done | tee -a ${files}`;
-  await run(`${volumes} writer python`, "sh", "-c", write);
+  await run(
+    `${volumes} --tmpfs /xfs/inner writer python`,
+    "sh",
+    "-c",
+    `python3 -Sc "$0" & echo >/small; ${write}`,
+    HOT_PAGES,
+  );
   await expectTicks("writer");
   await godwit("volume snapshot create xfs early");
   await move("writer n2 --verify");
@@ -189,6 +205,10 @@ test("volumes of both file systems and the writable layer move while they are wr
     expect(numbers, file).toEqual(numbers.map((_, at) => at + 1));
   }
   expect(await godwit("volume snapshot ls xfs")).toContain("early");
+  const { address } = await cluster.container("writer");
+  expect(await cluster.must("exec", "writer", "--", "python3", "-Sc", ASK_RESOLVER)).toBe(
+    `${address}\n`.repeat(2),
+  );
 });
 
 /** Each row has a flag, its value, the value that lifts it, and the file of the cgroup with what it then says. */
