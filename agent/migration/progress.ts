@@ -1,8 +1,8 @@
 /** Collects this host's reports to the leader about one migration. */
 
 import type { ErrorCode, GodwitError } from "../../shared/error.ts";
-import type { MigrationPhase, MigrationReport, Role } from "../../proto/gen/godwit/v1/agent.ts";
-import { MigrationPhase as Phase } from "../../proto/gen/godwit/v1/agent.ts";
+import type { MigrationPhase, MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";
+import { MigrationPhase as Phase, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import {
   type BlackoutStep,
   type CopyProgress,
@@ -26,6 +26,7 @@ export class MigrationProgress {
   #copy: CopyProgress | undefined;
   #errorCode: ErrorCode | undefined;
   #steps: BlackoutStep[] = [];
+  #stepsBefore: BlackoutStep[] = [];
   #tracedUntil = 0;
 
   constructor(id: string, containerId: string, role: Role, phase: MigrationPhase, changed: () => void) {
@@ -74,8 +75,9 @@ export class MigrationProgress {
     this.#figures = { ...this.#figures, ...known };
   }
 
-  /** @param at when this host's part of the blackout began, by performance.now() */
+  /** @param at when the move or this host's part of its blackout began, by performance.now() */
   beginTrace(at: number): void {
+    if (this.#role === Role.SOURCE) this.#stepsBefore = this.#steps;
     this.#steps = [];
     this.#tracedUntil = at;
   }
@@ -93,7 +95,7 @@ export class MigrationProgress {
     this.#tracedUntil = at;
   }
 
-  /** Records the forecast that was made before the first byte was sent. */
+  /** Records a forecast. It rests on samples and earlier moves, and on nothing that this copy has measured. */
   forecast(forecast: MigrationForecast): void {
     this.#forecast = forecast;
     this.#changed();
@@ -129,7 +131,9 @@ export class MigrationProgress {
       errorCode: this.#errorCode,
       pageSession: 0,
       // Reports within the blackout are kept small.
-      ...(this.#figures.blackoutMs > 0 && { steps: { list: this.#steps } }),
+      ...(this.#figures.blackoutMs > 0 && {
+        steps: { list: this.#steps, before: { list: this.#stepsBefore } },
+      }),
     };
   }
 }

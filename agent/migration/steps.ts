@@ -1,8 +1,11 @@
 /**
- * Names the steps of a move in their order. source/copy.ts and target/target.ts take them, `migrations --trace` shows those
- * in the blackout, and the fault matrix kills the agent after each. The numbers are those of the eight steps in
+ * Names the steps of a move in their order. source/copy.ts and target/target.ts take them, `migrations --trace` shows
+ * them, and the fault matrix kills the agent after each. The numbers are those of the eight steps in
  * docs/live-migration.md.
  */
+
+/** The trace begins with these waits of the source. They change nothing, so the fault matrix has no rows for them. */
+type Wait = "wait for the target to prepare" | "make the forecast" | "connect, and wait for the turn to copy";
 
 export const SOURCE_STEPS = [
   "prepare the copy", // step 3: the container runs
@@ -64,4 +67,5 @@ export const SHARING_STEP = "leave shared memory to the pager";
 
 export type Step =
   | (typeof SOURCE_STEPS | typeof TARGET_STEPS | typeof SLEEP_STEPS | typeof WAKE_STEPS)[number]
-  | typeof SHARING_STEP;
+  | typeof SHARING_STEP
+  | Wait;

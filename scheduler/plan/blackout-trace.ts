@@ -1,7 +1,6 @@
-/** Makes the trace of a blackout from what both hosts have reported. Pure. */
+/** Makes the trace of a move from what both hosts have reported. Pure. */
 
 import { shorten } from "../../shared/text/shorten.ts";
-import type { MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";
 import type { MigrationFinished } from "../../proto/gen/godwit/v1/log.ts";
 import type { BlackoutStep } from "../../proto/gen/godwit/v1/spec.ts";
 import type { MigrationSeen } from "./observed-cluster.ts";
@@ -10,14 +9,17 @@ import type { MigrationSeen } from "./observed-cluster.ts";
 const MAX_STEPS = 24;
 const LONGEST_NAME = 64;
 
-const stepsOf = (report: MigrationReport | undefined): BlackoutStep[] =>
-  (report?.steps?.list ?? []).slice(0, MAX_STEPS).map(({ ms, name }) => ({
+const stepsOf = (steps: { readonly list: readonly BlackoutStep[] } | undefined): BlackoutStep[] =>
+  (steps?.list ?? []).slice(0, MAX_STEPS).map(({ ms, name }) => ({
     name: shorten(name, LONGEST_NAME),
     ms: ms > 0 && Number.isFinite(ms) ? ms : 0,
   }));
 
 /** There is none unless both hosts have their part. */
 export const traceOf = (seen: MigrationSeen | undefined): Pick<MigrationFinished, "trace"> => {
-  const [source, target] = [stepsOf(seen?.source), stepsOf(seen?.target)];
-  return source.length > 0 && target.length > 0 ? { trace: { source, target } } : {};
+  const [source, target] = [stepsOf(seen?.source?.steps), stepsOf(seen?.target?.steps)];
+  const list = stepsOf(seen?.source?.steps?.before);
+  return source.length > 0 && target.length > 0
+    ? { trace: { source, target, ...(list.length > 0 && { before: { list } }) } }
+    : {};
 };

@@ -42,13 +42,14 @@ export function addClusterVerbs(program: Command): void {
       (text: string) => parseCount(text, "limit", 1),
       100,
     )
-    .option("--trace", "show each step of its blackout; into a file or a pipe, as HTML")
+    .option("--trace", "show each step of the move and of its blackout; into a file or a pipe, as HTML")
+    .option("--whole", "with --trace -o json: list the steps of the whole move instead of the blackout's")
     .option("--cancel <id>", "cancel a running migration; the container stays on its source node")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(async (id: string | undefined, _: unknown, self: Command) => {
       const flags = self.optsWithGlobals<
-        Common & { container?: string; limit: number; cancel?: string; trace?: boolean }
+        Common & { container?: string; limit: number; cancel?: string; trace?: boolean; whole?: boolean }
       >();
       if (flags.trace === true && id === undefined)
         throw new GodwitError("invalid", "--trace needs the id of a migration");

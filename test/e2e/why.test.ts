@@ -45,9 +45,9 @@ describe("why a container is where it is", () => {
     await cluster.must("run", ...where, ...flags, name, "python", "--", "python3", "-c", script);
   };
 
-  test("the trace of a move accounts for all of its blackout", async () => {
+  test("the trace of a move accounts for all of its blackout, and of its time", async () => {
     await python("traced", "import time; time.sleep(100000)");
-    const { blackoutMs, id } = await cluster.json<MoveRow>("move", "traced", "n2");
+    const { blackoutMs, id, totalMs } = await cluster.json<MoveRow>("move", "traced", "n2");
     const steps = await cluster.json<{ name: string; node: string; ms: number }[]>(
       "migrations",
       id,
@@ -58,6 +58,9 @@ describe("why a container is where it is", () => {
     expect(steps).toContainEqual(
       expect.objectContaining({ node: "n2", name: "wait for the switch in the log" }),
     );
+    const whole = await cluster.json<typeof steps>("migrations", id, "--trace", "--whole");
+    expect(whole.map(({ name }) => name)).toEqual(expect.arrayContaining(["copy memory", "blackout"]));
+    expect(whole.reduce((sum, { ms }) => sum + ms, 0)).toBeCloseTo(totalMs, -2);
     expect(await cluster.must("migrations", id, "--trace")).toMatch(
       /^<!doctype html>.*<td>n1<td>CRIU dumps<td>/s,
     );

@@ -46,6 +46,8 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   if (running.kind !== "running")
     throw new GodwitError("refused", `the container is ${running.kind}, not running`);
   progress.enter(MigrationPhase.COPYING);
+  progress.beginTrace(inputs.sampler.beganAt);
+  progress.stepDone("wait for the target to prepare");
   await filled(runtime.paths.lazyPages, inputs.signal);
   await makeDumpFolder(runtime.paths.images);
   await using undo = new AsyncDisposableStack();
@@ -53,7 +55,7 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   // when that is thawed: freeing its memory now would take CPU time that the target may need.
   await using failed = new AsyncDisposableStack();
   failed.defer(() => unmountAndRemove(runtime.paths.images));
-  const pilot = undo.use(await CopyPilot.begin(inputs));
+  const pilot = undo.use(await progress.step("make the forecast", () => CopyPilot.begin(inputs)));
   const { signal } = pilot;
   const sender = await openSender({
     streams: host.streams,
@@ -71,6 +73,7 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
       { migration: inputs.order.id, waitedMs: turn.waitedMs },
       "waited while other containers were copied",
     );
+  progress.stepDone("connect, and wait for the turn to copy");
   const isWorthRecording =
     inputs.order.mode === MigrationMode.PRECOPY &&
     runtime.cgroup.memoryBytes() >= RECORD_FROM_BYTES &&

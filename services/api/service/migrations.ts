@@ -153,7 +153,11 @@ export class MigrationService {
     if (request.id !== "") {
       const { id, trace } = findMigration(state, request.id, { byPrefix: true });
       const found = this.#view(id);
-      const steps = trace && { source: [...trace.source], target: [...trace.target] };
+      const steps = trace && {
+        source: [...trace.source],
+        target: [...trace.target],
+        before: trace.before && { list: [...trace.before.list] },
+      };
       return { migrations: found === undefined ? [] : [{ ...found, trace: steps }] };
     }
     // A container that was removed still has a history under its name.

@@ -1,4 +1,4 @@
-/** Draws the steps of a blackout as HTML without scripts. Pure. */
+/** Draws the steps of a move as HTML without scripts. Pure. */
 
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { BlackoutTrace } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -19,8 +19,19 @@ td div { min-width: 1px; height: 1em; }
 const text = (given: string): string =>
   oneLine(given).replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-/** Returns the steps in their order, each with its beginning. */
-export function stepsOf({ from, to }: MigrationInfo, trace: BlackoutTrace) {
+interface TracedStep {
+  readonly side: "source" | "target";
+  readonly node: string;
+  readonly name: string;
+  readonly atMs: number;
+  readonly ms: number;
+}
+
+const sumOf = (steps: readonly { readonly ms: number }[]): number =>
+  steps.reduce((sum, { ms }) => sum + ms, 0);
+
+/** Returns the steps of the blackout in their order, each with its beginning. */
+export function stepsOf({ from, to }: MigrationInfo, trace: BlackoutTrace): TracedStep[] {
   let endMs = 0;
   return (["source", "target"] as const).flatMap((side) =>
     trace[side].map(({ ms, name }) => ({
@@ -33,14 +44,30 @@ export function stepsOf({ from, to }: MigrationInfo, trace: BlackoutTrace) {
   );
 }
 
-export function tracePage(info: MigrationInfo, trace: BlackoutTrace): string {
-  const steps = stepsOf(info, trace);
-  const totalMs = steps.reduce((sum, { ms }) => sum + ms, 0);
-  const share = (ms: number): string => `${((100 * ms) / (totalMs || 1)).toFixed(2)}%`;
-  const title = text(`${info.container}, ${info.from} → ${info.to}: blackout of ${totalMs.toFixed(1)} ms`);
+/** Returns the steps of the whole move, with the blackout as one. There are none if the source is older than 0.4. */
+export function wholeStepsOf(info: MigrationInfo, trace: BlackoutTrace): TracedStep[] {
+  if (trace.before === undefined) return [];
+  const timed = [...trace.before.list, { name: "blackout", ms: sumOf(stepsOf(info, trace)) }];
+  const ms = Math.max(0, (info.figures?.totalMs ?? 0) - sumOf(timed));
+  return stepsOf(info, {
+    source: [...timed, { name: "clean up, and end the move in the log", ms }],
+    target: [],
+  });
+}
+
+function tableOf(steps: readonly TracedStep[]): string {
+  const share = (ms: number): string => `${((100 * ms) / (sumOf(steps) || 1)).toFixed(2)}%`;
   const rows = steps.map(
     ({ atMs, ms, name, node, side }) =>
       `<tr><td>${text(node)}<td>${text(name)}<td>${ms.toFixed(1)}<td><div class="${side}" style="margin-left: ${share(atMs)}; width: ${share(ms)}"></div>`,
+  );
+  return ["<table>", "<tr><th>Host<th>Step<th>ms<th>When", ...rows, "</table>"].join("\n");
+}
+
+export function tracePage(info: MigrationInfo, trace: BlackoutTrace): string {
+  const [steps, whole] = [stepsOf(info, trace), wholeStepsOf(info, trace)];
+  const title = text(
+    `${info.container}, ${info.from} → ${info.to}: blackout of ${sumOf(steps).toFixed(1)} ms`,
   );
   return `<!doctype html>
 <html lang="en">
@@ -53,10 +80,8 @@ ${STYLE}
 <h1>${title}</h1>
 <p>Move ${text(info.id)}, with ${formatBytes(info.figures?.memoryBytes ?? 0)} of memory. Each host has timed its own steps. The target may begin
 before the source has heard that it has everything, so the source's last step can overlap the target's first ones.
-<table>
-<tr><th>Host<th>Step<th>ms<th>When
-${rows.join("\n")}
-</table>
+${tableOf(steps)}
+${whole.length === 0 ? "" : `<h2>The whole move: ${sumOf(whole).toFixed(0)} ms</h2>\n${tableOf(whole)}`}
 </html>
 `;
 }

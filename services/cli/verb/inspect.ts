@@ -60,28 +60,39 @@ export async function images(options: ListOptions): Promise<void> {
 /** Shows one migration in full when an id is given, otherwise a list. */
 export async function migrations(
   id: string | undefined,
-  options: ListOptions & { readonly container?: string; readonly limit: number; readonly trace?: boolean },
+  options: ListOptions & {
+    readonly container?: string;
+    readonly limit: number;
+    readonly trace?: boolean;
+    readonly whole?: boolean;
+  },
 ): Promise<void> {
   using api = await connectApi(options.api);
   const request = { id: id ?? "", container: options.container ?? "", limit: options.limit };
   const answer = await api.call("listMigrations", request);
   const [only] = answer.migrations;
-  if (options.trace === true && only !== undefined) return await printTrace(only, options.output);
+  if (options.trace === true && only !== undefined)
+    return await printTrace(only, options.output, options.whole);
   if (id !== undefined && only !== undefined && options.output !== "wide")
     if (options.output === "json") printJson(migrationDetail(only));
     else await printFields(migrationFields(only, Date.now()));
   else await printList(options.output, answer.migrations, migrationColumns(Date.now()), migrationDetail);
 }
 
-async function printTrace(info: MigrationInfo, format: OutputFormat): Promise<void> {
+async function printTrace(info: MigrationInfo, format: OutputFormat, isWhole = false): Promise<void> {
   if (info.trace === undefined)
     throw new ExitWith(
       EXIT.failed,
       `${info.id} has no trace: only a finished live move between up-to-date hosts has one`,
     );
-  const { stepsOf, tracePage } = await import("../shape/trace.ts");
-  const steps = stepsOf(info, info.trace);
-  if (format === "json") return printJson(steps);
+  const { stepsOf, tracePage, wholeStepsOf } = await import("../shape/trace.ts");
+  const [steps, whole] = [stepsOf(info, info.trace), wholeStepsOf(info, info.trace)];
+  if (format === "json") return printJson(isWhole ? whole : steps);
   if (!process.stdout.isTTY) return void process.stdout.write(tracePage(info, info.trace));
-  await printFields(steps.map(({ ms, name, node }) => [node, `${ms.toFixed(1).padStart(7)} ms  ${name}`]));
+  const print = (list: typeof steps): Promise<void> =>
+    printFields(list.map(({ ms, name, node }) => [node, `${ms.toFixed(1).padStart(7)} ms  ${name}`]));
+  await print(steps);
+  if (whole.length === 0) return;
+  process.stdout.write("\nThe whole move:\n");
+  await print(whole);
 }

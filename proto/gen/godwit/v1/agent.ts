@@ -27,6 +27,7 @@ import {
   Blocker,
   ContainerSpec,
   CopyProgress,
+  EarlierSteps,
   HealthState,
   healthStateFromJSON,
   healthStateToJSON,
@@ -992,6 +993,7 @@ export interface ImageAnswer {
 
 export interface BlackoutSteps {
   list: BlackoutStep[];
+  before?: EarlierSteps | undefined;
 }
 
 function createBaseReport(): Report {
@@ -7731,13 +7733,16 @@ export const ImageAnswer: MessageFns<ImageAnswer> = {
 };
 
 function createBaseBlackoutSteps(): BlackoutSteps {
-  return { list: [] };
+  return { list: [], before: undefined };
 }
 
 export const BlackoutSteps: MessageFns<BlackoutSteps> = {
   encode(message: BlackoutSteps, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.list) {
       BlackoutStep.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.before !== undefined) {
+      EarlierSteps.encode(message.before, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -7763,6 +7768,14 @@ export const BlackoutSteps: MessageFns<BlackoutSteps> = {
             message.list.push(BlackoutStep.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.before = EarlierSteps.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7778,6 +7791,7 @@ export const BlackoutSteps: MessageFns<BlackoutSteps> = {
   fromJSON(object: any): BlackoutSteps {
     return {
       list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => BlackoutStep.fromJSON(e)) : [],
+      before: isSet(object.before) ? EarlierSteps.fromJSON(object.before) : undefined,
     };
   },
 
@@ -7785,6 +7799,9 @@ export const BlackoutSteps: MessageFns<BlackoutSteps> = {
     const obj: any = {};
     if (message.list?.length) {
       obj.list = message.list.map((e) => BlackoutStep.toJSON(e));
+    }
+    if (message.before !== undefined) {
+      obj.before = EarlierSteps.toJSON(message.before);
     }
     return obj;
   },
@@ -7795,6 +7812,9 @@ export const BlackoutSteps: MessageFns<BlackoutSteps> = {
   fromPartial(object: DeepPartial<BlackoutSteps>): BlackoutSteps {
     const message = createBaseBlackoutSteps();
     message.list = object.list?.map((e) => BlackoutStep.fromPartial(e)) || [];
+    message.before = (object.before !== undefined && object.before !== null)
+      ? EarlierSteps.fromPartial(object.before)
+      : undefined;
     return message;
   },
 };

@@ -1090,6 +1090,12 @@ export interface MigrationFigures {
 export interface BlackoutTrace {
   source: BlackoutStep[];
   target: BlackoutStep[];
+  /** The source's steps from its order to the blackout. Hosts before version 0.4 report none. */
+  before?: EarlierSteps | undefined;
+}
+
+export interface EarlierSteps {
+  list: BlackoutStep[];
 }
 
 /** The names are for people, and change with the code. */
@@ -6548,7 +6554,7 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
 };
 
 function createBaseBlackoutTrace(): BlackoutTrace {
-  return { source: [], target: [] };
+  return { source: [], target: [], before: undefined };
 }
 
 export const BlackoutTrace: MessageFns<BlackoutTrace> = {
@@ -6558,6 +6564,9 @@ export const BlackoutTrace: MessageFns<BlackoutTrace> = {
     }
     for (const v of message.target) {
       BlackoutStep.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.before !== undefined) {
+      EarlierSteps.encode(message.before, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -6591,6 +6600,14 @@ export const BlackoutTrace: MessageFns<BlackoutTrace> = {
             message.target.push(BlackoutStep.decode(reader, reader.uint32()));
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.before = EarlierSteps.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6607,6 +6624,7 @@ export const BlackoutTrace: MessageFns<BlackoutTrace> = {
     return {
       source: globalThis.Array.isArray(object?.source) ? object.source.map((e: any) => BlackoutStep.fromJSON(e)) : [],
       target: globalThis.Array.isArray(object?.target) ? object.target.map((e: any) => BlackoutStep.fromJSON(e)) : [],
+      before: isSet(object.before) ? EarlierSteps.fromJSON(object.before) : undefined,
     };
   },
 
@@ -6618,6 +6636,9 @@ export const BlackoutTrace: MessageFns<BlackoutTrace> = {
     if (message.target?.length) {
       obj.target = message.target.map((e) => BlackoutStep.toJSON(e));
     }
+    if (message.before !== undefined) {
+      obj.before = EarlierSteps.toJSON(message.before);
+    }
     return obj;
   },
 
@@ -6628,6 +6649,78 @@ export const BlackoutTrace: MessageFns<BlackoutTrace> = {
     const message = createBaseBlackoutTrace();
     message.source = object.source?.map((e) => BlackoutStep.fromPartial(e)) || [];
     message.target = object.target?.map((e) => BlackoutStep.fromPartial(e)) || [];
+    message.before = (object.before !== undefined && object.before !== null)
+      ? EarlierSteps.fromPartial(object.before)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseEarlierSteps(): EarlierSteps {
+  return { list: [] };
+}
+
+export const EarlierSteps: MessageFns<EarlierSteps> = {
+  encode(message: EarlierSteps, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.list) {
+      BlackoutStep.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EarlierSteps {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEarlierSteps();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.list.push(BlackoutStep.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EarlierSteps {
+    return {
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => BlackoutStep.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: EarlierSteps): unknown {
+    const obj: any = {};
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => BlackoutStep.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EarlierSteps>): EarlierSteps {
+    return EarlierSteps.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EarlierSteps>): EarlierSteps {
+    const message = createBaseEarlierSteps();
+    message.list = object.list?.map((e) => BlackoutStep.fromPartial(e)) || [];
     return message;
   },
 };
