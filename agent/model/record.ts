@@ -3,6 +3,7 @@
 import type { Addresses } from "../../proto/gen/godwit/v1/network.ts";
 import { ContainerSpec, Image, type HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import type { SleepCause, SleepReport } from "../../proto/gen/godwit/v1/sleep.ts";
+import type { Tolerance } from "./volume-tolerance.ts";
 
 /**
  * The agent stores this about each container, in a JSON file of its own. The file is replaced atomically before
@@ -62,6 +63,8 @@ export interface Sleep {
   readonly mostCpus?: number;
   /** The CheckpointDescription of its dump, in base64. */
   readonly description: string;
+  /** Who may use its shared volumes meanwhile. */
+  readonly tolerance?: Tolerance;
   /** A restore has been begun, and the container has not run. */
   readonly wasTried?: true;
 }

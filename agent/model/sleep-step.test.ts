@@ -114,7 +114,7 @@ test.each<[Orders, Partial<ContainerRecord>, onRequest: RegExp, atShutdown: RegE
   [{ role: Role.SOURCE, migration: { switched: true } }, {}, /moved/, /moved/],
   [STOP, {}, /stopped/, /stopped/],
   [{ paused: true }, {}, /paused/, /^$/],
-  [{}, SHARING, /shared volume/, /shared volume/],
+  [{}, SHARING, /^$/, /shared volume/],
 ])("what keeps a container awake: %j", (orders, record, onRequest, atShutdown) => {
   const why = (cause: SleepCause): string =>
     whyNoSleep(ordersOf(orders), recordOf(RUNNING, record), cause) ?? "";

@@ -104,8 +104,9 @@ export function whyNoSleep(
   if (isToStop(desired, record)) return "it is being stopped";
   if ((desired.paused === true || record.paused === true) && cause !== SleepCause.SHUTDOWN)
     return "it is paused";
-  // A dump fits only the files and locks of its own moment.
-  if (hasSharedVolume(record.spec)) return "it has a shared volume, which others would change under it";
+  // The time for a shutdown is planned with a stop of these containers; see `cannotBeSaved`.
+  if (cause === SleepCause.SHUTDOWN && hasSharedVolume(record.spec))
+    return "it has a shared volume, which others would change under it";
   return undefined;
 }
 

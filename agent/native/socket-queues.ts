@@ -42,7 +42,7 @@ const UNFINISHED_STATES = (1 << 3) | (1 << 12) | (1 << 4) | (1 << 9) | (1 << 11)
 const UNIX_REQUEST_BYTES = 24;
 const UNIX_SHOW_AT = 12;
 /** Attributes of the answer. Each is requested by the bit with its number. */
-const Unix = { name: 0, peer: 2, waiting: 3, queues: 4 } as const;
+const Unix = { name: 0, file: 1, peer: 2, waiting: 3, queues: 4 } as const;
 const UNIX_SHOWN = Object.values(Unix).reduce<number>((bits, attribute) => bits | (1 << attribute), 0);
 const SOCK_DGRAM = 2;
 const UNIX_MESSAGE_BYTES = 16;
@@ -61,6 +61,8 @@ export interface LocalSocket {
   readonly inode: number;
   readonly isDatagram: boolean;
   readonly isNamed: boolean;
+  /** The kernel's number of the file system in which it is bound; undefined if it has no file. */
+  readonly device: number | undefined;
   readonly peer: number;
   /** Clients of a listener that no process has accepted yet. */
   readonly waiting: readonly number[];
@@ -177,6 +179,7 @@ function localSocketIn(answer: Buffer): LocalSocket {
     inode: answer.readUInt32LE(4),
     isDatagram: answer[1] === SOCK_DGRAM,
     isNamed: parts.has(Unix.name),
+    device: parts.get(Unix.file)?.readUInt32LE(4),
     peer: parts.get(Unix.peer)?.readUInt32LE(0) ?? 0,
     waiting: Array.from(
       { length: (waiting?.byteLength ?? 0) / 4 },

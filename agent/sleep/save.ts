@@ -16,6 +16,7 @@ import type { Steering } from "../migration/source/copy-job.ts";
 import { copyContainer } from "../migration/source/copy.ts";
 import { untilAborted } from "../migration/until-aborted.ts";
 import type { ContainerRecord, RecordStatus, Sleep } from "../model/record.ts";
+import { toleranceOf, type VolumeUse } from "../model/volume-tolerance.ts";
 import { roomIn } from "../native/disk-room.ts";
 import { syncFileSystemAt } from "../native/files.ts";
 import { filled } from "../pager/lazy-pages.ts";
@@ -27,6 +28,7 @@ import { sleepFilesOf } from "./sleep-files.ts";
 import type { SleepHost } from "./sleep-host.ts";
 import { SleepSink } from "./sleep-sink.ts";
 import type { TrafficWatch } from "../runtime/network/traffic-watch.ts";
+import { findHolds } from "./volume-holds.ts";
 
 /** A sleep leaves this much of the disk to the records and logs of the host's other containers. */
 const SPARE_BYTES = 64 * 1024 * 1024;
@@ -39,6 +41,8 @@ export interface SaveInputs {
   readonly key: Uint8Array;
   readonly cause: SleepCause;
   readonly verify: boolean;
+  /** Others use its volumes in these ways. No further use begins during the save. */
+  readonly uses: readonly VolumeUse[];
   readonly signal: AbortSignal;
   /** Persists the status before it returns. */
   readonly setStatus: (status: RecordStatus) => void;
@@ -65,7 +69,7 @@ export async function saveContainer(inputs: SaveInputs): Promise<Saved> {
 }
 
 async function save(inputs: SaveInputs): Promise<Saved> {
-  const { cause, host, key, record, runtime, verify } = inputs;
+  const { cause, host, key, record, runtime, uses, verify } = inputs;
   const { images, lazyPages, sleep: folder } = runtime.paths;
   const running = record.status;
   if (running.kind !== "running") throw new GodwitError("refused", "it does not run");
@@ -77,6 +81,8 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   await filled(lazyPages, signal);
   using _turn = await host.limits.copies.take(signal);
   refuseWithoutRoom(runtime);
+  // This spares the container a freeze that would end in a refusal.
+  if (uses.length > 0) await checkedTolerance(inputs, running.init.pid);
   const { mostCpus, needs } = await inspect({
     initPid: running.init.pid,
     pids: runtime.cgroup.processes(),
@@ -117,8 +123,18 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   };
   // Nobody answers for the frozen container, so most of its files are synced before.
   await progress.step("sync the files while it runs", () => untilAborted(syncFiles(inputs), signal));
+  const changing = uses.filter(({ writes }) => writes).map(({ volume }) => volume);
   using copy = await copyContainer({
-    ...{ purpose: { kind: "sleep" }, sender: sink, pilot, running, host, runtime, record, progress },
+    ...{
+      purpose: { kind: "sleep", changing },
+      sender: sink,
+      pilot,
+      running,
+      host,
+      runtime,
+      record,
+      progress,
+    },
     farewell: "the container is being put to sleep",
     order: MigrationOrder.fromPartial({ id: "sleep", mode: MigrationMode.PRECOPY, verify }),
     // No other host runs this copy, so an agent that finds the container frozen may thaw it.
@@ -127,6 +143,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
     throw signal.aborted ? signal.reason : error;
   });
   links.putBack();
+  const tolerance = await checkedTolerance(inputs, running.init.pid);
   await progress.step("sync the saved memory and the files", () => untilAborted(syncFiles(inputs), signal));
   quiet?.look();
   signal.throwIfAborted();
@@ -138,7 +155,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   return {
     sleep: {
       ...{ id, cause, sinceMs: Date.now(), memoryBytes, diskBytes: sink.sentBytes },
-      ...{ needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
+      ...{ tolerance, needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
       description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
     },
     figures: { tookMs: performance.now() - beganAt, frozenMs: performance.now() - frozenAt },
@@ -170,6 +187,10 @@ class Quiet implements Disposable {
     clearInterval(this.#timer);
     this.#traffic[Symbol.dispose]();
   }
+}
+
+async function checkedTolerance({ record: { spec }, runtime, uses }: SaveInputs, initPid: number) {
+  return toleranceOf(spec.volumes, await findHolds(spec, initPid, runtime.cgroup.processes()), uses);
 }
 
 /** Filling the disk would harm the containers that are awake. */

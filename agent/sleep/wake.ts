@@ -211,6 +211,9 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
         segments.length > 0 ? (initPid) => lazyPages.handOver({ initPid, segments }) : undefined,
       // CRIU changes the times of folders in which it makes sockets and deleted files.
       verifiesFiles: sleep.wasTried !== true,
+      changing: Object.entries(sleep.tolerance ?? {}).flatMap(([name, who]) =>
+        who === "writers" ? name : [],
+      ),
       took: () => void (ranAtMs = performance.now()),
     },
   );

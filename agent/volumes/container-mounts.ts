@@ -23,6 +23,8 @@ const COPY_MS = 3_600_000;
 interface Container {
   readonly spec: ContainerSpec;
   readonly paths: ContainerPaths;
+  /** A sleeper must find an empty volume as it has left it. */
+  readonly wakes?: boolean;
 }
 
 /**
@@ -55,7 +57,7 @@ export async function mountVolumes(host: VolumeHost, container: Container): Prom
       claim(volume, target, wanted);
       bind(volume.files.live, { target, paths: container.paths, isGuest: isGuest(container.spec) });
       if (wanted.subpath !== undefined) await mountSubpath(container.spec, container.paths, index);
-      else if (volume.notes?.isUnused === true || (wanted.shared && isStillEmpty(volume)))
+      else if (volume.notes?.isUnused === true || (wanted.shared && !container.wakes && isStillEmpty(volume)))
         await fillFromImage(volume, wanted, target, container);
       if (volume.order.role === VolumeRole.HOME) await volume.enforce();
     });

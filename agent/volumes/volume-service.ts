@@ -33,10 +33,16 @@ async function edit(volume: LocalVolume, edits: FileEdits): Promise<void> {
   checkAtRest();
 }
 
-/** @param hasSleeper tells whether a sleeping container has the volume of this name, which is not mounted meanwhile */
+/** These take the name of a volume. */
+interface Sleepers {
+  hasSleeper(volume: string): boolean;
+  /** Runs `work` when no sleeper depends on the volume's files. */
+  edit(volume: string, signal: AbortSignal, work: () => Promise<void>): Promise<void>;
+}
+
 export function serveVolumes(
   { config, connection, logger, volumes }: VolumeHost,
-  hasSleeper = (_name: string): boolean => false,
+  sleepers: Sleepers,
 ): Disposable {
   const stop = new AbortController();
   const imports = new WeakMap<LocalVolume, TarImport>();
@@ -54,7 +60,7 @@ export function serveVolumes(
         "refused",
         `the volume ${volume.order.name} is being moved: try again after the move`,
       );
-    if (["restore", "convert", "edit"].includes(action?.$case ?? "") && hasSleeper(volume.order.name))
+    if (["restore", "convert"].includes(action?.$case ?? "") && sleepers.hasSleeper(volume.order.name))
       throw new GodwitError(
         "refused",
         `the volume ${volume.order.name} is in use by a sleeping container; stop that first`,
@@ -73,7 +79,9 @@ export function serveVolumes(
         return { files: await inspectFiles(live, action.value.files) };
       }
       case "edit":
-        await volume.change(() => edit(volume, action.value));
+        await sleepers.edit(volume.order.name, stop.signal, () =>
+          volume.change(() => edit(volume, action.value)),
+        );
         return {};
       case "take":
         await takeUserSnapshot(volume, action.value);

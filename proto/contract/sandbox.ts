@@ -51,6 +51,8 @@ export const Feature = {
   signals: "signals",
   /** The agent puts containers to sleep and wakes them, and follows MigrationOrder.asleep. */
   sleep: "sleep",
+  /** The agent wakes a sleeper before others disturb it through a shared volume. */
+  sharedSleep: "shared-sleep",
   /** The agent saves or stops its containers before its host goes down; see LeavingTerms. */
   leaving: "leaving",
   /** The host keeps a lease of a few seconds through a restart of its agent and the loss of its nats-server. */

@@ -176,10 +176,6 @@ export const checkSpec = (spec: ContainerSpec): void => {
     );
   if (spec.sleepAfterSeconds === 0)
     throw invalid("a container cannot sleep after 0 s: use at least 1 s, or leave the setting out");
-  if (spec.sleepAfterSeconds !== undefined && spec.volumes.some(({ shared }) => shared))
-    throw invalid(
-      "a container with a shared volume cannot sleep, because others could change its files meanwhile",
-    );
   if (spec.backupKeep !== "") parseKeep(spec.backupKeep);
   if (spec.stopGraceSeconds > MAX_STOP_GRACE_SECONDS)
     throw invalid(

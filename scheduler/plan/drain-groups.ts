@@ -5,13 +5,15 @@ import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.t
 import { byName, nameOf } from "../state/cluster.ts";
 import { type Companion, companionsOf } from "../state/group-move.ts";
 import { sharersOf } from "../state/sharing.ts";
+import { isAsleep } from "../state/sleep.ts";
 import { groupDisruptionCheck } from "./disruption.ts";
 import { type Course, courseOf, type CourseOptions, idleness, modeOf } from "./drain-course.ts";
 
-/** The one that decides for its group can move live, or else runs, or else is about to. */
+/** The one that decides for its group can move live, or else runs, or else sleeps, or else is about to run. */
 function rankOf(container: Container): number {
   const idle = idleness(container);
-  if (idle !== undefined) return idle.kind === "stay" ? 3 : 2;
+  if (idle !== undefined) return idle.kind === "stay" ? 4 : 3;
+  if (isAsleep(container)) return 2;
   return container.spec?.migration === MigrationPolicy.COLD ? 1 : 0;
 }
 

@@ -85,7 +85,7 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
   "has a shared volume": {
     holds: ({ spec }) => spec?.volumes.some(({ shared }) => shared) === true,
     start: AS_USUAL, stop: AS_USUAL, update: AS_USUAL, pause: AS_USUAL,
-    sleep: no("has a shared volume, which others could change while it sleeps"), wake: AS_USUAL, checkpoint: AS_USUAL,
+    sleep: does("fails if another container could disturb what it has open there"), wake: AS_USUAL, checkpoint: AS_USUAL,
     ...moves(does("takes the whole group along")),
   },
   "is moving": {

@@ -7,6 +7,7 @@ import { sharerMode } from "./fit/group-demand.ts";
 import { leaveCheck } from "./move-check.ts";
 import { type Outcome, reject, type Rejection } from "./rejection.ts";
 import { sharersOf, volumesOf, volumesWith } from "./sharing.ts";
+import { isAsleep } from "./sleep.ts";
 import { movingCheck } from "./volumes.ts";
 import { staysStopped } from "./conditions.ts";
 
@@ -57,7 +58,7 @@ export function companionsCheck(
       reject("refused", `they are ${companions.length + 1}, and at most ${MAX_CONTAINERS} can move together`),
     running !== undefined &&
       staysStopped(container) &&
-      reject("refused", `${nameOf(running)} runs, so move that one`),
+      reject("refused", `${nameOf(running)} ${isAsleep(running) ? "is asleep" : "runs"}, so move that one`),
     ...companions.map((one) => leaveCheck(cluster, one.container, force, one.stopped)),
     ...volumesWith(cluster, container).map((volume) =>
       volume.importing

@@ -140,6 +140,7 @@ const UPGRADED = "this version of Godwit";
 const LACKS: ReadonlyMap<string, string> = new Map([
   [Feature.nameServers, `cannot follow --dns, which needs ${UPGRADED}`],
   [Feature.keepUnhealthy, `cannot follow --keep-unhealthy, which needs ${UPGRADED}`],
+  [Feature.sharedSleep, `cannot have sleepers with shared volumes, which needs ${UPGRADED}`],
   [Feature.sleep, `cannot have containers that sleep, which needs ${UPGRADED} on it and on all schedulers`],
   [Feature.compose, `cannot give it all of its mounts, hosts and groups, which needs ${UPGRADED}`],
   [Feature.subpaths, `cannot mount a subpath of a volume, which needs ${UPGRADED}`],

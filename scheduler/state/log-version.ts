@@ -7,7 +7,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { isLoopbackPort, isNewerPort } from "../../proto/contract/network.ts";
 import { RATES } from "../../proto/contract/rates.ts";
 import { Feature, hasNewerSettings, hasRelay } from "../../proto/contract/sandbox.ts";
-import { hasNewerMounts, hasRootVolume } from "../../proto/contract/volumes.ts";
+import { hasNewerMounts, hasRootVolume, hasSharedVolume } from "../../proto/contract/volumes.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import {
   type BalanceForecast,
@@ -117,7 +117,10 @@ export const checkKnownToAll = (
     rest.ports?.some(isLoopbackPort) ||
     rest.verifyMoves !== undefined;
   if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
-  const isOfV0_4 = hasNewerMounts({ ...rest, sandbox, volumes }) || (sandbox && hasNewerSettings(sandbox));
+  const isOfV0_4 =
+    hasNewerMounts({ ...rest, sandbox, volumes }) ||
+    (sandbox && hasNewerSettings(sandbox)) ||
+    (rest.sleepAfterSeconds !== undefined && hasSharedVolume({ volumes }));
   if (isOfV0_4) checkUpgraded(logVersion, SINCE.v0_4);
   const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)

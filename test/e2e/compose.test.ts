@@ -54,7 +54,7 @@ test.concurrent(
     await apply("x-godwit: {likeCompose: false}");
     await sh("echo upload >/store/upload");
 
-    const keys = `networks: [edge], group_add: [staff], extra_hosts: ["far:192.0.2.1"], tmpfs: ["/store/cache:mode=750,uid=7,noexec"],
+    const keys = `x-godwit: {sleepAfter: 1h}, networks: [edge], group_add: [staff], extra_hosts: ["far:192.0.2.1"], tmpfs: ["/store/cache:mode=750,uid=7,noexec"],
     volumes: [./theme:/store/theme, "./settings:/store/settings:ro"]`;
     expect(await apply(keys)).toContain("+ volume web-1-store.site: new, with what web-1.site has at /store");
     await sh("echo cached >/store/cache/page");
@@ -63,6 +63,7 @@ test.concurrent(
       state: "finished",
       verified: true,
     });
+    await cluster.must("sleep", "web-1.site");
     write("theme/look", "second\n");
     expect(await apply(keys)).toContain("~ ./look");
     const seen =

@@ -105,6 +105,72 @@ test("two containers append to one file through moves, a drain and killed agents
   await expectToCountOn();
 });
 
+const stateOf = async (name: string): Promise<string> => (await cluster.container(name)).state;
+
+test("a sleeper with an open file is drained asleep, and wakes before a second writer starts", async () => {
+  await run("a", counter("a"), " --node n1");
+  await godwit("sleep a");
+  await godwit("node drain n1");
+  await godwit("node uncordon n1");
+  expect(await cluster.container("a")).toMatchObject({ node: "n2", state: "asleep" });
+  await run("b", counter("b"));
+  await expectToCountOn();
+  expect(await refusal("sleep a")).toContain("it has /data/lines open, and b can write to the volume data");
+  expect((await cluster.cli(["why", "a"])).stdout).toContain("could not sleep: it has /data/lines open");
+});
+
+longTest("a sleeper that holds nothing sleeps on beside writers, and moves with them", async () => {
+  await run("c", "cd /data; sleep 9999", " --node n1");
+  await godwit("sleep c");
+  await run("a", counter("a"));
+  await run("b", counter("b"));
+  for (const move of ["move a n2", "move c n1"]) {
+    await godwit(move);
+    await settled();
+    expect(await stateOf("c")).toBe("asleep");
+    await expectToCountOn();
+  }
+  for (const verb of ["wake", "sleep", "wake"]) await godwit(`${verb} c`);
+  expect(await cluster.container("c")).toMatchObject({ node: "n1", state: "running", restarts: 0 });
+});
+
+longTest(
+  "what a container holds decides whether it sleeps beside a reader or a writer",
+  async () => {
+    await run("writer", "mkdir -p /data/in; echo x >/data/f; mkfifo /data/pipe; sleep 9999");
+    await run("reader", "sleep 9999", ",ro");
+    const holders = [
+      ["f = open('/data/f')", "has /data/f open", true],
+      ["os.chdir('/data/in')", "works in /data/in", true],
+      ["f = os.open('/data/f', 0); c.mmap(None, 1, 1, 1, f, 0); os.close(f)", "has /data/f mapped", true],
+      ["c.inotify_add_watch(c.inotify_init(), b'/data/in', 2)", "watches files", true],
+      ["f = open('/data/f'); fcntl.flock(f, fcntl.LOCK_EX)", "holds a lock on /data/f", false],
+      ["s = socket.socket(socket.AF_UNIX); s.bind('/data/sock'); s.listen()", "has a unix socket", false],
+      ["os.open('/data/pipe', os.O_RDWR)", "has /data/pipe open", false],
+    ] as const;
+    for (const [code, what, toleratesReaders] of holders) {
+      await cluster.must(
+        ..."run --stop-signal KILL --volume data:/data:shared holder python -- python3 -uc".split(" "),
+        `import ctypes, fcntl, os, socket, time; c = ctypes.CDLL(None); ${code}; print('ready'); time.sleep(9999)`,
+      );
+      await until("the holder", async () => (await godwit("logs holder")).includes("ready"));
+      expect(await refusal("sleep holder")).toContain(what);
+      await godwit("stop writer");
+      if (!toleratesReaders) {
+        expect(await refusal("sleep holder")).toContain(`${what}, and reader uses`);
+        await godwit("stop reader");
+      }
+      await godwit("sleep holder");
+      await godwit("restart reader");
+      expect(await stateOf("holder"), what).toBe(toleratesReaders ? "asleep" : "running");
+      await godwit("start writer");
+      expect(await cluster.container("holder"), what).toMatchObject({ state: "running", restarts: 0 });
+      await godwit("rm -f holder");
+    }
+  },
+  280_000,
+);
+
 longTest(
   "a listening unix socket moves live, and a connection to it or a shared pipe only cold",
   async () => {

@@ -77,7 +77,7 @@ export const infoOf = (machine: Machine): NodeInfo =>
     keepsCopies: true,
     features: [
       Feature.stoppedMoves,
-      ...(machine.canSleep ? [Feature.sleep] : []),
+      ...(machine.canSleep ? [Feature.sleep, Feature.sharedSleep] : []),
       ...(canLeave(machine) ? [Feature.leaving] : []),
       ...(context().data === undefined
         ? []
@@ -186,7 +186,7 @@ const serveStorage = (host: AgentContext, node: CheckedNode): void => {
   const services = new DisposableStack();
   host.volumes.whileStill = (volumes, work, except) => node.whileStill(volumes, work, except);
   services.use(new Replication(host));
-  services.use(serveVolumes(host));
+  services.use(serveVolumes(host, node.sharers));
   services.use(serveKept({ connection, logger, node: config.node, kept: keptCopiesOf(host) }));
 };
 

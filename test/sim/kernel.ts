@@ -3,8 +3,10 @@
  * against this.
  */
 
+import type { Hold } from "../../agent/model/volume-tolerance.ts";
 import { CpuNeeds } from "./cpu-needs.ts";
 import type { Copy, Machine, ReceivedImage, SleepFiles } from "./machine.ts";
+import { disturbSleepers } from "./sleep/rules.ts";
 import type { World } from "./world.ts";
 
 /** The log's view of the containers at this moment. */
@@ -114,8 +116,14 @@ export class Kernel {
     return files?.moment === this.#moments.get(containerId) ? files : undefined;
   }
   /** Writes the memory of a frozen container to its host's disk. */
-  save(machine: Machine, { containerId, life }: Copy): void {
-    machine.sleeps.set(containerId, { life, moment: this.#moments.get(containerId) ?? 0, failures: 0 });
+  save(machine: Machine, { containerId, life }: Copy, holds: readonly Hold[]): void {
+    machine.sleeps.set(containerId, {
+      life,
+      holds,
+      moment: this.#moments.get(containerId) ?? 0,
+      failures: 0,
+    });
+    for (const id of machine.copies.keys()) disturbSleepers(machine, id);
     this.#world.trace(`${machine.name} saves ${containerId}`);
   }
   dropSleep(machine: Machine, containerId: string): void {
@@ -324,6 +332,10 @@ export class Kernel {
     const moment = this.#moments.get(containerId) ?? 0;
     if (copy.moment !== undefined && copy.moment !== moment)
       this.#world.violated(`${containerId} wakes on ${machine.name}, and has run since it was saved`);
+    const { disturbedBy } = machine.sleeps.get(containerId) ?? {};
+    if (copy.moment !== undefined && disturbedBy !== undefined)
+      this.#world.violated(`${containerId} wakes, and ${disturbedBy} has had the files that it holds`);
+    disturbSleepers(machine, containerId);
     if (copy.moment !== undefined) this.onWake(machine);
     copy.moment = undefined;
     this.#moments.set(containerId, moment + 1);

@@ -2,6 +2,7 @@
 
 import type { HostLeaving, LeavingMemo } from "../../agent/leaving/host-leaving.ts";
 import type { ContainerRecord, InitProcess } from "../../agent/model/record.ts";
+import type { Hold } from "../../agent/model/volume-tolerance.ts";
 import type { Standstill } from "../../proto/gen/godwit/v1/log.ts";
 import type { SimSleeperLink } from "./sleep/link.ts";
 import { VolumeDisk } from "./storage/disks.ts";
@@ -59,6 +60,9 @@ export interface SleepFiles {
   readonly life: number;
   /** The container had begun or continued to run this often when it was saved. Any later run outdates the files. */
   readonly moment: number;
+  readonly holds: readonly Hold[];
+  /** This container has since run with a volume in a way that these holds exclude. */
+  disturbedBy?: string;
   /** Counts the failed wakes that the agent may blame on the files. */
   failures: number;
 }
@@ -156,7 +160,9 @@ export class Machine {
   newInit(): InitProcess {
     return { pid: (this.#nextPid += 1), startTicks: this.#nextPid };
   }
-  record(containerId: string): Pick<ContainerRecord, "epoch" | "restartGeneration" | "status"> | undefined {
+  record(
+    containerId: string,
+  ): Pick<ContainerRecord, "epoch" | "restartGeneration" | "spec" | "status"> | undefined {
     const text = this.records.get(containerId);
     return text === undefined ? undefined : (JSON.parse(text) as ContainerRecord);
   }

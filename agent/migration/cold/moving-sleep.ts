@@ -136,6 +136,7 @@ const IS_VALID: Readonly<Record<keyof Sleep, (value: unknown) => boolean>> = {
     Array.isArray(value) && value.length <= 64 && value.every((one) => isText(one) && one.length <= 200),
   mostCpus: (value) => value === undefined || (isCount(value) && Number(value) < 2 ** 32),
   description: isText,
+  tolerance: (value) => value === undefined || (typeof value === "object" && value !== null),
   wasTried: (value) => value === undefined || value === true,
 };
 

@@ -46,8 +46,8 @@ export type Purpose =
   | { readonly kind: "move"; readonly recording: Recording | undefined; readonly crowd: CrowdHistory }
   /** The container runs on here afterwards. `base` is the earlier checkpoint that this one builds upon. */
   | { readonly kind: "checkpoint"; readonly base: Copied | undefined }
-  /** The writable layer, the volumes and the log stay where they are, and are left out. */
-  | { readonly kind: "sleep" };
+  /** The writable layer, the volumes and the log stay where they are, and are left out. For `changing`, see Verified. */
+  | { readonly kind: "sleep"; readonly changing: readonly string[] };
 
 export interface CopyJob extends Omit<OutgoingMove, "sampler" | "signal"> {
   readonly running: RunningStatus;

@@ -192,9 +192,10 @@ export class FrozenCopy implements AsyncDisposable {
   }
 
   async sendDigests(): Promise<void> {
-    const { record, runtime, signal, writer } = this.#copy;
+    const { purpose, record, runtime, signal, writer } = this.#copy;
     const beganAt = performance.now();
-    const container = { spec: record.spec, paths: runtime.paths, signal };
+    const changing = purpose.kind === "sleep" ? purpose.changing : [];
+    const container = { spec: record.spec, paths: runtime.paths, signal, changing };
     const digests = await takeDigests(container, runtime.cgroup.processes(), this.#droppedPages);
     await writer.writePieces(RecordKind.DIGESTS, [
       Digests.encode({ ...digests, state: this.#state }).finish(),

@@ -195,12 +195,14 @@ export async function restoreReceived(
   > & {
     /** If this is false, a verification compares only the memory. */
     readonly verifiesFiles?: boolean;
+    /** See Verified. */
+    readonly changing?: readonly string[];
     /** Where the rest of the memory is, if most of it is still on the source. */
     readonly following?: FollowingMemory;
   },
 ): Promise<InitProcess> {
   const { host, migrationId, progress, record, runtime, signal } = inputs;
-  const { following, verifiesFiles = true, ...rest } = options;
+  const { changing = [], following, verifiesFiles = true, ...rest } = options;
   const { memoryBytes, ownMemoryBytes } = description;
   progress.figures({ memoryBytes: memoryBytes + (description.segments?.contentBytes ?? 0) });
   host.logger.info(
@@ -236,6 +238,7 @@ export async function restoreReceived(
       progress,
       fill,
       verifiesFiles,
+      changing,
     });
   return await restoreDump(inputs, place, description, {
     check,

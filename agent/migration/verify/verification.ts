@@ -30,6 +30,8 @@ export interface Verified {
   readonly spec: ContainerSpec;
   readonly paths: ContainerPaths;
   readonly signal: AbortSignal;
+  /** Others may write to the volumes of these names while the container sleeps, so they are left out. */
+  readonly changing?: readonly string[];
 }
 
 /** Counts the pages that this kernel has taken back after MADV_FREE. It can do that in a frozen container too. */
@@ -64,7 +66,10 @@ export const takePortrait = (
 
 /** For the target, before the restore, which removes the names that CRIU has given to deleted files. */
 export async function verifyFiles(container: Verified, expected: Digests): Promise<void> {
-  refuse(fileDifference(expected.files, await filesOf(container)));
+  const changing = container.spec.volumes.filter(({ name }) => container.changing?.includes(name));
+  const stays = (file: FileDigest): boolean =>
+    !changing.some(({ path }) => `${file.path.toString()}/`.startsWith(`${path}/`));
+  refuse(fileDifference(expected.files.filter(stays), (await filesOf(container)).filter(stays)));
 }
 
 /** For the target, when the processes have all of their memory and have not run yet. */
@@ -82,13 +87,15 @@ function refuse(difference: string | undefined): void {
 }
 
 /** Shared storage is left out: it is not copied, and others may write to it. */
-function filesOf({ paths, signal, spec }: Verified): Promise<FileDigest[]> {
+function filesOf({ changing = [], paths, signal, spec }: Verified): Promise<FileDigest[]> {
   const inMemory = memoryTreesOf(spec, paths).map(({ destination, folder }) => ({
     folder,
     place: destination,
   }));
   const volumes = spec.volumes.flatMap((mount, index) =>
-    isVolume(mount) && !isRootVolume(mount) ? { folder: volumeFolder(paths, index), place: mount.path } : [],
+    isVolume(mount) && !isRootVolume(mount) && !changing.includes(mount.name)
+      ? { folder: volumeFolder(paths, index), place: mount.path }
+      : [],
   );
   const { upper } = layerInVolume(spec, paths) ?? paths;
   return digestFiles([{ folder: upper, place: "" }, ...inMemory, ...volumes], signal);

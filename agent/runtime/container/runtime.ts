@@ -261,8 +261,8 @@ export class ContainerRuntime {
     };
   }
 
-  async mountVolumes({ spec }: ContainerRecord): Promise<void> {
-    await mountVolumes(this.#host, { spec, paths: this.paths });
+  async mountVolumes({ spec, status }: ContainerRecord): Promise<void> {
+    await mountVolumes(this.#host, { spec, paths: this.paths, wakes: "sleep" in status });
   }
 
   /** Changes the limits of a container that may be running. */

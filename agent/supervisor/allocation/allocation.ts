@@ -55,6 +55,7 @@ import { observe, usageOf } from "./observe.ts";
 import { Rehearsing } from "./rehearsing.ts";
 import { CurrentStep } from "./current-step.ts";
 import { IdleWatch } from "./idle-watch.ts";
+import type { Sharers } from "./sharers.ts";
 import { Sleeping } from "./sleeping.ts";
 import { SleepCause, type WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { Watchdog } from "./watchdog.ts";
@@ -80,6 +81,7 @@ export class Allocation {
   readonly #rehearsing: Rehearsing;
   readonly #errands: Errands;
   readonly #sleeping: Sleeping;
+  readonly #sharers: Sharers;
   readonly #idle: IdleWatch;
   readonly lastSteps: LastSteps;
   readonly #isGoingDown: () => boolean;
@@ -102,6 +104,7 @@ export class Allocation {
   constructor(
     host: AgentContext,
     id: string,
+    sharers: Sharers,
     listeners: {
       readonly changed: () => void;
       readonly leaves: (reason: "moved" | "removed") => Promise<void>;
@@ -109,6 +112,7 @@ export class Allocation {
       readonly isGoingDown: () => boolean;
     },
   ) {
+    this.#sharers = sharers;
     this.#leaves = listeners.leaves;
     this.#container = new RecordedContainer(host, id, () => {
       this.#health.follow();
@@ -132,6 +136,7 @@ export class Allocation {
     this.#sleeping = new Sleeping(this.#container, {
       currentStep: this.#currentStep,
       arrival: this.#arrival,
+      sharers,
       changed: () => this.#wakeUp(),
       lackToWake: listeners.lackToWake,
     });
@@ -239,6 +244,10 @@ export class Allocation {
   /** Whether the container sleeps, and is not being woken. */
   get isDormant(): boolean {
     return this.#sleeping.isDormant;
+  }
+
+  get isFallingAsleep(): boolean {
+    return this.#currentStep.step.kind === "sleep";
   }
 
   /** Pid of the init process if the container runs and is not about to be frozen; otherwise undefined. */
@@ -509,7 +518,7 @@ export class Allocation {
         // not say so.
         if (await this.#arrival.adopt()) return;
         await this.#group.awaitOthers(this.#currentStep.signal);
-        await this.#lifecycle.start(this.#wanted(), this.#currentStep.signal);
+        await this.#lifecycle.start(this.#wanted(), this.#sharers, this.#currentStep.signal);
         return this.#account.startedAfterSwitch(this.#desired);
       case "stop":
         if (this.lastSteps.stopsBecause !== undefined && this.#container.status?.kind === "running")
@@ -542,6 +551,8 @@ export class Allocation {
           if (!this.#container.host.fence.isClosed) await this.#thaw();
         });
       case "settle-asleep":
+        // Once it has settled, its group counts as having run here.
+        await this.#group.awaitOthers(this.#currentStep.signal);
         this.#sleeping.sleeper.settle();
         return this.#account.startedAfterSwitch(this.#desired);
       case "listen":

@@ -12,6 +12,7 @@ import { hasRecovered, isRestarted, restartDelayMs } from "../../model/restart-p
 import type { RecordedContainer } from "./container.ts";
 import { exitCodeFrom } from "./exit-code.ts";
 import type { KillWatch } from "./memory-kills.ts";
+import type { Sharers } from "./sharers.ts";
 
 /** Exit code of a process that was ended by SIGKILL. */
 const KILLED = 128 + 9;
@@ -67,7 +68,7 @@ export class Lifecycle {
     return exitCode === undefined ? "ended, exit code unknown" : "";
   }
 
-  async start(desired: DesiredAllocation, signal: AbortSignal): Promise<void> {
+  async start(desired: DesiredAllocation, sharers: Sharers, signal: AbortSignal): Promise<void> {
     const { runtime, logger } = this.#container;
     const previous = this.#container.record;
     const again = previous?.status.kind === "stopped";
@@ -84,6 +85,9 @@ export class Lifecycle {
       await runtime.makeFolders();
       this.#container.setStatus({ kind: "starting" });
       if (desired.keptCopy !== "") this.#container.host.kept.giveBack(desired.keptCopy, runtime.paths);
+      await sharers.admit(record, signal, (name) => {
+        runtime.startStage = `waiting for ${name} to wake, which depends on files of a volume that they share`;
+      });
       const init = await runtime.start(record, signal);
       this.#container.setStatus({ kind: "running", init, startedAtMs: Date.now() });
     } catch (error) {

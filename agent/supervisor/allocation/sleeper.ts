@@ -25,6 +25,7 @@ import {
 } from "../../sleep/wake.ts";
 import type { RecordedContainer } from "./container.ts";
 import type { IncomingMigration } from "./incoming-migration.ts";
+import type { Sharers } from "./sharers.ts";
 
 /** Delay before the container starts after a failed wake, so that the leader hears the reason first. */
 const ANEW_AFTER_MS = 1_000;
@@ -51,13 +52,19 @@ export class Sleeper {
   }
 
   /** If this throws, the container runs, or its record says that it is frozen. */
-  async fallAsleep({ key, verify }: SleepOrder, cause: () => SleepCause, signal: AbortSignal): Promise<void> {
+  async fallAsleep(
+    { key, verify }: SleepOrder,
+    cause: () => SleepCause,
+    sharers: Sharers,
+    signal: AbortSignal,
+  ): Promise<void> {
     const container = this.#container;
     const { host, logger, runtime } = container;
     await this.#arrival.settled;
     const record = this.#record;
     using saved = await saveContainer({
       ...{ host, runtime, record, key, verify, signal, cause: cause() },
+      uses: sharers.usesBeside(record),
       setStatus: (status) => container.setStatus(status),
     });
     signal.throwIfAborted();

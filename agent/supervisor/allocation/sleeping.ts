@@ -9,6 +9,7 @@ import { memoryLackedFor } from "../../sleep/wake.ts";
 import type { RecordedContainer } from "./container.ts";
 import type { CurrentStep } from "./current-step.ts";
 import type { IncomingMigration } from "./incoming-migration.ts";
+import type { Sharers } from "./sharers.ts";
 import { Sleeper } from "./sleeper.ts";
 
 interface Wish<Cause> {
@@ -27,6 +28,7 @@ function wishOf<Cause>(cause: Cause): Wish<Cause> {
 export interface SleepSurroundings {
   readonly currentStep: CurrentStep;
   readonly arrival: IncomingMigration;
+  readonly sharers: Sharers;
   /** Makes the allocation decide its next step again. */
   readonly changed: () => void;
   /** Returns the resource of which the host has promised too much to wake the container. */
@@ -193,7 +195,7 @@ export class Sleeping {
     const wish = this.#toSleep;
     if (wish === undefined || desired.sleep === undefined) return;
     try {
-      await this.sleeper.fallAsleep(desired.sleep, () => wish.cause, signal);
+      await this.sleeper.fallAsleep(desired.sleep, () => wish.cause, this.#around.sharers, signal);
       this.#isSaved = wish.cause === SleepCause.SHUTDOWN;
       this.#container.noteSleep({ failure: "" });
       this.#endSleep();

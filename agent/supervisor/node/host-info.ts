@@ -83,6 +83,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.shortLease]: true,
     [Feature.signals]: true,
     [Feature.sleep]: true,
+    [Feature.sharedSleep]: true,
     [Feature.subpaths]: true,
     [Feature.compose]: true,
     [Feature.unconfined]: true,

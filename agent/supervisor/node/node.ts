@@ -19,7 +19,7 @@ import { type RehearsableContainer, Rehearser } from "../../migration/rehearsal/
 import { GodwitError } from "../../../shared/error.ts";
 import { lackToWake } from "../../../proto/contract/sleep.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
-import { sleepOf } from "../../model/record.ts";
+import { Sharers } from "../allocation/sharers.ts";
 
 /** Interval for checking that the containers that should run still do, in addition to the shim's reports. */
 const CHECK_MS = 1_000;
@@ -30,6 +30,7 @@ export class Node implements AsyncDisposable {
   readonly #host: AgentContext;
   readonly #logger: Logger;
   readonly #allocations = new Map<string, Allocation>();
+  readonly sharers = new Sharers(this.#allocations);
   readonly #changed: () => void;
   /** Called before a container and all its data are removed from this host. */
   onLeave: (containerId: string, reason: "moved" | "removed") => Promise<void> = () => Promise.resolve();
@@ -260,16 +261,6 @@ export class Node implements AsyncDisposable {
     await this.#host.network.reopen();
   }
 
-  hasSleeperWith(volume: string): boolean {
-    return this.#allocations
-      .values()
-      .some(
-        ({ record }) =>
-          sleepOf(record?.status) !== undefined &&
-          record?.spec.volumes.some((mount) => isVolume(mount) && mount.name === volume),
-      );
-  }
-
   container(id: string): Allocation | undefined {
     return this.#allocations.get(id);
   }
@@ -308,7 +299,9 @@ export class Node implements AsyncDisposable {
 
   #lackToWake(id: string): string | undefined {
     const { allocations } = this.#orders;
-    const sleeps = (other: string): boolean => this.#allocations.get(other)?.isDormant === true;
+    // A container that waits for a wake must not keep the room from it.
+    const sleeps = (other: string): boolean =>
+      this.#allocations.get(other)?.isDormant === true || this.sharers.isWaiting(other);
     return lackToWake(
       this.#capacity,
       allocations.get(id) ?? { containerId: id },
@@ -320,7 +313,7 @@ export class Node implements AsyncDisposable {
   #allocation(id: string): Allocation {
     let allocation = this.#allocations.get(id);
     if (allocation === undefined) {
-      allocation = new Allocation(this.#host, id, {
+      allocation = new Allocation(this.#host, id, this.sharers, {
         changed: this.#changed,
         leaves: (reason) => this.onLeave(id, reason),
         lackToWake: () => this.#lackToWake(id),

@@ -92,7 +92,7 @@ export async function serveQuestions(
     }),
   );
   stack.use(serveKept({ connection, node: config.node, kept: keptCopiesOf(host), logger }));
-  stack.use(serveVolumes(host, (name) => node.hasSleeperWith(name)));
+  stack.use(serveVolumes(host, node.sharers));
   const statusOf = (id: string) => node.container(id)?.record?.status;
   const wake = (id: string): void => void node.container(id)?.wake(WakeCause.EXEC);
   stack.use(serveSignals({ connection, node: config.node, logger, statusOf, wake }));

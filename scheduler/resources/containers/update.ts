@@ -2,13 +2,13 @@
 
 import { featuresOfNetworking, interfaceFeature } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { type Container, type ContainerUpdated, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../../model/labels.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { changedSettings } from "../../model/spec-update.ts";
 import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
+import { featuresOfSleep } from "../../state/sleep.ts";
 import { containerDesiredSet } from "./commands.ts";
 import { limitsOf, nameOf, publisherOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { CPUSET } from "../../state/fit/cpuset.ts";
@@ -47,7 +47,7 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
   const needs = [
     ...featuresFor(after.limits),
     ...featuresOfNetworking(after),
-    ...(after.sleepAfterSeconds === undefined ? [] : [Feature.sleep]),
+    ...(after.sleepAfterSeconds === undefined ? [] : featuresOfSleep(after)),
     ...(external ? [interfaceFeature(external)] : []),
   ];
   const [missing] = node.info === undefined ? [] : missingFeatures(needs, node.info);

@@ -1,6 +1,7 @@
 /** Commands of sleep: the secret of the sealed files, requests, and what hosts report. */
 
 import { Feature } from "../../../proto/contract/sandbox.ts";
+import { hasSharedVolume } from "../../../proto/contract/volumes.ts";
 import {
   type AllocationObserved,
   AllocationState,
@@ -9,7 +10,7 @@ import {
 import { Asleep, type SleepRequested, type SleepSecretSet } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { isOver } from "../../model/allocation-state.ts";
 import { sameValue } from "../../model/service-policy.ts";
-import { type Cluster, reindex } from "../../state/cluster.ts";
+import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { closeRequest, openRequestOf, request } from "../../state/sleep.ts";
 import { touchContainer } from "../../state/touched.ts";
@@ -33,10 +34,21 @@ export const sleepSupportCheck = ({ state }: Cluster, node: string): Outcome =>
     ? undefined
     : reject("refused", `the agent of ${node} is too old to put containers to sleep: upgrade it`);
 
+const sharingCheck = ({ state }: Cluster, container: Container): Outcome => {
+  const node = container.allocation?.node ?? "";
+  return hasSharedVolume(container.spec) && !state.nodes[node]?.info?.features.includes(Feature.sharedSleep)
+    ? reject(
+        "refused",
+        `${nameOf(container)} has a shared volume, and the agent of ${node} is too old to let it sleep: upgrade it`,
+      )
+    : undefined;
+};
+
 /** Returns why the container cannot be asked to sleep, or to wake. */
 export const requestCheck = (cluster: Cluster, container: Container, wake: boolean): Outcome =>
   conditionCheck(cluster, container, wake ? "wake" : "sleep") ??
-  sleepSupportCheck(cluster, container.allocation?.node ?? "");
+  sleepSupportCheck(cluster, container.allocation?.node ?? "") ??
+  (wake ? undefined : sharingCheck(cluster, container));
 
 export const sleepRequested = (cluster: Cluster, { containerId, wake }: SleepRequested): Outcome => {
   const container = cluster.state.containers[containerId];

@@ -1,5 +1,6 @@
 /** Sleep: containers whose memory is on their host's disk until somebody needs them. */
 
+import { hasSharedVolume } from "../../../proto/contract/volumes.ts";
 import { command } from "../../plan/command.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { allow, Operations } from "../operations.ts";
@@ -17,7 +18,9 @@ export class SleepOperations extends Operations {
   async request(containerId: string, wake: boolean): Promise<void> {
     if (this.isRequestDone) return;
     this.requires(this.since);
-    allow(requestCheck(this.cluster, knownContainer(this.cluster, containerId), wake));
+    const container = knownContainer(this.cluster, containerId);
+    if (!wake && hasSharedVolume(container.spec)) this.requires(SINCE.v0_4);
+    allow(requestCheck(this.cluster, container, wake));
     await this.propose(command("sleepRequested", { containerId, wake }));
   }
 }

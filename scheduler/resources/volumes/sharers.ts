@@ -4,7 +4,7 @@ import { AllocationState, type Container, DesiredState } from "../../../proto/ge
 import { FailoverPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../../model/allocation-state.ts";
 import { type Cluster, nameOf, nextEpoch, reindex } from "../../state/cluster.ts";
-import { isGivenUp, unfencedStorage, whyItWaits } from "../../state/failover.ts";
+import { isGivenUp, needsItsMemory, unfencedStorage, whyItWaits } from "../../state/failover.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { sharersOf } from "../../state/sharing.ts";
 import { beginOn } from "../checkpoints/commands.ts";
@@ -20,6 +20,7 @@ function whySharerWaits({ state }: Cluster, sharer: Container): string | undefin
   const storage = unfencedStorage(state.nodes, sharer);
   if (storage !== undefined) return `may still write to the storage ${storage} (${how})`;
   const mayReturn = state.nodes[sharer.allocation?.node ?? ""] !== undefined && !isGivenUp(sharer);
+  if (mayReturn && needsItsMemory(sharer)) return `is asleep, and its memory is there (${how})`;
   return mayReturn && sharer.spec?.failover === FailoverPolicy.NEVER
     ? `has the failover policy "never" (${how})`
     : undefined;

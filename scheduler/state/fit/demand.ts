@@ -24,7 +24,7 @@ import { imageOf } from "../image-of.ts";
 import { limitsOf, roomOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
 import { migrationOf, volumesOf, volumesWith } from "../sharing.ts";
-import { isAsleep } from "../sleep.ts";
+import { featuresOfSleep, isAsleep } from "../sleep.ts";
 import { volumesToCreate } from "../volumes.ts";
 import { ownZone } from "../zones.ts";
 import { spreadDemandsOf, type SpreadDemand } from "./spread-demand.ts";
@@ -184,7 +184,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...(spec?.secrets[0]?.bound === true ? [Feature.secretFiles] : []),
       ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
       ...(spec?.keepUnhealthy === true ? [Feature.keepUnhealthy] : []),
-      ...(spec?.sleepAfterSeconds !== undefined || movesAsleep ? [Feature.sleep] : []),
+      ...(spec?.sleepAfterSeconds !== undefined || movesAsleep ? featuresOfSleep(spec) : []),
       ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),

@@ -4,13 +4,15 @@ import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../cluster.ts";
 import { sharersOf } from "../sharing.ts";
+import { isAsleep } from "../sleep.ts";
 import { type Demand, type DemandContext, demandOf, hasLabel } from "./demand.ts";
 
 /**
  * Returns the mode in which a running sharer goes along with the container's move. A migration policy "cold" holds
- * only for the container that has it.
+ * only for the container that has it. A sleeper keeps its memory in any case.
  */
 export function sharerMode(container: Container, sharer: Container, mode: MigrationMode): MigrationMode {
+  if (isAsleep(sharer)) return MigrationMode.PRECOPY;
   if (sharer.spec?.migration === MigrationPolicy.COLD) return MigrationMode.COLD;
   const isByPolicy = mode === MigrationMode.COLD && container.spec?.migration === MigrationPolicy.COLD;
   return isByPolicy ? MigrationMode.PRECOPY : mode;

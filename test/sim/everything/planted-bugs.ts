@@ -28,4 +28,22 @@ export const PLANTED_IN_EVERYTHING: readonly Planted[] = [
       },
     ],
   },
+  {
+    name: "starts-beside-sleeper",
+    what: "A container starts while a sleeper depends on files of their volume",
+    rewrites: [
+      {
+        file: "agent/supervisor/allocation/sharers.ts",
+        line: "if (sleepers.length === 0) return;",
+        instead: "return;",
+      },
+    ],
+  },
+  {
+    name: "sleeps-beside-writer",
+    what: "A container falls asleep with open files that another one can change",
+    rewrites: [
+      { file: "agent/supervisor/allocation/sleeper.ts", line: "sharers.usesBeside(record)", instead: "[]" },
+    ],
+  },
 ];

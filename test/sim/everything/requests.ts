@@ -5,7 +5,7 @@ import { MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { DRAWS } from "../requests.ts";
 import { silent } from "../silent.ts";
 import { SLEEP_DRAWS } from "../sleep/events.ts";
-import { storageDrawsOf } from "../storage/requests.ts";
+import { hasSharers, storageDrawsOf } from "../storage/requests.ts";
 
 const scaled = (draws: typeof DRAWS, factor: number, suffix: string): typeof DRAWS =>
   Object.fromEntries(
@@ -14,7 +14,7 @@ const scaled = (draws: typeof DRAWS, factor: number, suffix: string): typeof DRA
 
 export const allDrawsOf = (seed: number): typeof DRAWS => ({
   ...scaled(DRAWS, 0.3, "of any kind"),
-  ...scaled(SLEEP_DRAWS, 0.2, "beside the rest"),
+  ...scaled(SLEEP_DRAWS, hasSharers(seed) ? 1 : 0.2, "beside the rest"),
   ...storageDrawsOf(seed),
   job: [
     2,

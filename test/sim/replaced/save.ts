@@ -1,5 +1,6 @@
 /** Replaces agent/sleep/save.ts: the same steps and records, without CRIU and data. */
 
+import { toleranceOf } from "../../../agent/model/volume-tolerance.ts";
 import type { Saved, SaveInputs } from "../../../agent/sleep/save.ts";
 import { SleepCause } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { GodwitError } from "../../../shared/error.ts";
@@ -14,6 +15,7 @@ export async function saveContainer({
   runtime,
   setStatus,
   signal,
+  uses,
 }: SaveInputs): Promise<Saved> {
   const { conditions, count, kernel, random } = context();
   const machine = machineOf(host);
@@ -34,7 +36,13 @@ export async function saveContainer({
   await sleep(random.between(5, 80), signal);
   if (random.chance(conditions.troubles.streamFailure)) throw new GodwitError("internal", "the dump failed");
   machine.writes();
-  kernel.save(machine, copy);
+  const holds = record.spec.volumes
+    .filter(({ shared }) => shared && random.chance(0.6))
+    .map(({ name }) => ({ volume: name, what: "has a file open", isExclusive: random.chance(0.5) }));
+  const tolerance = toleranceOf(record.spec.volumes, holds, uses);
+  if (uses.length > 0) count("saved beside a sharer");
+  if (holds.length > 0) count("saved with files of a shared volume");
+  kernel.save(machine, copy, holds);
   await sleep(random.between(1, 50), signal);
   const id = random.bytes(8).toString("hex");
   return {
@@ -44,6 +52,7 @@ export async function saveContainer({
       sinceMs: Date.now(),
       memoryBytes: 4_096,
       diskBytes: 4_096,
+      tolerance,
       needs: [],
       description: "whole",
     },

@@ -9,6 +9,7 @@ import {
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { FailoverPolicy, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { SimCluster } from "../cluster.ts";
+import type { Machine } from "../machine.ts";
 
 const mayBeginAnew = ({ allocation, givenUpEpoch, service, spec }: Container): boolean =>
   service !== "" ||
@@ -82,4 +83,14 @@ export function sleeperFault({ kernel, referee }: SimCluster, container: Contain
   if (!isWanted && !allocation.asleep?.lacks) return undefined;
   if (lackOf(referee.state, container, machine.name) === undefined) return `${id} should wake, and has room`;
   return allocation.asleep?.lacks ? undefined : `${id} should wake, and the log does not say why it cannot`;
+}
+
+/** Marks the saved memories that no longer fit their volumes if this container runs. */
+export function disturbSleepers(machine: Machine, containerId: string): void {
+  if (machine.copies.get(containerId)?.state !== "running") return;
+  for (const [id, files] of machine.sleeps)
+    for (const { isExclusive, volume } of id === containerId ? [] : files.holds) {
+      const mount = machine.record(containerId)?.spec.volumes.find(({ name }) => name === volume);
+      if (mount !== undefined && (isExclusive || !mount.readOnly)) files.disturbedBy = containerId;
+    }
 }

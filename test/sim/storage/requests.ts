@@ -276,5 +276,7 @@ const SHARING_DRAWS: typeof DRAWS = {
 };
 
 /** In seeds that end in 0, 2 or 4, the containers share a volume. */
+export const hasSharers = (seed: number): boolean => [0, 2, 4].includes(seed % 10);
+
 export const storageDrawsOf = (seed: number): typeof DRAWS =>
-  [0, 2, 4].includes(seed % 10) ? SHARING_DRAWS : STORAGE_DRAWS;
+  hasSharers(seed) ? SHARING_DRAWS : STORAGE_DRAWS;
