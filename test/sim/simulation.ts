@@ -1,6 +1,7 @@
 /** Runs one seed from its first event to its last. */
 
 import { SimCluster } from "./cluster.ts";
+import { shuffleGroup } from "./everything/sleeping-group.ts";
 import { scheduleFaults } from "./faults.ts";
 import { scheduleInterruptions } from "./interruptions.ts";
 import { Operator } from "./operator.ts";
@@ -14,6 +15,7 @@ import { scheduleShutdowns } from "./shutdowns.ts";
 import { scheduleSplits } from "./splits.ts";
 import { scheduleDeafLeaders } from "./deaf-leaders.ts";
 import { unsettled } from "./settling.ts";
+import { hasSharers } from "./storage/requests.ts";
 import { install, World } from "./world.ts";
 import { scheduleZones } from "./zones.ts";
 import { loseHost } from "./everything/last-scene.ts";
@@ -87,6 +89,10 @@ export const simulate = async (
   let open = await settle(cluster);
   if (open === undefined && cluster.hasSleep && (await loseSleeper(cluster, operator)))
     open = await settle(cluster);
+  if (open === undefined && hasEverything(seed) && hasSharers(seed)) {
+    await shuffleGroup(cluster, operator);
+    open = await settle(cluster);
+  }
   if (open === undefined && hasEverything(seed)) {
     await loseHost(cluster);
     open = await settle(cluster);
