@@ -49,6 +49,8 @@ test("a global service follows the nodes that are ready, and stays on one that i
   };
   world.settle();
   expect(world.containers.map(({ allocation }) => allocation?.node)).toEqual(["n1", "n2", "n3"]);
+  world.plan();
+  expect([...world.cluster.unsettled]).toEqual([]);
   expect(after(command("nodeSchedulableSet", { node: "n1", schedulable: false }))).toBe(3);
   expect(after(command("nodeStateChanged", { node: "n2", state: NodeState.LOST, reason: "" }))).toBe(2);
   expect(world.plan()).toEqual([]);

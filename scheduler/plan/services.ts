@@ -392,8 +392,6 @@ export const planServices = (cluster: Cluster, options: ServiceOptions): Command
     const { active, retiring } = members;
     const isSettled =
       next.length === 0 &&
-      // Nothing tells a service of a change of the nodes.
-      !service.spec.global &&
       extra === 0 &&
       !active.some((container) => isLeaving(cluster, container)) &&
       retiring.length === 0 &&
@@ -401,6 +399,7 @@ export const planServices = (cluster: Cluster, options: ServiceOptions): Command
       active.length === wanted &&
       (state === RolloutState.DONE || state === RolloutState.ROLLED_BACK);
     if (isSettled) cluster.unsettled.delete(name);
+    if (isSettled && service.spec.global) cluster.settledGlobals.add(name);
   }
   return commands;
 };

@@ -24,6 +24,9 @@ const leaderElected = (
   return undefined;
 };
 
+/** These are the frequent commands. None of them changes which nodes a global service has. */
+const LEAVES_NODES = /^(allocation|backup|call|checkpoint|container|job|migration|service|sleep)/;
+
 /**
  * Applies one command.
  * @throws GodwitError `corrupt` for a command that this version does not know: skipping it would let replicas
@@ -45,6 +48,10 @@ export const apply = (cluster: Cluster, given: Command, context: ApplyContext): 
   if (isRepeated(cluster, given)) return undefined;
   const outcome = (COMMANDS[command.$case] as Apply<unknown>)(cluster, command.value, context);
   if (outcome === undefined) noteRequest(cluster, given);
+  if (cluster.settledGlobals.size > 0 && !LEAVES_NODES.test(command.$case)) {
+    for (const name of cluster.settledGlobals) cluster.unsettled.add(name);
+    cluster.settledGlobals.clear();
+  }
   return outcome;
 };
 

@@ -138,6 +138,8 @@ export interface Cluster {
   readonly relisted: Relisted;
   /** Services in which something has changed. Their planner removes those that need nothing. */
   readonly unsettled: Set<string>;
+  /** These global services have settled. They are unsettled again by any command that may change a node. */
+  readonly settledGlobals: Set<string>;
   readonly news: PlacementNews;
   /**
    * Nodes whose rank as a target for placements may have changed, because of their containers, their
@@ -526,6 +528,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     peers: { version: 0, changed: new Set() },
     relisted: nothingRelisted(),
     unsettled: new Set(),
+    settledGlobals: new Set(),
     news: { freed: new Set(), gained: new Set(), seeking: new Set() },
     altered: new Set(),
   };
