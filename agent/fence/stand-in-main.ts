@@ -8,11 +8,10 @@ import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { isAlive } from "../../shared/linux/process.ts";
+import { recordedProcess } from "../../shared/linux/process.ts";
 import { IMPATIENT } from "../../shared/net/nats-patience.ts";
 import { connectToNats } from "../nats/connection.ts";
 import { bootTimeNs } from "../native/clocks.ts";
-import { readAgentRecord } from "../shim/agent-child.ts";
 import { beatEveryMs, sendBeat } from "./beat.ts";
 import { LeaseFile } from "./lease-file.ts";
 import { NS_PER_MS } from "./messages.ts";
@@ -33,12 +32,7 @@ function giveUp(why: string): never {
   process.exit();
 }
 
-function hasAgent(): boolean {
-  const agent = readAgentRecord(`${stateDir}/agent.json`);
-  return agent !== undefined && isAlive(agent.pid, agent.startTicks);
-}
-
-setInterval(() => hasAgent() || giveUp("no agent has come back"), USUAL_MS);
+setInterval(() => recordedProcess(`${stateDir}/agent.json`) ?? giveUp("no agent has come back"), USUAL_MS);
 setTimeout(() => giveUp("the next agent has not taken over"), AT_MOST_MS);
 const { leaderEpoch = 0, leaseMs = 0 } = new LeaseFile(stateDir).read()?.memory ?? {};
 

@@ -1,9 +1,9 @@
 /** Keeps the agent's process running. */
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 
-import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
+import { isAlive, processStat, signalExactly, recordedProcess } from "../../shared/linux/process.ts";
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /**
@@ -52,8 +52,8 @@ export class AgentChild {
    * ends.
    */
   start(): void {
-    const left = readAgentRecord(this.#command.recordPath);
-    if (left !== undefined && isAlive(left.pid, left.startTicks)) {
+    const left = recordedProcess(this.#command.recordPath);
+    if (left !== undefined) {
       this.#command.onLog(`agent ${left.pid} is already running`);
       this.#adopted = left;
       this.#watchAdopted();
@@ -133,16 +133,5 @@ export class AgentChild {
     const { recordPath } = this.#command;
     const startTicks = processStat(pid)?.startTicks ?? 0;
     replaceFileSync(recordPath, JSON.stringify({ pid, startTicks }), "unsynced");
-  }
-}
-
-/** Returns the agent that a shim has last started. */
-export function readAgentRecord(path: string): { pid: number; startTicks: number } | undefined {
-  try {
-    const value = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
-    const { pid, startTicks } = value;
-    return typeof pid === "number" && typeof startTicks === "number" ? { pid, startTicks } : undefined;
-  } catch {
-    return undefined; // there is no file, or a power loss has damaged it: then that agent is gone as well
   }
 }

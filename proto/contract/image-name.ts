@@ -29,6 +29,9 @@ export const shortestImageName = (name: string): string =>
     .replace(/^(index\.|registry-1\.)?docker\.io\//, "")
     .replace(/^library\/(?=[^/]+$)/, "");
 
+/** Leaves out the registry, the path and the tag, which an update may change. */
+export const programOf = (image = ""): string => image.replace(/^.*\//, "").replace(/[:@].*/, "");
+
 interface NamedImage {
   readonly name: string;
   readonly project?: string | undefined;

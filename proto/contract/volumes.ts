@@ -28,6 +28,16 @@ export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => fo
 export const isOwnVolume = (mount: Pick<VolumeMount, "folder" | "shared">): boolean =>
   isVolume(mount) && !mount.shared;
 
+/** Lists where the volumes are, if that is more than one node. No container can mount all of them then. */
+export function placesIfApart(
+  volumes: readonly { readonly name: string; readonly node: string }[],
+): string | undefined {
+  const placed = volumes.filter(({ node }) => node !== "");
+  return placed.every(({ node }) => node === placed[0]?.node)
+    ? undefined
+    : placed.map(({ name, node }) => `${name} on ${node}`).join(", ");
+}
+
 export const hasSharedVolume = (spec: Pick<ContainerSpec, "volumes"> | undefined): boolean =>
   spec?.volumes.some(({ shared }) => shared) === true;
 

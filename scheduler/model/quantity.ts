@@ -23,11 +23,7 @@ export const formatPercent = (share: number): string => `${Math.round(share * 10
 /** Formats a difference of two shares in percentage points: 0.25 becomes "25 points". */
 export const formatPoints = (difference: number): string => `${Math.round(difference * 100)} points`;
 
-/** Formats a list that may be long: "a, b, c and 4 more". */
-export const someOf = (names: readonly string[], most = 3): string =>
-  names.length <= most
-    ? names.join(", ")
-    : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+export { someOf } from "../../shared/text/shorten.ts";
 
 /** Example: "2026-01-31T12:00:00.000Z". The linter allows no other use of `Date` in pure code. */
 // oxlint-disable-next-line no-restricted-globals

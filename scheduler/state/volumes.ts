@@ -2,7 +2,7 @@
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import { hasSharedVolume, isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
+import { hasSharedVolume, isVolume, placesIfApart, volumeNameOf } from "../../proto/contract/volumes.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
@@ -182,11 +182,8 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
   }
   const [existing, created] = [volumesOf(cluster, user), volumesToCreate(cluster, user)];
   const placed = existing.filter(({ node }) => node !== "");
-  if (placed.some(({ node }) => node !== placed[0]?.node))
-    return reject(
-      "refused",
-      `its volumes are on different nodes: ${placed.map(({ name, node }) => `${name} on ${node}`).join(", ")}`,
-    );
+  const places = placesIfApart(placed);
+  if (places !== undefined) return reject("refused", `its volumes are on different nodes: ${places}`);
   // A move that takes only some of them along would leave them on different nodes.
   const targets = new Set(placed.map((volume) => moveIdOf(migrationOf(cluster, volume))));
   const parting =

@@ -1,9 +1,9 @@
 /** Finds and enters the namespaces of a cluster's hosts. */
 
-import { openSync, readFileSync } from "node:fs";
+import { openSync } from "node:fs";
 import { join } from "node:path";
 
-import { enterNamespace, isAlive, Namespace, unshare } from "../../shared/linux/process.ts";
+import { enterNamespace, Namespace, recordedProcess, unshare } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { isPureV2 } from "./cgroups.ts";
 import { clusterGroups, type DevRecord, processLives, type ProcessRecord } from "./record.ts";
@@ -19,16 +19,8 @@ export const ownGroups = (record: DevRecord, node: string): string[] =>
   clusterGroups(record).map((group) => join(group, node, isPureV2(record.hierarchies) ? OWN_GROUP : ""));
 
 /** Returns the agent that the host's shim has recorded; undefined when it is not alive. */
-export function recordedAgent(stateDir: string): ProcessRecord | undefined {
-  try {
-    const { pid, startTicks } = JSON.parse(
-      readFileSync(join(stateDir, "agent.json"), "utf8"),
-    ) as ProcessRecord;
-    return isAlive(pid, startTicks) ? { pid, startTicks } : undefined;
-  } catch {
-    return undefined; // no agent was started yet
-  }
-}
+export const recordedAgent = (stateDir: string): ProcessRecord | undefined =>
+  recordedProcess(join(stateDir, "agent.json"));
 
 /** Returns the pid of a process that keeps the host's namespaces: its shim, or its agent while the shim is dead. */
 export function namespaceHolder(record: DevRecord, node: string): number {

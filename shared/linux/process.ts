@@ -181,6 +181,20 @@ export function isAlive(pid: number, startTicks?: number): boolean {
   return ended.filter(hasEnded).length < threads;
 }
 
+/** Returns the process that a JSON file names by its pid and start ticks; undefined unless it is alive. */
+export function recordedProcess(path: string): { pid: number; startTicks: number } | undefined {
+  let record: Record<string, unknown>;
+  try {
+    record = Object(JSON.parse(readFileSync(path, "utf8"))) as Record<string, unknown>;
+  } catch {
+    return undefined; // there is no file, or a power loss has damaged it: then that process is gone as well
+  }
+  const { pid, startTicks } = record;
+  return typeof pid === "number" && typeof startTicks === "number" && isAlive(pid, startTicks)
+    ? { pid, startTicks }
+    : undefined;
+}
+
 /**
  * Signals the process with this pid and these start ticks, but no other process that has reused the pid.
  * Returns false when the process is gone.

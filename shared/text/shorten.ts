@@ -12,3 +12,9 @@ export const LONGEST_WORDS = 1_024;
  */
 export const shorten = (text: string, mostCharacters: number): string =>
   text.length <= mostCharacters ? text : `${text.slice(0, mostCharacters - 1)}…`;
+
+/** Formats a list that may be long: "a, b, c and 4 more". */
+export const someOf = (names: readonly string[], most = 3): string =>
+  names.length <= most
+    ? names.join(", ")
+    : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;

@@ -29,7 +29,7 @@ import { takeOverCheck, takeOverReplicas } from "../volumes/commands.ts";
 import { relocate } from "../volumes/sharers.ts";
 import { isWell } from "../../state/availability.ts";
 import { hasRun, isFenced, isHomeless, observeState } from "../../state/failover.ts";
-import { noteAttempt } from "../../state/jobs.ts";
+import { hasHadItsRun, noteAttempt } from "../../state/jobs.ts";
 import { CompactContainer } from "../../state/compact-container.ts";
 import { defaultsFor, settleLimits } from "../limits/commands.ts";
 import {
@@ -266,7 +266,7 @@ export const allocationPlaced = (
   if (current !== undefined && !isHomeless(state.nodes, container))
     return reject("refused", `${nameOf(container)} already has a node: ${current.node}`);
   if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
-  if (current !== undefined && container.job !== undefined)
+  if (hasHadItsRun(container))
     return reject("refused", `${nameOf(container)} runs only once: its job decides about a retry`);
   // Epochs only rise, even after a node was removed together with its copy.
   if (placed.epoch !== nextEpoch(container))

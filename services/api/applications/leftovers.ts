@@ -2,6 +2,7 @@
 
 import { applicationKey, partsWithout } from "../../../proto/contract/applications.ts";
 import { shortName } from "../../../proto/contract/full-names.ts";
+import { programOf } from "../../../proto/contract/image-name.ts";
 import { isOwnVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ApplicationPlan } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
@@ -35,15 +36,11 @@ const collide = (a: Workload, b: Workload): boolean =>
   claimsOf(a).some((claim) => claimsOf(b).includes(claim)) ||
   a.template?.ports.some((port) => b.template?.ports.some((other) => portsOverlap(port, other))) === true;
 
-/** An update may change an image's tag and its registry. */
-const programOf = ({ template }: Workload): string =>
-  (template?.image ?? "").replace(/^.*\//, "").replace(/[:@].*/, "");
-
 /** The scheduler has put the image's entrypoint before the old command. */
 function isTwin(old: Workload, newcomer: Workload): boolean {
   const words = newcomer.template?.command.length ?? 0;
   const [before, after] = [old, newcomer].map((one) => ({
-    program: programOf(one),
+    program: programOf(one.template?.image),
     command: one.template?.command.slice(-words),
     env: one.template?.env,
     volumes: one.template?.volumes.flatMap((mount) => (isAnonymous(one.name, mount) ? [] : mount.name)),
@@ -83,7 +80,8 @@ export const formerNames = (state: DeepReadonlyState, wanted: Wanted): Map<strin
     ...pairs(
       state,
       wanted,
-      (old, newcomer) => programOf(old) === programOf(newcomer) && collide(old, newcomer),
+      (old, newcomer) =>
+        programOf(old.template?.image) === programOf(newcomer.template?.image) && collide(old, newcomer),
     ),
     ...pairs(state, wanted, isTwin),
   ]);

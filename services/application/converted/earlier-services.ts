@@ -6,6 +6,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { shortName } from "../../../proto/contract/full-names.ts";
+import { programOf } from "../../../proto/contract/image-name.ts";
 import { DEFAULT_PROJECT, projectOfSpec, projectsWith } from "../../../proto/contract/rights.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../../client/api-client.ts";
@@ -20,9 +21,8 @@ interface Pair {
   readonly present: ContainerSpec;
 }
 
-/** An update may change an image's tag and its registry. */
-const programOf = ({ image }: ContainerSpec): string => image.replace(/^.*\//, "").replace(/[:@].*/, "");
-const hasSameProgram = ({ present, wanted }: Pair): boolean => programOf(present) === programOf(wanted);
+const hasSameProgram = ({ present, wanted }: Pair): boolean =>
+  programOf(present.image) === programOf(wanted.image);
 const hasSameVariables = ({ present, wanted }: Pair): boolean => isDeepStrictEqual(present.env, wanted.env);
 
 /** `convert` never printed these settings, so somebody has written or edited that service. */

@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { type SourceFile, SourceFiles } from "../../../proto/gen/godwit/v1/source.ts";
 import { messageOf } from "../../../shared/error.ts";
 import { Content } from "../../../shared/files/source-file.ts";
+import { someOf } from "../../../shared/text/shorten.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { shownPath } from "../compose/files.ts";
 import { type Edit, guessedBase, keyOf, type Listing, listingOf, merge, pathsToInspect } from "./merge.ts";
@@ -38,10 +39,10 @@ export interface SourcePlan extends Followed {
 }
 
 const some = (paths: readonly Buffer[]): string =>
-  paths
-    .slice(0, NAMED)
-    .map((path) => JSON.stringify(path.toString()))
-    .join(", ") + (paths.length > NAMED ? ` and ${paths.length - NAMED} more` : "");
+  someOf(
+    paths.map((path) => JSON.stringify(path.toString())),
+    NAMED,
+  );
 
 async function inspect(api: ApiClient, name: string, all: readonly Buffer[]): Promise<Listing> {
   const files: SourceFile[] = [];
