@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { lastTime, nextTime, scheduleFault, timeZoneFault } from "./schedule.ts";
+import { lastTime, nextTime, scheduleFault, scheduleNotice, timeZoneFault } from "./schedule.ts";
 
 function timesAfter(schedule: string, timeZone: string, from: string, count: number): string[] {
   let atMs = Date.parse(from);
@@ -60,6 +60,25 @@ test.each([
   ["a word is in the time zone too", "@daily", "2027-07-01T00:00Z", ["07-01T22:00"]],
 ])("%s", (_, schedule, from, times) => {
   expect(timesAfter(schedule, "Europe/Berlin", from, times.length)).toEqual(times);
+});
+
+test("a schedule runs on the days of Debian's cron, or its notice names one that does", () => {
+  const days = { "*": () => true, "*/2": (n: number) => n % 2 === 1, "1-7": (n: number) => n <= 7 };
+  const weekdays = { "*": () => true, "*/3": (n: number) => n % 3 === 0, mon: (n: number) => n === 1 };
+  const year = Array.from({ length: 365 }, (_, at) => new Date(Date.UTC(2027, 0, 1 + at)));
+  const timesOf = (schedule: string): string[] => timesAfter(schedule, "", "2026-12-31T12:00Z", 10);
+  for (const [day, isDay] of Object.entries(days))
+    for (const [weekday, isWeekday] of Object.entries(weekdays)) {
+      const schedule = `0 0 ${day} * ${weekday}`;
+      const [, , , both = schedule, , either = schedule] = scheduleNotice(schedule)?.split('"') ?? [];
+      const needed = day.startsWith("*") || weekday.startsWith("*") ? 2 : 1;
+      const ofCron = year.filter(
+        (one) => Number(isDay(one.getUTCDate())) + Number(isWeekday(one.getUTCDay())) >= needed,
+      );
+      expect(timesOf(both)).toEqual(ofCron.slice(0, 10).map((one) => one.toISOString().slice(5, 16)));
+      expect(timesOf(either)).toEqual(timesOf(schedule));
+      for (const one of [both, either]) expect(scheduleFault(one) ?? scheduleNotice(one)).toBeUndefined();
+    }
 });
 
 test("the last time after an outage is the one that stepping finds", () => {

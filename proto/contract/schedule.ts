@@ -11,7 +11,7 @@ type Schedule = Pick<JobSpec, "schedule" | "timeZone">;
 
 const WORDS = ["@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually"];
 /** The library reads more than this, such as seconds and dates. Godwit does not promise that. */
-const FIVE_FIELDS = /^[\w*,/#-]+( +[\w*,/#-]+){4}$/;
+const FIVE_FIELDS = /^[\w*,/#-]+( +[\w*,/#-]+){3} +\+?[\w*,/#-]+$/;
 const MAX_LENGTH = 256;
 const MINUTE_MS = 60_000;
 
@@ -45,6 +45,20 @@ export function scheduleFault(schedule: string): string | undefined {
   } catch (error) {
     return `${shown} is invalid: ${messageOf(error).replace(/^CronPattern: /, "")}`;
   }
+}
+
+/**
+ * Says how cron reads the schedule, if that differs. cron needs both day and weekday if either begins with a star. Version
+ * 0.3 ran on either, and the text does not tell which its author expects, so taking cron's rule would drop runs.
+ */
+export function scheduleNotice(schedule: string): string | undefined {
+  const fields = schedule.split(/ +/);
+  const [, , day = "*", , weekday = "*"] = fields;
+  if ([day, weekday].includes("*") || weekday.startsWith("+")) return undefined;
+  if (!day.startsWith("*") && !weekday.startsWith("*")) return undefined;
+  const both = fields.with(4, `+${weekday}`).join(" ");
+  const either = fields.with(2, day.replace(/^\*/, "1-31")).with(4, weekday.replace(/^\*/, "0-6")).join(" ");
+  return `"${schedule}" runs when the day or the weekday matches, but cron needs both: write "${both}" for that, or "${either}" to keep it`;
 }
 
 /** Says what is wrong with a time zone, or returns undefined. */

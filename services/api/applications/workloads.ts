@@ -3,7 +3,8 @@
 import { partKey } from "../../../proto/contract/applications.ts";
 import { derivedName } from "../../../proto/contract/full-names.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
-import { hasNewerMounts, isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import { scheduleNotice } from "../../../proto/contract/schedule.ts";
+import { hasNewerMounts, isVolume, placesIfApart, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isWithin } from "../../../scheduler/mod.ts";
@@ -92,11 +93,11 @@ function checkPlaceable({ target }: Pass, { name: service, spec }: WantedPart<Wo
       `the mounts of ${service} need a newer agent than that of ${old}: upgrade it first`,
     );
   const first = { service, spec: { name: derivedName(service, 1) } };
-  const placed = (spec.template?.volumes.filter(isVolume) ?? [])
-    .flatMap((mount) => target.state().volumes[volumeNameOf(first, mount)] ?? [])
-    .filter(({ node }) => node !== "");
-  if (placed.every(({ node }) => node === placed[0]?.node)) return;
-  const places = placed.map(({ name, node }) => `${name} on ${node}`).join(", ");
+  const mounts = spec.template?.volumes.filter(isVolume) ?? [];
+  const places = placesIfApart(
+    mounts.flatMap((mount) => target.state().volumes[volumeNameOf(first, mount)] ?? []),
+  );
+  if (places === undefined) return;
   throw new GodwitError(
     "refused",
     `the volumes of ${service} are on different nodes (${places}): move them or their containers together first`,
@@ -118,7 +119,11 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
       pass,
       wave.jobs,
       async (jobs, dryRun) => (await applyJobs(target, { jobs, dryRun }, true)).jobs,
-      (part, job) => pass.change(part, job.action, { job }),
+      (part, job) => {
+        pass.change(part, job.action, { job });
+        const notice = scheduleNotice(part.spec.schedule);
+        if (notice !== undefined) pass.notice(part, `${part.name}: ${notice}`);
+      },
     );
     await together(
       pass,
