@@ -1,89 +1,50 @@
 /** Has skopeo fetch images from registries, on the machine where the command runs, and imports them. */
 
-import { createHash } from "node:crypto";
-import { mkdir, mkdtempDisposable, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import {
   imageCalled,
   isImageName,
   isImageOfContainer,
   shortestImageName,
   withCaseOnlyInTag,
-  withoutTagIfPinned,
 } from "../../proto/contract/image-name.ts";
 import { DEFAULT_PROJECT, hasRight, projectsWith } from "../../proto/contract/rights.ts";
 import type { ImageInfo, ImportImageHeader } from "../../proto/gen/godwit/v1/api.ts";
 import { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { tarOfFolder } from "../cli/folder-tar.ts";
-import { isWatched } from "../cli/session.ts";
 import { upload } from "../cli/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import { skopeo } from "./skopeo.ts";
+import { GRPC, isCallFailure } from "../client/call-failure.ts";
+import {
+  configInRegistry,
+  digestOf,
+  type Fetched,
+  type FetchOptions,
+  fetchWhole,
+  fetchWithout,
+} from "./fetch-image.ts";
 
-interface PullOptions {
+interface PullOptions extends FetchOptions {
   /** The image gets this name in the cluster, by default the reference. */
   readonly name?: string | undefined;
   readonly project?: string | undefined;
-  readonly insecure: boolean;
   /** Downloads the image even if the cluster has it as it is. */
   readonly force?: boolean;
-  readonly signal: AbortSignal;
 }
 
-const hashOf = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
-const sourceOf = (reference: string): string => `docker://${withoutTagIfPinned(reference)}`;
-
-/**
- * Turns a folder of skopeo's transport `dir` into an OCI layout. skopeo's own conversion writes the image's
- * configuration anew, and drops the keys that only Docker has, such as Healthcheck.
- */
-async function makeLayout(fetched: string, manifest: Buffer, layout: string): Promise<void> {
-  const hash = hashOf(manifest);
-  await rename(`${fetched}/manifest.json`, `${fetched}/${hash}`);
-  await rm(`${fetched}/version`);
-  await mkdir(`${layout}/blobs`, { recursive: true });
-  await rename(fetched, `${layout}/blobs/sha256`);
-  const manifests = [{ digest: `sha256:${hash}`, size: manifest.length }];
-  await writeFile(`${layout}/index.json`, JSON.stringify({ schemaVersion: 2, manifests }));
-  await writeFile(`${layout}/oci-layout`, JSON.stringify({ imageLayoutVersion: "1.0.0" }));
+interface Present {
+  /** An import under the name would replace this image, and nothing but its content could change by that. */
+  readonly former: ImageInfo | undefined;
+  /** The import may leave out the layers with these diff ids. */
+  readonly stored: ReadonlySet<string>;
 }
 
-/** Returns the path of an OCI layout in the folder, and what identifies the image in the registry. */
-async function fetchImage(
-  reference: string,
-  folder: string,
-  { insecure, signal }: PullOptions,
-): Promise<{ layout: string; pulledId: string }> {
-  const [fetched, layout] = [`${folder}/fetched`, `${folder}/layout`];
-  const flags = ["--remove-signatures", "--retry-times=2", ...(insecure ? ["--src-tls-verify=false"] : [])];
-  const copy = (from: string, to: string, failure: string): Promise<unknown> =>
-    skopeo(["copy", ...flags, from, to], { failure, showsProgress: isWatched(), signal });
-  await copy(sourceOf(reference), `dir:${fetched}`, `could not pull ${reference}`);
-  const manifest = await readFile(`${fetched}/manifest.json`);
-  const { config, schemaVersion } = JSON.parse(manifest.toString()) as {
-    config?: { digest: string };
-    schemaVersion: number;
-  };
-  // Images with Docker's first schema have no file with their configuration, so skopeo has to make one.
-  if (schemaVersion === 1)
-    await copy(`dir:${fetched}`, `oci:${layout}`, `could not convert ${reference} from Docker's schema 1`);
-  else await makeLayout(fetched, manifest, layout);
-  return { layout, pulledId: config?.digest ?? `sha256:${hashOf(manifest)}` };
-}
-
-/** The configuration lists the digests of all layers, so its own digest stands for the whole image. */
-async function idInRegistry(reference: string, { insecure, signal }: PullOptions): Promise<string> {
-  const flags = ["--raw", "--config", "--retry-times=2", ...(insecure ? ["--tls-verify=false"] : [])];
-  const failure = `could not pull ${reference}`;
-  return `sha256:${hashOf(await skopeo(["inspect", ...flags, sourceOf(reference)], { failure, signal }))}`;
-}
-
-/** Returns the image that an import under this name would replace, if nothing but its content could change by that. */
-async function formerImage(
+async function presentFor(
   api: ApiClient,
   name: string,
   given: string | undefined,
-): Promise<ImageInfo | undefined> {
+): Promise<Present | undefined> {
   const [{ images }, { grants }] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
   const mayShare = hasRight(grants, "run");
   const project = given || (mayShare ? undefined : (onlyOf(projectsWith(grants, "run")) ?? DEFAULT_PROJECT));
@@ -93,31 +54,57 @@ async function formerImage(
   const [latest] = images
     .filter((one) => one.project === project && shortestImageName(one.name) === shortestImageName(stored))
     .sort((a, b) => b.importedAtMs - a.importedAtMs);
-  return latest?.name === stored ? latest : undefined;
+  const usable = images.filter((one) => [undefined, project].includes(one.project));
+  return {
+    former: latest?.name === stored ? latest : undefined,
+    stored: new Set(usable.flatMap(({ diffIds }) => diffIds)),
+  };
 }
 
+/** An import fails with one of these if a layer has left the cluster, or the tag has moved during the pull. */
+const OUTDATED: readonly number[] = [GRPC.notFound, GRPC.invalidArgument, GRPC.dataLoss];
+
 export async function pullImage(api: ApiClient, reference: string, options: PullOptions): Promise<ImageInfo> {
+  const name = options.name ?? reference.toLowerCase();
   const casedName = options.name ?? withCaseOnlyInTag(reference);
-  const former = options.force ? undefined : await formerImage(api, casedName, options.project);
-  if (former?.pulledId !== undefined && former.pulledId === (await idInRegistry(reference, options)))
-    return { ...former, notices: ["the image has not changed, so it was not downloaded; --force does that"] };
+  async function send({ layout, pulledId }: Fetched): Promise<ImageInfo> {
+    const { chunks, totalBytes } = await tarOfFolder(layout);
+    async function* untilAborted(): AsyncGenerator<Buffer> {
+      for await (const chunk of chunks) {
+        options.signal.throwIfAborted();
+        yield chunk;
+      }
+    }
+    await api.findLeader();
+    return await upload<ImportImageHeader, ImageInfo>(
+      (done) => api.stub.importImage(done),
+      { name, casedName, pulledId, format: "oci", config: ImageConfig.create(), project: options.project },
+      { chunks: untilAborted(), totalBytes },
+    );
+  }
+  const present = options.force ? undefined : await presentFor(api, casedName, options.project);
   // Images can be too large for /tmp, which is often in memory.
   await using work = await mkdtempDisposable(`${process.env["TMPDIR"] ?? "/var/tmp"}/godwit-pull-`);
-  const { layout, pulledId } = await fetchImage(reference, work.path, options);
-  const { chunks, totalBytes } = await tarOfFolder(layout);
-  async function* untilAborted(): AsyncGenerator<Buffer> {
-    for await (const chunk of chunks) {
-      options.signal.throwIfAborted();
-      yield chunk;
+  const notices: string[] = [];
+  if (present !== undefined && present.stored.size > 0) {
+    const config = await configInRegistry(reference, options);
+    if (present.former?.pulledId === digestOf(config))
+      return {
+        ...present.former,
+        notices: ["the image has not changed, so it was not downloaded; --force does that"],
+      };
+    const rest = await fetchWithout(present.stored, { config, reference }, work.path, options);
+    try {
+      if (rest !== undefined) return await send(rest);
+    } catch (error) {
+      if (!isCallFailure(error) || !OUTDATED.includes(error.code)) throw error;
+      notices.push(
+        `downloaded all layers, because those in the cluster did not complete the image: ${error.details}`,
+      );
     }
   }
-  const name = options.name ?? reference.toLowerCase();
-  await api.findLeader();
-  return await upload<ImportImageHeader, ImageInfo>(
-    (done) => api.stub.importImage(done),
-    { name, casedName, pulledId, format: "oci", config: ImageConfig.create(), project: options.project },
-    { chunks: untilAborted(), totalBytes },
-  );
+  const image = await send(await fetchWhole(reference, work.path, options));
+  return { ...image, notices: [...notices, ...image.notices] };
 }
 
 /**

@@ -11,6 +11,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ApplyServicesRequest, RunRequest } from "../../proto/gen/godwit/v1/api.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
+import { LayerStore } from "../api/image/layer-store.ts";
 import { ApiCluster } from "../api/testing/api-cluster.ts";
 import { startSecuredApi } from "../api/testing/secured-api.ts";
 import { missingImages, pullImage, pullMissingImages } from "../application/pull.ts";
@@ -43,15 +44,21 @@ let downloads = 0;
 beforeAll(async () => {
   const layer = execFileSync("tar", ["-cC", import.meta.dirname, "main.ts"]);
   const packed = store(`${DOCKER}.image.rootfs.diff.tar.gzip`, gzipSync(layer));
-  const imageOf = (command: string) => {
+  const imageOf = (command: string, ...above: Buffer[]) => {
     const config = store(`${DOCKER}.container.image.v1+json`, {
-      ...{ os: "linux", architecture: "amd64", rootfs: { type: "layers", diff_ids: [digestOf(layer)] } },
+      ...{
+        os: "linux",
+        architecture: "amd64",
+        rootfs: { type: "layers", diff_ids: [layer, ...above].map(digestOf) },
+      },
       config: { Cmd: [command], Healthcheck: { Test: ["CMD", "ready"], Retries: 7 } },
     });
-    return store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers: [packed] });
+    const layers = [packed, ...above.map((tar) => store(packed.mediaType, gzipSync(tar)))];
+    return store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers });
   };
   ({ digest } = imageOf("serve"));
-  const manifests = [{ ...imageOf("other"), platform: { os: "linux", architecture: "amd64" } }];
+  const second = execFileSync("tar", ["-cC", import.meta.dirname, "say.ts"]);
+  const manifests = [{ ...imageOf("other", second), platform: { os: "linux", architecture: "amd64" } }];
   const list = store(LIST, { schemaVersion: 2, mediaType: LIST, manifests });
   cluster = await ApiCluster.start(
     () => NatsServer.start(),
@@ -140,7 +147,7 @@ async function pullOne(name: string, options: object = {}) {
 
 test("a pull outlasts a passing fault of the registry", async () => {
   faults.layer = [502];
-  expect(await pullOne("flaky")).toMatchObject({ layers: 1 });
+  expect(await pullOne("flaky", { force: true })).toMatchObject({ layers: 1 });
 });
 
 test.each([
@@ -154,17 +161,21 @@ test.each([
   await expect(pullOne("failing")).rejects.toMatchObject({ code, message: expect.stringMatching(message) });
 });
 
-test("a tag is downloaded again only if the import would change something", async () => {
+test("a layer is downloaded only if the cluster lacks it, and the image is the same either way", async () => {
   downloads = 0;
-  const first = await pullOne("db:1");
-  expect([(await pullOne("db:1")).digest, downloads]).toEqual([first.digest, 1]);
-  await pullOne("db:1", { force: true });
-  expect(downloads).toBe(2);
+  const first = await pullOne("db:1", { force: true });
+  expect(await pullOne("db:1")).toMatchObject({ digest: first.digest, importedAtMs: first.importedAtMs });
   movedTags.add("1");
-  expect((await pullOne("db:1")).digest).not.toBe(first.digest);
-  await pullOne("db:1");
-  expect(downloads).toBe(3);
+  expect(await pullOne("db:1")).toMatchObject({ layers: 2, notices: [] });
+  expect(downloads).toBe(1);
+  const stored = () => ({ ...cluster.scheduler.state().images[first.name], importedAtMs: 0 });
+  const ofParts = structuredClone(stored());
+  await pullOne("db:1", { force: true });
+  expect([stored(), downloads]).toEqual([ofParts, 2]);
   expect(await pullOne("db:1", { project: "shop" })).toMatchObject({ project: "shop" });
+
+  await (await LayerStore.open(cluster.connection, 1)).delete(ofParts.layers?.[0]?.object ?? "");
+  expect((await pullOne("db:2")).notices).toEqual([expect.stringContaining("downloaded all layers")]);
 });
 
 test("tags that differ in case are different images", async () => {

@@ -11,6 +11,7 @@ export const GRPC = {
   failedPrecondition: 9,
   unimplemented: 12,
   unavailable: 14,
+  dataLoss: 15,
   unauthenticated: 16,
 } as const;
 

@@ -41,9 +41,7 @@ export async function* exportImage(
   }
   const layers: Descriptor[] = [];
   for (const layer of image.layers)
-    layers.push(
-      yield* blob("layer.v1.tar", () => withGnuSparseFiles(decompress(stored(layer, store), layer.object))),
-    );
+    layers.push(yield* blob("layer.v1.tar", () => withGnuSparseFiles(storedTar(layer, store))));
   const config = yield* blob("config.v1+json", () => [
     json(
       ociConfigOf(
@@ -80,6 +78,9 @@ async function* file(name: string, size: number, content: Content): AsyncGenerat
   yield* content();
   yield Buffer.alloc(padded(size) - size);
 }
+
+export const storedTar = (layer: ImageLayer, store: PieceSource): AsyncIterable<Buffer> =>
+  decompress(stored(layer, store), layer.object);
 
 async function* stored({ object }: ImageLayer, store: PieceSource): AsyncGenerator<Buffer> {
   const missing = new GodwitError("not-found", `${object} is not in the image store; import the image again`);

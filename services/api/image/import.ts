@@ -23,7 +23,7 @@ import { compressedLayer, inspectLayer } from "./layer.ts";
 import type { LayerLedger } from "./layer-ledger.ts";
 import { findLinkedFiles } from "./linked-files.ts";
 import { checkDigest } from "./oci-config.ts";
-import { openOciLayout } from "./oci-layout.ts";
+import { openOciLayout, type StoredLayers } from "./oci-layout.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";
 import type { TarMember } from "./tar-members.ts";
 import { pathOf } from "./tar-rewrite.ts";
@@ -55,7 +55,7 @@ const UPLOAD_ATTEMPTS = 3;
  */
 export async function importImage(
   settings: ImportSettings,
-  { base, ...header }: ImportImageHeader & { readonly base?: Image },
+  { base, stored, ...header }: ImportImageHeader & { readonly base?: Image; readonly stored?: StoredLayers },
   chunks: AsyncIterable<Buffer>,
   record: (image: Image) => Promise<void>,
   signal: AbortSignal,
@@ -68,7 +68,7 @@ export async function importImage(
   await using received = await settings.spool.write(chunks, "the archive", signal);
   await using unpacked = await uncompressed(received, settings.spool, signal);
   const archive = unpacked ?? received;
-  const source = await openArchive(archive, format, header.name);
+  const source = await openArchive(archive, format, header.name, stored);
   if (below.length + source.layers.length > MAX_LAYERS) {
     throw new GodwitError(
       "invalid",
@@ -197,12 +197,17 @@ function checkFormat(text: string): Format {
   return format;
 }
 
-async function openArchive(archive: SpoolFile, format: Format, name: string): Promise<ImageSource> {
+async function openArchive(
+  archive: SpoolFile,
+  format: Format,
+  name: string,
+  stored?: StoredLayers,
+): Promise<ImageSource> {
   const index = await ArchiveIndex.read(archive);
   const found = format === "auto" ? detectFormat(index) : format;
   switch (found) {
     case "oci":
-      return openOciLayout(index, name);
+      return openOciLayout(index, name, stored);
     case "docker-archive":
       return openDockerArchive(index, name);
     case "incus":

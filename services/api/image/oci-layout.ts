@@ -6,7 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { GodwitError } from "../../../shared/error.ts";
-import type { ArchiveIndex, ImageSource } from "./archive.ts";
+import type { ArchiveIndex, ImageSource, LayerSource } from "./archive.ts";
 import { decompress } from "./decompress.ts";
 import { choose, type NamedImage } from "./docker-archive.ts";
 import { Shape } from "./json-shape.ts";
@@ -27,7 +27,14 @@ const MAX_DEPTH = 4;
 const REF_NAME = "org.opencontainers.image.ref.name";
 const FULL_NAME = "io.containerd.image.name";
 
-export async function openOciLayout(index: ArchiveIndex, name: string): Promise<ImageSource> {
+/** Returns a reader of the uncompressed layer, if the cluster has it and the import may use it. */
+export type StoredLayers = (diffId: string) => LayerSource["open"] | undefined;
+
+export async function openOciLayout(
+  index: ArchiveIndex,
+  name: string,
+  stored?: StoredLayers,
+): Promise<ImageSource> {
   const version = Shape.parse(await index.bytes("oci-layout"), "oci-layout")
     .field("imageLayoutVersion")
     .string();
@@ -65,6 +72,10 @@ export async function openOciLayout(index: ArchiveIndex, name: string): Promise<
       const digest = checkDigest(layer.field("digest").string());
       const where = `layer ${i + 1} of ${layers.length} (${digest.slice(0, 19)})`;
       const diffId = diffIds[i];
+      if (diffId !== undefined && !index.has(blobPath(digest))) {
+        const open = stored?.(diffId);
+        if (open !== undefined) return { where, open, diffId };
+      }
       return {
         where,
         verify: () => verify(index.open(blobPath(digest)), digest, where),

@@ -19,7 +19,7 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 import { seesImage } from "../access/images.ts";
 import { demand, may, projectFor } from "../access/scope.ts";
 import { findImage } from "../find.ts";
-import { exportImage } from "../image/export.ts";
+import { exportImage, storedTar } from "../image/export.ts";
 import type { ImageRemoval } from "../image/image-removal.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import type { ImportSettings } from "../image/import.ts";
@@ -67,6 +67,13 @@ export class ImageService {
       ...given,
       name: ownImageName(losesCase ? given.name : casedName, project),
       pulledId: losesCase ? undefined : given.pulledId,
+      // Knowing a digest must not give anybody the files of another project.
+      stored: (diffId: string) => {
+        const layer = Object.values(this.#scheduler.state().images)
+          .flatMap((image) => ([undefined, project].includes(image.project) ? image.layers : []))
+          .find((one) => one.diffId === diffId);
+        return layer && (() => storedTar(layer, this.#store));
+      },
     };
     const before = this.#layersOf(header.name);
     const { image, notices } = await this.#imports.import(project, header, data, signal);

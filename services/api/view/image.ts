@@ -21,6 +21,7 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
     notices: [],
     project: image.project,
     pulledId: image.pulledId,
+    diffIds: image.pulledId === undefined ? [] : image.layers.map(({ diffId }) => diffId),
   };
 }
 

@@ -322,7 +322,14 @@ export interface ImageInfo {
     | string
     | undefined;
   /** see Image.pulled_id */
-  pulledId?: string | undefined;
+  pulledId?:
+    | string
+    | undefined;
+  /**
+   * The layers of a pulled image. An OCI layout that is imported may lack their blobs, if this image is shared or of the
+   * same project.
+   */
+  diffIds: string[];
 }
 
 export interface ListImagesRequest {
@@ -1394,7 +1401,11 @@ export interface PartChange {
     | CreateVolumeRequest
     | undefined;
   /** The volume has to begin with these files. */
-  earlier: EarlierFiles | undefined;
+  earlier:
+    | EarlierFiles
+    | undefined;
+  /** If `earlier` is a config: the same file in further containers. */
+  otherConfigs: EarlierFiles[];
 }
 
 /** An empty text means that the setting is absent. */
@@ -2844,6 +2855,7 @@ function createBaseImageInfo(): ImageInfo {
     notices: [],
     project: undefined,
     pulledId: undefined,
+    diffIds: [],
   };
 }
 
@@ -2878,6 +2890,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     }
     if (message.pulledId !== undefined) {
       writer.uint32(3530).string(message.pulledId);
+    }
+    for (const v of message.diffIds) {
+      writer.uint32(3538).string(v!);
     }
     return writer;
   },
@@ -2975,6 +2990,14 @@ export const ImageInfo: MessageFns<ImageInfo> = {
             message.pulledId = reader.string();
             continue;
           }
+          case 442: {
+            if (tag !== 3538) {
+              break;
+            }
+
+            message.diffIds.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3021,6 +3044,11 @@ export const ImageInfo: MessageFns<ImageInfo> = {
         : isSet(object.pulled_id)
         ? globalThis.String(object.pulled_id)
         : undefined,
+      diffIds: globalThis.Array.isArray(object?.diffIds)
+        ? object.diffIds.map((e: any) => globalThis.String(e))
+        : globalThis.Array.isArray(object?.diff_ids)
+        ? object.diff_ids.map((e: any) => globalThis.String(e))
+        : [],
     };
   },
 
@@ -3056,6 +3084,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     if (message.pulledId !== undefined) {
       obj.pulledId = message.pulledId;
     }
+    if (message.diffIds?.length) {
+      obj.diffIds = message.diffIds;
+    }
     return obj;
   },
 
@@ -3074,6 +3105,7 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     message.notices = object.notices?.map((e) => e) || [];
     message.project = object.project ?? undefined;
     message.pulledId = object.pulledId ?? undefined;
+    message.diffIds = object.diffIds?.map((e) => e) || [];
     return message;
   },
 };
@@ -16384,6 +16416,7 @@ function createBasePartChange(): PartChange {
     job: undefined,
     fill: undefined,
     earlier: undefined,
+    otherConfigs: [],
   };
 }
 
@@ -16415,6 +16448,9 @@ export const PartChange: MessageFns<PartChange> = {
     }
     if (message.earlier !== undefined) {
       EarlierFiles.encode(message.earlier, writer.uint32(74).fork()).join();
+    }
+    for (const v of message.otherConfigs) {
+      EarlierFiles.encode(v!, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -16504,6 +16540,14 @@ export const PartChange: MessageFns<PartChange> = {
             message.earlier = EarlierFiles.decode(reader, reader.uint32());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.otherConfigs.push(EarlierFiles.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -16529,6 +16573,11 @@ export const PartChange: MessageFns<PartChange> = {
       job: isSet(object.job) ? JobChange.fromJSON(object.job) : undefined,
       fill: isSet(object.fill) ? CreateVolumeRequest.fromJSON(object.fill) : undefined,
       earlier: isSet(object.earlier) ? EarlierFiles.fromJSON(object.earlier) : undefined,
+      otherConfigs: globalThis.Array.isArray(object?.otherConfigs)
+        ? object.otherConfigs.map((e: any) => EarlierFiles.fromJSON(e))
+        : globalThis.Array.isArray(object?.other_configs)
+        ? object.other_configs.map((e: any) => EarlierFiles.fromJSON(e))
+        : [],
     };
   },
 
@@ -16561,6 +16610,9 @@ export const PartChange: MessageFns<PartChange> = {
     if (message.earlier !== undefined) {
       obj.earlier = EarlierFiles.toJSON(message.earlier);
     }
+    if (message.otherConfigs?.length) {
+      obj.otherConfigs = message.otherConfigs.map((e) => EarlierFiles.toJSON(e));
+    }
     return obj;
   },
 
@@ -16584,6 +16636,7 @@ export const PartChange: MessageFns<PartChange> = {
     message.earlier = (object.earlier !== undefined && object.earlier !== null)
       ? EarlierFiles.fromPartial(object.earlier)
       : undefined;
+    message.otherConfigs = object.otherConfigs?.map((e) => EarlierFiles.fromPartial(e)) || [];
     return message;
   },
 };

@@ -45,6 +45,8 @@ export interface LoginProvider {
   clientSecret: string;
   /** Empty: "openid email", and "offline_access" if the provider offers it. */
   scope: string;
+  /** The API asks UserInfo. Clients append a dot and their access token, in base64url, to the ID token. */
+  userInfo?: boolean | undefined;
 }
 
 function createBaseDescribeLoginRequest(): DescribeLoginRequest {
@@ -205,7 +207,7 @@ export const LoginDescription: MessageFns<LoginDescription> = {
 };
 
 function createBaseLoginProvider(): LoginProvider {
-  return { issuer: "", clientId: "", clientSecret: "", scope: "" };
+  return { issuer: "", clientId: "", clientSecret: "", scope: "", userInfo: undefined };
 }
 
 export const LoginProvider: MessageFns<LoginProvider> = {
@@ -221,6 +223,9 @@ export const LoginProvider: MessageFns<LoginProvider> = {
     }
     if (message.scope !== "") {
       writer.uint32(34).string(message.scope);
+    }
+    if (message.userInfo !== undefined) {
+      writer.uint32(40).bool(message.userInfo);
     }
     return writer;
   },
@@ -270,6 +275,14 @@ export const LoginProvider: MessageFns<LoginProvider> = {
             message.scope = reader.string();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.userInfo = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -296,6 +309,11 @@ export const LoginProvider: MessageFns<LoginProvider> = {
         ? globalThis.String(object.client_secret)
         : "",
       scope: isSet(object.scope) ? globalThis.String(object.scope) : "",
+      userInfo: isSet(object.userInfo)
+        ? globalThis.Boolean(object.userInfo)
+        : isSet(object.user_info)
+        ? globalThis.Boolean(object.user_info)
+        : undefined,
     };
   },
 
@@ -313,6 +331,9 @@ export const LoginProvider: MessageFns<LoginProvider> = {
     if (message.scope !== "") {
       obj.scope = message.scope;
     }
+    if (message.userInfo !== undefined) {
+      obj.userInfo = message.userInfo;
+    }
     return obj;
   },
 
@@ -325,6 +346,7 @@ export const LoginProvider: MessageFns<LoginProvider> = {
     message.clientId = object.clientId ?? "";
     message.clientSecret = object.clientSecret ?? "";
     message.scope = object.scope ?? "";
+    message.userInfo = object.userInfo ?? undefined;
     return message;
   },
 };

@@ -65,7 +65,10 @@ export interface EditVolumeRequest {
   edits: FileEdit[];
 }
 
-/** Asks for a tar of a folder among a stopped container's own files, or for the bytes of a running one's config. */
+/**
+ * Asks for a tar of a folder among a stopped container's own files, or for the bytes of a config. Once it has been
+ * asked for a config, the host keeps what the container writes to it through stops and starts.
+ */
 export interface ExportPathRequest {
   nameOrId: string;
   path: string;
