@@ -49,6 +49,7 @@ export function parseOidc(value: unknown): OidcConfig {
     "cliClientId",
     "cliClientSecret",
     "allowUnverifiedEmail",
+    "userInfo",
     "webParameters",
   ]);
   const issuer = parseUrl("oidc.issuer", read.text("issuer"));
@@ -68,6 +69,7 @@ export function parseOidc(value: unknown): OidcConfig {
     cliClientSecret: publicSecret,
     webParameters: read.optionalText("webParameters"),
     ...(read.flag("allowUnverifiedEmail") && { allowUnverifiedEmail: true }),
+    ...(read.flag("userInfo") && { userInfo: true }),
   };
 }
 

@@ -111,7 +111,7 @@ export const API_KEYS = {
   webKeyFile: "The key of that certificate. Required with `webCertFile`.",
   metricsListen: "The address at which Prometheus finds this scheduler's metrics. Default: none.",
   sealKey: "The key that encrypts secrets in the log, as 64 hexadecimal digits. All APIs need the same.",
-  oidc: "OpenID Connect logins: `issuer`, `clientId`, `clientSecret`, `scope`, `nameClaim`, `groupsClaim`, `allowUnverifiedEmail`, `cliClientId`, `cliClientSecret`, `webParameters`.",
+  oidc: "OpenID Connect logins: `issuer`, `clientId`, `clientSecret`, `scope`, `nameClaim`, `groupsClaim`, `allowUnverifiedEmail`, `userInfo`, `cliClientId`, `cliClientSecret`, `webParameters`.",
   hooks: "List of receivers of events, each with `name`, `events`, and `command` or `url` and `secret`.",
   power:
     "The commands `off` and `on` that switch a host, and their times: `commandSeconds`, `offSeconds`, `onSeconds`.",

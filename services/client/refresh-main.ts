@@ -24,7 +24,7 @@ async function refreshContext(name: string): Promise<void> {
     locked.write({ ...context, login: { ...login, refreshToken } });
   locked.write({
     ...context,
-    login: { ...login, ...(await refresh(provider, login.refreshToken, keep)), receivedAtMs },
+    login: { ...login, ...(await refresh(provider, login.refreshToken, login, keep)), receivedAtMs },
   });
 }
 

@@ -102,6 +102,7 @@ export class Login {
     const checks = { expectedState, pkceCodeVerifier, idTokenExpected: true };
     const { idToken, refreshToken = "" } = tokensIn(
       await askProvider(this.#config.issuer, () => openid.authorizationCodeGrant(provider, url, checks)),
+      this.#config,
     );
     const handover = encodeURIComponent(refreshToken);
     if (handover === "")
@@ -120,7 +121,7 @@ export class Login {
     const given = await refreshTokenIn(request);
     const token = given ?? decodeURIComponent(handover);
     if (token === "") return { status: 204 };
-    const body = JSON.stringify(await refresh(await this.#provider(), token));
+    const body = JSON.stringify(await refresh(await this.#provider(), token, this.#config));
     // The cookie may be waiting for another tab, so only the request that has used it deletes it.
     const used = given === undefined && { "set-cookie": cookie(url, HANDOVER_COOKIE, "", 0) };
     return { status: 200, headers: { "content-type": "application/json", ...used }, body };

@@ -10,6 +10,8 @@ export interface OidcClient {
   readonly issuer: string;
   readonly clientId: string;
   readonly clientSecret?: string | undefined;
+  /** The API asks UserInfo for claims that the ID token lacks, and so needs the access token too. */
+  readonly userInfo?: boolean | undefined;
 }
 
 export interface OidcConfig extends OidcClient {
@@ -27,6 +29,7 @@ export interface OidcConfig extends OidcClient {
 }
 
 export interface Tokens {
+  /** The API takes this. With `userInfo`, the access token follows as a fourth part. */
   readonly idToken: string;
   /** It follows from the provider's clock alone, so it holds even if this machine's clock is off. */
   readonly lifetimeMs: number;
@@ -134,12 +137,25 @@ export const scopeFor = (provider: openid.Configuration, configured: string | un
 
 export type TokenAnswer = openid.TokenEndpointResponse & openid.TokenEndpointResponseHelpers;
 
-export function tokensIn(answer: TokenAnswer): Tokens {
+export function tokensIn(answer: TokenAnswer, { userInfo }: Pick<OidcClient, "userInfo">): Tokens {
   const claims = answer.claims();
   if (answer.id_token === undefined || claims === undefined)
     throw new GodwitError("unauthenticated", 'the provider sent no ID token; the scope needs "openid"');
   const lifetimeMs = (claims.exp - claims.iat) * 1_000;
-  return { idToken: answer.id_token, lifetimeMs, refreshToken: answer.refresh_token };
+  if (userInfo !== true) return { idToken: answer.id_token, lifetimeMs, refreshToken: answer.refresh_token };
+  return {
+    idToken: `${answer.id_token}.${Buffer.from(answer.access_token).toString("base64url")}`,
+    lifetimeMs: Math.min(lifetimeMs, (answer.expires_in || Infinity) * 1_000),
+    refreshToken: answer.refresh_token,
+  };
+}
+
+/** Takes `Tokens.idToken` apart again. */
+export function partsOf(token: string): { idToken: string; accessToken?: string } {
+  const [, idToken, access = ""] = /^((?:[\w-]+\.){2}[\w-]+)\.([\w-]+)$/.exec(token) ?? [];
+  return idToken === undefined
+    ? { idToken: token }
+    : { idToken, accessToken: Buffer.from(access, "base64url").toString() };
 }
 
 /**
@@ -149,12 +165,13 @@ export function tokensIn(answer: TokenAnswer): Tokens {
 export async function refresh(
   provider: openid.Configuration,
   given: string,
+  client: Pick<OidcClient, "userInfo"> = {},
   keep?: (refreshToken: string) => void,
 ): Promise<Tokens> {
   const { issuer } = provider.serverMetadata();
   const answer = await askProvider(issuer, () => openid.refreshTokenGrant(provider, given));
   const refreshToken = answer.refresh_token ?? given;
-  if (answer.id_token !== undefined) return { ...tokensIn(answer), refreshToken };
+  if (answer.id_token !== undefined) return { ...tokensIn(answer, client), refreshToken };
   keep?.(refreshToken);
   throw new GodwitError(
     "unauthenticated",

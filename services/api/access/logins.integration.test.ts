@@ -150,8 +150,8 @@ describe("each provider, with the settings of the manual", () => {
     ["Dex", DEX, { scope: "openid email groups offline_access", ...CONSENT }],
     [
       "Authelia",
-      { ...DEX, needsBasic: true },
-      { scope: "openid email groups offline_access", ...SECRETS, ...CONSENT },
+      { ...DEX, needsBasic: true, hasBareIdTokens: true },
+      { scope: "openid email groups offline_access", userInfo: true, ...SECRETS, ...CONSENT },
     ],
     [
       "Authentik",
@@ -179,7 +179,7 @@ describe("each provider, with the settings of the manual", () => {
     expect(JSON.stringify(login)).not.toContain('"secret of godwit"');
     expect((await visit()).url).toMatch(/\/#token=[\w.-]+$/);
     const refreshed = [
-      await refresh(await discover(login), login.refreshToken ?? ""),
+      await refresh(await discover(login), login.refreshToken ?? "", login),
       await refreshOnPage((await refreshOnPage()).refreshToken),
     ];
     for (const { idToken } of refreshed)
@@ -197,7 +197,7 @@ describe("a login that fails says why", () => {
 
   test.each([
     ["an address that is not verified", AUTHENTIK, "oidc.allowUnverifiedEmail"],
-    ["claims that only UserInfo has", { ...DEX, hasBareIdTokens: true }, "put it into the ID token"],
+    ["claims that only UserInfo has", { ...DEX, hasBareIdTokens: true }, "set oidc.userInfo"],
     ["too many groups", ENTRA, "is in too many groups"],
   ])("for %s", async (_, manner, reason) => {
     const { address, visit } = await company(manner);
@@ -239,6 +239,21 @@ test("clients at once refresh a rotating token once; an outage or a missing ID t
   expect(await cli("logout")).toMatchObject({ code: 0, stdout: "logged out of work\n" });
   await expect(refresh(await discover(login), login.refreshToken ?? "")).rejects.toThrow("invalid_grant");
   await expect(connect()).rejects.toThrow("you are not logged in to work");
+});
+
+test("UserInfo counts only for the ID token's own subject, and is asked once", async () => {
+  const settings = { scope: "openid email groups", userInfo: true };
+  const { address, page, provider } = await company({ ...DEX, hasBareIdTokens: true }, settings);
+  const logIn = async () => (await new Visitor().open(`http://${page}/login`)).url.split("#token=")[1] ?? "";
+  const own = await logIn();
+  const ada = await whoIs(address, own);
+  Object.assign(provider, { accountId: "2", claims: { ...ADA, email_verified: false } });
+  const other = await logIn();
+  await expect(whoIs(address, other)).rejects.toThrow("has not verified");
+  const mixed = own.replace(/[^.]+$/, other.split(".")[3] ?? "");
+  await expect(whoIs(address, mixed)).rejects.toThrow(/"sub"|does not belong/);
+  provider.isDown = true;
+  expect(await whoIs(address, own)).toEqual(ada);
 });
 
 const expiryOf = (token = ""): number => (decodeJwt(token).exp ?? 0) * 1_000;

@@ -4,9 +4,10 @@ import { errors, type JWTPayload, jwtVerify } from "jose";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { LoginProvider } from "../../../proto/gen/godwit/v1/login.ts";
-import type { OidcConfig } from "../../web/oidc.ts";
+import { type OidcConfig, partsOf } from "../../web/oidc.ts";
 import type { Credential } from "./credential.ts";
 import { type Keys, ProviderKeys } from "./provider-keys.ts";
+import { UserInfo } from "./user-info.ts";
 
 const MAX_GROUPS = 1_000;
 
@@ -22,23 +23,26 @@ function groupsIn(payload: JWTPayload, claim: string): string[] | undefined {
 
 export class Provider {
   readonly #config: OidcConfig;
+  readonly #userInfo: UserInfo | undefined;
   readonly keys: ProviderKeys;
 
   constructor(config: OidcConfig) {
     this.#config = config;
+    this.#userInfo = config.userInfo === true ? new UserInfo(config) : undefined;
     this.keys = new ProviderKeys(config);
   }
 
   get forCommandLine(): LoginProvider {
-    const { cliClientId, cliClientSecret = "", clientId, issuer, scope = "" } = this.#config;
-    return { issuer, clientId: cliClientId ?? clientId, clientSecret: cliClientSecret, scope };
+    const { cliClientId, cliClientSecret = "", clientId, issuer, scope = "", userInfo } = this.#config;
+    return { issuer, clientId: cliClientId ?? clientId, clientSecret: cliClientSecret, scope, userInfo };
   }
 
   async verify(token: string): Promise<Credential> {
     const { allowUnverifiedEmail, clientId, groupsClaim, nameClaim } = this.#config;
     const audience = [clientId, this.forCommandLine.clientId];
+    const { accessToken, idToken } = partsOf(token);
     const check = ({ find, issuer }: Keys) =>
-      jwtVerify(token, find, { issuer, audience, requiredClaims: ["exp"] });
+      jwtVerify(idToken, find, { issuer, audience, requiredClaims: ["exp"] });
     const { payload } = await check(await this.keys.get())
       .catch(async (error: unknown) => {
         if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
@@ -49,13 +53,18 @@ export class Provider {
           ? cause
           : new GodwitError("unauthenticated", `the login is not valid (${messageOf(cause)}); log in again`);
       });
-    const name = payload[nameClaim];
+    const isComplete = payload[nameClaim] !== undefined && payload[groupsClaim] !== undefined;
+    const further =
+      isComplete || accessToken === undefined ? {} : await this.#userInfo?.claimsOf(payload, accessToken);
+    const claims = { ...further, ...payload };
+    const name = claims[nameClaim];
     if (typeof name !== "string" || !/^[^\p{C}]{1,200}$/u.test(name))
       throw new GodwitError(
         "unauthenticated",
-        `the provider's token has no usable "${nameClaim}"; check oidc.scope and oidc.nameClaim, and have the provider put it into the ID token, because Godwit does not ask UserInfo`,
+        `the provider's token has no usable "${nameClaim}"; check oidc.scope and oidc.nameClaim, or set oidc.userInfo if the provider gives it only there, and log in again`,
       );
-    if (nameClaim === "email" && !allowUnverifiedEmail && String(payload["email_verified"]) === "false")
+    const isUnverified = [payload, further].some((one) => String(one?.["email_verified"]) === "false");
+    if (nameClaim === "email" && !allowUnverifiedEmail && isUnverified)
       throw new GodwitError(
         "unauthenticated",
         `the provider has not verified the address ${name}; if people cannot choose their address there, an admin can set oidc.allowUnverifiedEmail`,
@@ -63,7 +72,7 @@ export class Provider {
     return {
       kind: "user",
       name,
-      groups: groupsIn(payload, groupsClaim),
+      groups: groupsIn(claims, groupsClaim),
       expiresAtMs: (payload.exp ?? 0) * 1_000,
     };
   }

@@ -93,7 +93,7 @@ async function deviceLogin(client: OidcClient, scope: string | undefined): Promi
         : new GodwitError("deadline", "the code was not confirmed in time");
     },
   );
-  return { ...client, ...tokensIn(answer), receivedAtMs: Date.now() };
+  return { ...client, ...tokensIn(answer, client), receivedAtMs: Date.now() };
 }
 
 const targetsOf = (api: string): string[] =>
@@ -166,8 +166,8 @@ async function credentialsFor(
       "refused",
       "this cluster has no provider of logins; give a token with --token-stdin",
     );
-  const { clientId, clientSecret, issuer } = provider;
-  const client = { issuer, clientId, clientSecret: clientSecret || undefined };
+  const { clientId, clientSecret, issuer, userInfo } = provider;
+  const client = { issuer, clientId, clientSecret: clientSecret || undefined, userInfo };
   return { login: await deviceLogin(client, scope ?? (provider.scope || undefined)) };
 }
 

@@ -53,6 +53,7 @@ export async function startCompanyProvider(manner: Manner) {
   const { claims, hasBareIdTokens = false, isGoogle, needsBasic, needsPkce, refreshes, scopes } = manner;
   const state = {
     claims: { ...claims },
+    accountId: "1",
     idTokenSeconds: 300,
     refreshes: 0,
     isDisabled: false,
@@ -126,10 +127,10 @@ export async function startCompanyProvider(manner: Manner) {
   async function interact(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { params } = await provider.interactionDetails(request, response);
     isOffline = params["access_type"] === "offline";
-    const grant = new provider.Grant({ accountId: "1", clientId: String(params["client_id"]) });
+    const grant = new provider.Grant({ accountId: state.accountId, clientId: String(params["client_id"]) });
     grant.addOIDCScope(String(params["scope"]));
     const consent = { grantId: await grant.save() };
-    await provider.interactionFinished(request, response, { login: { accountId: "1" }, consent });
+    await provider.interactionFinished(request, response, { login: { accountId: state.accountId }, consent });
   }
   const serve = provider.callback();
   server.on("request", (request, response) => {
