@@ -1,12 +1,12 @@
 /** Reads what a container has at a path that is about to get a volume. */
 
-import { MAX_SECRET_BYTES, MAX_SECRET_MOUNTS, targetOf } from "../../proto/contract/secrets.ts";
+import { targetOf } from "../../proto/contract/secrets.ts";
 import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { isGuest } from "../model/guest.ts";
-import { folderInside, readInside } from "../native/read-inside.ts";
+import { folderInside } from "../native/read-inside.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
-import { boundFolder } from "../runtime/container/memory-mounts.ts";
+import { carryConfig } from "../runtime/container/carried-configs.ts";
 import { containerPaths } from "../runtime/container/paths.ts";
 import { prepareOverlay } from "../runtime/container/rootfs.ts";
 import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
@@ -23,8 +23,7 @@ export async function* exportPath(
 ): LayerPieces {
   const index = spec.secrets.findIndex((one) => one.config && one.bound && targetOf(one) === path);
   if (index >= 0) {
-    const folder = boundFolder(containerPaths(config, containerId));
-    const bytes = readInside(folder, `/${index}`, MAX_SECRET_MOUNTS * MAX_SECRET_BYTES);
+    const bytes = carryConfig(containerPaths(config, containerId), String(index));
     if (bytes === undefined) throw new GodwitError("not-found", `${spec.name} has no file at ${path} now`);
     return yield* inLayerPieces([bytes]);
   }

@@ -5,7 +5,7 @@ import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { prune } from "./down.ts";
-import { fillVolumes } from "./fill.ts";
+import { fillVolumes, Stops } from "./fill.ts";
 import { type Plan, planApplication, type Progress, refusalText, requestOf } from "./plan.ts";
 import { pullMissingImages } from "./pull.ts";
 import { recordSource, sendEdits } from "./source/send.ts";
@@ -66,16 +66,17 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
       ? plan
       : await api.call("applyApplication", { application, basis: plan.basis, claimOnly: true });
   for (const source of edited) await sendEdits(api, source, progress.signal);
-  await using undo = new AsyncDisposableStack();
-  await fillVolumes(api, plan, undo, progress);
-  const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
-  await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
-  const done = await api.call("applyApplication", {
-    application: { ...application, filled },
-    basis,
-    claimOnly: false,
+  const done = await Stops.undoneOnFailure(api, progress, async (stops) => {
+    await fillVolumes(api, plan, stops, progress);
+    const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
+    await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
+    return await api.call("applyApplication", {
+      application: { ...application, filled },
+      basis,
+      claimOnly: false,
+    });
   });
-  undo.move();
-  for (const { name, next } of plan.sources) if (next !== undefined) await recordSource(api, name, next);
+  for (const { name, next } of plan.sources)
+    if (next !== undefined) await recordSource(api, name, next, progress.onStep);
   return { ...plan, basis: done.basis, version: done.version };
 }

@@ -9,9 +9,10 @@ const signOf = ({ after, before }: SettingChange): string => (before === "" ? "+
 const settingLine = (one: SettingChange): string =>
   `    ${signOf(one)} ${one.name}: ${[one.before, one.after].filter(Boolean).join(" → ")}`;
 
-function headOf({ action, earlier, fill, kind, name }: PartChange): string {
+function headOf({ action, earlier, fill, kind, name, otherConfigs }: PartChange): string {
   if (earlier !== undefined) {
-    const files = `what ${earlier.container} has at ${earlier.path}`;
+    const owners = [earlier, ...otherConfigs].map(({ container }) => container);
+    const files = `what ${owners.join(" or ")} has at ${earlier.path}`;
     return action === "create"
       ? `+ ${kind} ${name}: new, with ${files}`
       : `~ ${kind} ${name}: replaced by ${files}`;

@@ -66,7 +66,7 @@ export interface Plan {
 
 export interface Progress {
   readonly signal: AbortSignal;
-  /** It is told about each step that may take long, in a line for people. */
+  /** It is told about each step that may take long, and about what is left undone, in a line for people. */
   readonly onStep?: (line: string) => void;
 }
 

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { unexplained } from "../compose/compare.ts";
 import { godwitEngine } from "../compose/godwit.ts";
 import { makeImages } from "../compose/images.ts";
@@ -86,4 +87,35 @@ test.concurrent(
     expect(await cluster.cli(["network", "share", "--end", "edge", "site"])).toMatchObject({ code: 3 });
     await cluster.must("down", "site", "--volumes");
   },
+);
+
+longTest(
+  "a config that becomes a volume has the last write of any replica, also after a refusal",
+  async () => {
+    mkdirSync(`${folder}/old`);
+    writeFileSync(`${folder}/old/state`, "first\n");
+    const command = `[sh, -c, "trap 'cat /dev/shm/last >>/etc/state; exit' TERM; sleep 9999 & wait"]`;
+    const apply = (mount: string, rest = "") => {
+      const web = `image: plain, command: ${command}, deploy: {replicas: 2, update_config: {monitor: 1ms}}, ${mount}`;
+      writeFileSync(`${folder}/old/compose.yaml`, `{services: {web: {${web}}}, ${rest}}`);
+      return cluster.cli(["apply", `${folder}/old`]);
+    };
+    const asConfig = [
+      "configs: [{source: state, target: /etc/state}]",
+      "configs: {state: {file: state}}",
+    ] as const;
+    expect(await apply(...asConfig)).toMatchObject({ code: 0 });
+    for (const number of [1, 2]) await cluster.sh(`web-${number}.old`, `echo stop ${number} >/dev/shm/last`);
+    expect((await apply("volumes: [./state:/etc/state]")).stderr).toContain(
+      "both web-1.old:/etc/state and web-2.old:/etc/state have changed",
+    );
+    for (const name of ["web-1.old", "web-2.old"]) await cluster.must("start", name);
+    await cluster.sh("web-1.old", "echo first >/etc/state");
+    await cluster.sh("web-2.old", "echo again >/dev/shm/last");
+    await cluster.must("sleep", "web-2.old");
+    expect(await apply("volumes: [./state:/etc/state]")).toMatchObject({ code: 0 });
+    expect(await cluster.sh("web-1.old", "cat /etc/state")).toBe("first\nstop 2\nagain\n");
+    await cluster.must("down", "old", "--volumes");
+  },
+  240_000,
 );

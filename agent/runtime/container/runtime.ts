@@ -12,6 +12,7 @@ import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { LIMIT_KINDS } from "../../model/amendment.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
+import { dropCarriedConfigs, saveCarriedConfigs } from "./carried-configs.ts";
 import type { RuntimeHost } from "./runtime-host.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
@@ -524,7 +525,7 @@ export class ContainerRuntime {
         ["remove its network", () => this.#detachNetwork()],
         () => this.storage.unmount(),
         () => unmountAndRemove(this.paths.staging),
-        () => unmountBelow(this.paths.dir),
+        () => saveCarriedConfigs(this.paths).then(() => unmountBelow(this.paths.dir)),
         () => this.removePlaceholder(),
         () => endFilling(this.paths.lazyPages),
       ]);
@@ -554,7 +555,11 @@ export class ContainerRuntime {
 
   /** Tears the container down and removes its files too: nothing is left of it. */
   async remove(): Promise<void> {
-    await attemptAll([() => this.tearDown(), () => this.sleeper.forget()]);
+    await attemptAll([
+      () => dropCarriedConfigs(this.paths),
+      () => this.tearDown(),
+      () => this.sleeper.forget(),
+    ]);
     // Files are deleted only when nothing uses them. The record goes last, so that a failed removal is repeated.
     await unmountAndRemove(this.paths.data);
     await forgetRecord(this.#host.config, this.id);

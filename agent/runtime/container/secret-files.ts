@@ -1,6 +1,6 @@
 /**
  * Writes a container's secrets and configuration files to its tmpfs mounts. They never reach this host's disks in the
- * clear, and move with the container like the rest of its tmpfs content.
+ * clear, except as carried-configs.ts says, and move with the container like the rest of its tmpfs content.
  */
 
 import { chmodSync, lchownSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -21,6 +21,7 @@ import {
 import { secretSubject } from "../../../proto/contract/subjects.ts";
 import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { carriedConfig } from "./carried-configs.ts";
 import type { RuntimeHost } from "./runtime-host.ts";
 import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
@@ -114,7 +115,8 @@ export async function provideSecrets(
       written.add(path);
     }
     const file = bound.find((one) => one.mount === mount);
-    if (file !== undefined) write(`${boundFolder(paths)}/${file.name}`, value, mount, root);
+    if (file !== undefined)
+      write(`${boundFolder(paths)}/${file.name}`, carriedConfig(paths, file.name) ?? value, mount, root);
     if (mount.bound !== true && mount.path !== "") link(paths.rootfs, mount, root);
   }
   for (const file of bound) makeMountPoint(spec, paths, file);

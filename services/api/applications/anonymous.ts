@@ -8,7 +8,6 @@ import { derivedName, isFullName, shortName } from "../../../proto/contract/full
 import { secretFolders, targetOf } from "../../../proto/contract/secrets.ts";
 import { isOwnVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { ApplicationVolume, EarlierFiles } from "../../../proto/gen/godwit/v1/api.ts";
-import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { type ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";
 import { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type DeepReadonlyState, hasRun, isPlainPath, isWithin, runsInit } from "../../../scheduler/mod.ts";
@@ -76,6 +75,37 @@ function earlierFiles(
   return createdAtMs > (state.volumes[target]?.createdAtMs ?? Infinity) ? undefined : found;
 }
 
+/** Lists the service's containers that may have written to a config at the place of this mount. */
+function earlierConfigs(
+  state: DeepReadonlyState,
+  service: string,
+  { name, path }: VolumeMount,
+): EarlierFiles[] {
+  const all = Object.values(state.containers);
+  const members = all.filter((one) => one.service === service && !one.removing);
+  const volume = state.volumes[name];
+  // A volume is filled again only if an apply has broken off before anything could mount it.
+  if (volume !== undefined && !volume.importing) {
+    const specs = [
+      ...all.map(({ spec }) => spec),
+      ...Object.values(state.jobs).map(({ spec }) => spec?.template),
+      ...Object.values(state.services).flatMap(({ history }) => history.map(({ template }) => template)),
+    ];
+    const wasMounted = specs.some((spec) => spec?.volumes.some((one) => one.name === name));
+    if (wasMounted || members.some(({ createdAtMs }) => createdAtMs > volume.createdAtMs)) return [];
+  }
+  return members
+    .flatMap(({ allocation, spec }) => {
+      const config = spec?.secrets.find(
+        (one) => one.config && one.bound && !one.readOnly && one.path === path,
+      );
+      return spec && config && allocation
+        ? EarlierFiles.create({ container: spec.name, path, config: config.name, node: allocation.node })
+        : [];
+    })
+    .sort((a, b) => (a.container < b.container ? -1 : 1));
+}
+
 function* carriedOver(
   names: Names,
   wanted: Wanted,
@@ -96,26 +126,8 @@ function* carriedOver(
     const isAsBefore = before.spec?.template?.volumes.some((one) => one.name === name && one.path === path);
     if (isAsBefore && former === spec.name) continue;
     const declared = wanted.volumes.find((one) => mount.shared && one.name === name);
-    const { allocation, spec: first } = replica(1) ?? {};
-    const config = first?.secrets.find(
-      (one) => one.config && one.bound && !one.readOnly && one.path === path,
-    );
-    if (
-      declared?.spec.filled &&
-      mount.subpath &&
-      first &&
-      config &&
-      allocation?.state === AllocationState.RUNNING
-    )
-      yield {
-        ...declared,
-        earlier: EarlierFiles.create({
-          container: first.name,
-          path,
-          config: config.name,
-          node: allocation.node,
-        }),
-      };
+    if (declared?.spec.filled && mount.subpath)
+      for (const earlier of earlierConfigs(state, former, mount)) yield { ...declared, earlier };
     if (!isAnonymous(spec.name, mount) || declared?.spec.filled) continue;
     const count = isOwnVolume(mount) ? Math.min(spec.replicas, before.spec?.replicas ?? 0) : 1;
     for (let number = 1; number <= count; number += 1) {
@@ -155,11 +167,12 @@ export function withAnonymousVolumes(names: Names, given: Wanted, filled: readon
   }));
   const wanted = { ...given, services };
   const former = formerNames(names.state(), wanted);
-  const carried = services
+  const found = services
     .flatMap(({ name, spec }) => [...carriedOver(names, wanted, spec, former.get(name) ?? name)])
-    .filter(
-      ({ name }, at, all) => !filled.includes(name) && all.findIndex((one) => one.name === name) === at,
-    );
+    .filter(({ name }) => !filled.includes(name));
+  const carried = [...Map.groupBy(found, ({ name }) => name).values()].flatMap(([first, ...rest]) =>
+    first ? { ...first, otherConfigs: rest.flatMap(({ earlier }) => (earlier?.config ? earlier : [])) } : [],
+  );
   const others = given.volumes.filter(({ name }) => !carried.some((one) => one.name === name));
   return { ...wanted, volumes: [...carried, ...others] };
 }

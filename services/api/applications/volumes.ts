@@ -19,7 +19,7 @@ export async function convergeVolumes(pass: Pass): Promise<void> {
     await pass.attempt(part, () => {
       const present = pass.target.state().volumes[part.name];
       if (present === undefined) return create(pass, part);
-      return present.importing || part.earlier?.config === ""
+      return present.importing || part.earlier !== undefined
         ? fillAgain(pass, part, present)
         : grow(pass, part, present);
     });
@@ -48,7 +48,12 @@ async function create(pass: Pass, part: Part): Promise<void> {
   if (!filled) return pass.change(part, "create", { settings });
   await target.volumes.change({ name: part.name, imported: true });
   const fill = { ...request, node: target.state().volumes[part.name]?.node ?? "" };
-  pass.change(part, "create", { settings, fill, earlier: part.earlier });
+  pass.change(part, "create", {
+    settings,
+    fill,
+    earlier: part.earlier,
+    otherConfigs: part.otherConfigs ?? [],
+  });
 }
 
 async function fillAgain(pass: Pass, part: Part, { id, node }: Present): Promise<void> {
@@ -58,6 +63,7 @@ async function fillAgain(pass: Pass, part: Part, { id, node }: Present): Promise
   pass.change(part, "update", {
     fill: requestOf(pass, part, part.earlier ? nodeFor(pass, part) : node),
     earlier: part.earlier,
+    otherConfigs: part.otherConfigs ?? [],
   });
 }
 

@@ -36,6 +36,7 @@ export interface WantedPart<T = unknown> extends ApplicationPart {
 
 export interface WantedVolume extends WantedPart<ApplicationVolume> {
   readonly earlier?: EarlierFiles;
+  readonly otherConfigs?: EarlierFiles[];
 }
 
 export interface Wanted {

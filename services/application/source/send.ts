@@ -55,8 +55,17 @@ export async function sendEdits(
 }
 
 /** A listing that is too long is recorded as unknown, which loses nothing; see `guessedBase`. */
-export async function recordSource(api: ApiClient, name: string, files: Iterable<SourceFile>): Promise<void> {
+export async function recordSource(
+  api: ApiClient,
+  name: string,
+  files: Iterable<SourceFile>,
+  tell?: (line: string) => void,
+): Promise<void> {
   const whole = gzipSync(SourceFiles.encode({ files: [...files] }).finish());
   const listing = whole.length < MAX_REQUEST_BYTES - 1_024 ? whole : Buffer.alloc(0);
   await api.call("setVolumeSource", { name, listing, createdAtMs: 0 });
+  if (listing.length === 0)
+    tell?.(
+      `the list of files for the volume ${name} is too long to be stored: later applies delete nothing there, and may need --overwrite for your edits`,
+    );
 }
