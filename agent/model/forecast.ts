@@ -2,7 +2,15 @@
 
 import { withCrowd } from "./crowd-size.ts";
 import { DirtyCurve, type DirtySample } from "./dirty-curve.ts";
-import { departureMs, type MoveCosts, type MoveSize, overheadMs, scanMs } from "./move-costs.ts";
+import {
+  departureMs,
+  filesMs,
+  type MoveCosts,
+  type MoveSize,
+  overheadMs,
+  scanMs,
+  type StoredSize,
+} from "./move-costs.ts";
 import { PAGE_BYTES } from "./page-size.ts";
 import { type CopiedRound, type CopyDecision, decideAfterRound, HOT_AFTER_MS } from "./freeze-rule.ts";
 
@@ -12,7 +20,7 @@ const MAX_ROUNDS = 100;
 const SLICES = 32;
 
 /** Measurements of a running container. */
-export interface MoveSubject {
+export interface MoveSubject extends StoredSize {
   /** Pages of the container's own memory, zero pages included. */
   readonly memoryPages: number;
   readonly processes: number;
@@ -22,14 +30,11 @@ export interface MoveSubject {
   readonly threads?: number;
   readonly connections?: number;
   readonly descriptors?: number;
-  readonly files?: number;
   readonly scannedFiles?: number;
-  readonly volumes?: number;
   readonly comparedBytes?: number;
   readonly hashedBytes?: number;
   /** The part of `memoryPages` that is shared memory. */
   readonly sharedPages?: number;
-  readonly filesystemBytes: number;
   readonly logBytes?: number;
   readonly dirty: readonly DirtySample[];
   /** Compressed size of the memory as a share of its size, from 0 to 1. */
@@ -56,6 +61,8 @@ export interface MoveToForecast {
   readonly bytesPerSecond: number;
   /** The same rate during the freeze, when the bandwidth cap is lifted. Defaults to `bytesPerSecond`. */
   readonly frozenBytesPerSecond?: number;
+  /** The link carries this many compressed bytes. Defaults to `bytesPerSecond`. */
+  readonly linkBytesPerSecond?: number;
   /**
    * "precopy" copies in rounds while the container runs, "checkpoint" only while it is frozen. With
    * "postcopy", memory follows when the container runs on the target.
@@ -123,6 +130,16 @@ export function freezeCosts(
   };
 }
 
+const onLink = (size: StoredSize): number => size.compressedFileBytes ?? size.filesystemBytes;
+
+/** Returns the time that the link alone needs for the files and volumes. */
+export const linkMs = (size: StoredSize, linkBytesPerSecond: number): number =>
+  (onLink(size) / linkBytesPerSecond) * 1000;
+
+/** The hosts and the link work at the same time, so the slower of them sets the pace. */
+export const firstCopyMs = (costs: MoveCosts, size: StoredSize, linkBytesPerSecond: number): number =>
+  Math.max(filesMs(costs, size), linkMs(size, linkBytesPerSecond));
+
 export function forecastMove(terms: MoveToForecast): Forecast {
   const { subject, costs, bytesPerSecond, budgetMs } = terms;
   const { memoryPages, dirty } = subject;
@@ -168,11 +185,14 @@ export function forecastMove(terms: MoveToForecast): Forecast {
     blackoutMs,
     totalMs:
       overheadMs(costs) +
-      ((storedBytes + followingPages * PAGE_BYTES) / bytesPerSecond) * 1000 +
+      firstCopyMs(costs, subject, terms.linkBytesPerSecond ?? bytesPerSecond) +
+      (((subject.logBytes ?? 0) + followingPages * PAGE_BYTES) / bytesPerSecond) * 1000 +
       rounds.reduce((sum, round) => sum + round.tookMs, blackoutMs),
     memoryBytes,
     copiedBytes: Math.round(copiedPages * PAGE_BYTES + storedBytes),
-    sentBytes: Math.round(copiedPages * PAGE_BYTES * subject.compressedShare + storedBytes),
+    sentBytes: Math.round(
+      copiedPages * PAGE_BYTES * subject.compressedShare + onLink(subject) + (subject.logBytes ?? 0),
+    ),
     dirtyBytesPerSecond: curve.pagesAfter(1_000) * PAGE_BYTES,
     cpuPercent,
     isRefused: decision.kind === "refuse" || (budgetMs > 0 && blackoutMs > budgetMs),

@@ -34,6 +34,15 @@ export interface MoveSize {
   readonly hashedBytes?: number;
 }
 
+/** The time for the first copy of a container's files and volumes depends on these sizes. */
+export interface StoredSize extends Pick<MoveSize, "files" | "volumes"> {
+  readonly filesystemBytes: number;
+  readonly compressedFileBytes?: number;
+  /** These count the files in the volumes of each file system. */
+  readonly btrfsFiles?: number;
+  readonly xfsFiles?: number;
+}
+
 const MEGABYTE = 1e6;
 /**
  * A container with less memory than this gets all of it before it runs: filling it in on demand would take as
@@ -106,6 +115,15 @@ const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
   { weight: 0.15, deviation: 0.2 }, // each MB
 ];
+/** Milliseconds that the hosts need for the first copy of files and volumes, if the link keeps up. */
+const FILES_PRIOR: Prior = [
+  { weight: 30, deviation: 40 },
+  { weight: 150, deviation: 150 }, // each volume
+  { weight: 4, deviation: 3 }, // each MB
+  { weight: 0.04, deviation: 0.04 }, // each file outside volumes
+  { weight: 0.25, deviation: 0.2 }, // each file on btrfs
+  { weight: 0.005, deviation: 0.05 }, // each file on XFS
+];
 /** Milliseconds that a move takes before its first byte and after its last one. */
 const OVERHEAD_PRIOR: Prior = [{ weight: 700, deviation: 500 }];
 
@@ -119,6 +137,7 @@ export interface MoveCosts {
   readonly departure: LearnedCost;
   readonly arrival: LearnedCost;
   readonly scan: LearnedCost;
+  readonly files: LearnedCost;
   readonly overhead: LearnedCost;
   /**
    * Rate of memory copied to each peer, in bytes per second before compression; the least recently used peer
@@ -137,6 +156,7 @@ export const startingCosts = (): MoveCosts => ({
   departure: firstGuess(DEPARTURE_PRIOR),
   arrival: firstGuess(ARRIVAL_PRIOR),
   scan: firstGuess(SCAN_PRIOR),
+  files: firstGuess(FILES_PRIOR),
   overhead: firstGuess(OVERHEAD_PRIOR),
   peers: [],
   hasSent: false,
@@ -198,6 +218,22 @@ export const arrivalMs = (costs: MoveCosts, size: MoveSize): number =>
 
 export const scanMs = (costs: MoveCosts, memoryBytes: number): number =>
   expectedCost(costs.scan, [1, memoryBytes / MEGABYTE]);
+
+const filesMeasures = ({
+  btrfsFiles = 0,
+  files = 0,
+  filesystemBytes,
+  volumes = 0,
+  xfsFiles = 0,
+}: StoredSize): number[] => [1, volumes, filesystemBytes / MEGABYTE, files, btrfsFiles, xfsFiles];
+
+export const filesMs = (costs: MoveCosts, size: StoredSize): number =>
+  expectedCost(costs.files, filesMeasures(size));
+
+export const learnFiles = (costs: MoveCosts, size: StoredSize, measuredMs: number): MoveCosts => ({
+  ...costs,
+  files: learn(costs.files, filesMeasures(size), measuredMs, FILES_PRIOR),
+});
 
 export const overheadMs = (costs: MoveCosts): number => expectedCost(costs.overhead, [1]);
 
@@ -263,8 +299,8 @@ export function learnRate(costs: MoveCosts, peer: string, bytesPerSecond: number
   return { ...costs, peers: [...others, [peer, smoothed] as const].slice(-MAX_PEERS) };
 }
 
-export const encodeCosts = ({ departure, arrival, scan, overhead, peers }: MoveCosts): string =>
-  JSON.stringify({ departure, arrival, scan, overhead, peers });
+export const encodeCosts = ({ departure, arrival, scan, files, overhead, peers }: MoveCosts): string =>
+  JSON.stringify({ departure, arrival, scan, files, overhead, peers });
 
 /** Reads stored costs. Parts that are damaged or of an unknown version start anew from their priors. */
 export function decodeCosts(text: string): MoveCosts {
@@ -274,7 +310,7 @@ export function decodeCosts(text: string): MoveCosts {
   } catch {
     return startingCosts();
   }
-  const kept = (key: "departure" | "arrival" | "scan" | "overhead", prior: Prior): LearnedCost => {
+  const kept = (key: "departure" | "arrival" | "scan" | "files" | "overhead", prior: Prior): LearnedCost => {
     const value = parsed[key];
     if (isLearnedCost(value, prior)) return value;
     for (const count of EARLIER_MEASURES)
@@ -287,6 +323,7 @@ export function decodeCosts(text: string): MoveCosts {
     departure: kept("departure", DEPARTURE_PRIOR),
     arrival: kept("arrival", ARRIVAL_PRIOR),
     scan: kept("scan", SCAN_PRIOR),
+    files: kept("files", FILES_PRIOR),
     overhead: kept("overhead", OVERHEAD_PRIOR),
     peers: peers.filter(isPeer).slice(-MAX_PEERS),
   };

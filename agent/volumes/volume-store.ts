@@ -132,12 +132,10 @@ export class VolumeStore implements Disposable {
     });
   }
 
-  /** Estimates what a move has to send of a container's volumes. A replica has most of it already. */
-  bytesToMove(spec: ContainerSpec | undefined, to: string): number {
+  /** Returns those of a container's volumes that have no replica on the node `to`. */
+  toMove(spec: ContainerSpec | undefined, to: string): LocalVolume[] {
     const names = new Set(spec?.volumes.filter(isVolume).map(({ name }) => name));
-    return this.all
-      .filter(({ order }) => names.has(order.name) && order.replicaNode !== to)
-      .reduce((sum, volume) => sum + (volume.usedBytes() ?? 0), 0);
+    return this.all.filter(({ order }) => names.has(order.name) && order.replicaNode !== to);
   }
 
   report(): VolumesReport {

@@ -147,7 +147,7 @@ const hostOf = (
             follow: () => undefined,
             hear: () => undefined,
             report: () => ({}),
-            bytesToMove: () => 0,
+            toMove: () => [],
             owesWritesOf: () => false,
             kept: { count: 0 },
             gatheringOf: () => undefined,

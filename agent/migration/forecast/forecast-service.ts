@@ -12,8 +12,10 @@ import { type ContainerSpec, MigrationForecast, MigrationMode } from "../../../p
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
-import { walkLayer } from "../../runtime/layer/scan.ts";
-import { forecastMove } from "../../model/forecast.ts";
+import { findWriters } from "../../runtime/layer/writers.ts";
+import { estimateTree } from "../files/estimate.ts";
+import { Volumes } from "../parts/volumes.ts";
+import { firstCopyMs, forecastMove, sumOf } from "../../model/forecast.ts";
 import { bytesPerSecondTo, cappedRate, overheadMs, unmeasuredRate } from "../../model/move-costs.ts";
 import { tellable } from "../../model/tellable.ts";
 import type { RehearsalOutcome } from "../../model/rehearsal-course.ts";
@@ -155,9 +157,13 @@ async function forecastCold(
   request: ForecastRequest,
   signal: AbortSignal,
 ): Promise<MigrationForecast> {
-  let filesystemBytes = host.volumes.bytesToMove(spec, request.to);
-  for await (const { heldBytes } of walkLayer(Buffer.from(runtime.paths.upper), signal))
-    filesystemBytes += heldBytes;
+  const layer = await estimateTree(
+    { name: "", folder: runtime.paths.upper, place: "" },
+    await findWriters([]),
+    signal,
+  );
+  const stored = sumOf([layer, await Volumes.estimate({ host, signal, spec, to: request.to })]);
+  const { filesystemBytes } = stored;
   const cap = request.bandwidthBytesPerSecond || (host.config.moveBytesPerSecond ?? 0);
   const rate = cappedRate(
     bytesPerSecondTo(host.costs.costs, request.to) ?? unmeasuredRate(undefined, 1),
@@ -166,7 +172,7 @@ async function forecastCold(
   );
   return MigrationForecast.fromPartial({
     mode: MigrationMode.COLD,
-    totalMs: stopGraceMs(spec) + overheadMs(host.costs.costs) + (filesystemBytes / rate) * 1000,
+    totalMs: stopGraceMs(spec) + overheadMs(host.costs.costs) + firstCopyMs(host.costs.costs, stored, rate),
     sentBytes: filesystemBytes,
     filesystemBytes,
     copyBytesPerSecond: rate,

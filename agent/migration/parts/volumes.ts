@@ -5,11 +5,12 @@ import { existsSync } from "node:fs";
 import { GodwitError } from "../../../shared/error.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { noteOtherNames } from "../../criu/dump-files/other-names.ts";
-import type { Amounts } from "../../model/forecast.ts";
+import { type Amounts, sumOf } from "../../model/forecast.ts";
 import type { Stage } from "../../volumes/gathering.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { lockOnStorage } from "../../volumes/shared-storage.ts";
+import { surveyVolume } from "../files/estimate.ts";
 import { refuseSharedState } from "../preflight/shared-state.ts";
 import type { Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
@@ -25,11 +26,20 @@ export class Volumes implements Part {
     this.#volumes = volumes;
   }
 
-  static estimate({ host, spec, to }: Subject): Amounts {
-    return {
-      volumes: spec?.volumes.filter(isVolume).length ?? 0,
-      filesystemBytes: host.volumes.bytesToMove(spec, to),
-    };
+  static async estimate({
+    host,
+    signal,
+    spec,
+    to,
+  }: Pick<Subject, "host" | "signal" | "spec" | "to">): Promise<Amounts> {
+    const found: Amounts[] = [{ volumes: spec?.volumes.filter(isVolume).length ?? 0 }];
+    for (const volume of host.volumes.toMove(spec, to)) {
+      const filesystemBytes = volume.usedBytes() ?? 0;
+      const { compressedBytes, files } = await surveyVolume(volume.files.live, filesystemBytes, signal);
+      const counted = volume.fileSystem === "xfs" ? { xfsFiles: files } : { btrfsFiles: files };
+      found.push({ filesystemBytes, compressedFileBytes: compressedBytes, ...counted });
+    }
+    return sumOf(found);
   }
 
   static async open(copy: Copy): Promise<Volumes> {

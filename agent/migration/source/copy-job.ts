@@ -34,7 +34,8 @@ export type RunningStatus = Extract<RecordStatus, { kind: "running" }>;
 export type Steering = Pick<
   CopyPilot,
   "signal" | "follow" | "wantsAnotherRound" | "add" | "freezes" | "committed" | "sent"
->;
+> &
+  Partial<Pick<CopyPilot, "copiedFiles">>;
 
 /** If a move with a crowd fails, the crowd may be the reason. The next one then leaves everything to CRIU. */
 export interface CrowdHistory {

@@ -18,12 +18,14 @@ import {
   type Forecast,
   forecastMove,
   freezeCosts,
+  linkMs,
   type MoveSubject,
   type MoveToForecast,
   sizeOf,
 } from "../../model/forecast.ts";
 import {
   learnDeparture,
+  learnFiles,
   learnRate,
   learnScan,
   type MoveSize,
@@ -52,6 +54,8 @@ const MEASURES_LINK_BYTES = 8 * 1024 * 1024;
  * this share of the duration always counts as sending.
  */
 const MIN_SENDING = 0.25;
+/** The link has set the pace of a copy if it needs more than this share of its time. */
+const LINK_BOUND = 0.7;
 const TELL_EVERY_MS = 250;
 /**
  * A freeze is given up when the dump is not complete after this many times its budget, and at least
@@ -202,6 +206,15 @@ export class CopyPilot implements Disposable {
     }
     this.#tell();
     return true;
+  }
+
+  /** Learns from the first copy of files and volumes, unless the link has set its pace or the target had most of them. */
+  copiedFiles(bytes: number, tookMs: number): void {
+    if (this.#move === undefined) return;
+    const { linkBytesPerSecond = Infinity, subject } = this.#move;
+    if (bytes < subject.filesystemBytes / 4 || linkMs(subject, linkBytesPerSecond) > LINK_BOUND * tookMs)
+      return;
+    this.#inputs.host.costs.learn((costs) => learnFiles(costs, subject, tookMs));
   }
 
   add(round: RoundFigures): void {

@@ -35,11 +35,12 @@ export class RunningCopy {
 
   async copyFiles(): Promise<void> {
     const { files, output, volumes } = this.#parts;
-    const bytesBefore = files.trees.bytes + volumes.bytes;
+    const [bytesBefore, beganAt] = [files.trees.bytes + volumes.bytes, performance.now()];
     for (const part of [volumes, files, output]) await part.copy();
     await this.#copy.sender.drain();
     const [bytes, nowMs] = [files.trees.bytes + volumes.bytes - bytesBefore, performance.now()];
-    if (this.#filesCopiedAt !== undefined) this.#fileBytesPerMs = bytes / (nowMs - this.#filesCopiedAt);
+    if (this.#filesCopiedAt === undefined) this.#copy.pilot.copiedFiles?.(bytes, nowMs - beganAt);
+    else this.#fileBytesPerMs = bytes / (nowMs - this.#filesCopiedAt);
     this.#filesCopiedAt = nowMs;
     this.#copy.progress.figures(this.figures());
   }
