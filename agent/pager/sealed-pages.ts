@@ -7,20 +7,30 @@
 
 import { closeSync, openSync, readFileSync, readSync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
+import { getSystemErrorMessage, getSystemErrorName } from "node:util";
 
 import { GodwitError } from "../../shared/error.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
+import { bulkFunction } from "../native/bulk-library.ts";
 import { AES_GCM_TAG_BYTES } from "../stream/aes-gcm.ts";
-import { Opener, readSealed, SEAL_HEAD_BYTES, SealedKind, Sealer } from "../stream/sealing.ts";
+import { Opener, readSealed, SEAL_HEAD_BYTES } from "../stream/sealing.ts";
 import { SEALED_NOTE } from "./page-index.ts";
 
 /** The answer to a page fault brings this much, too. */
 const CONTENT_BYTES = 16 * PAGE_BYTES;
 const BLOCK_BYTES = SEAL_HEAD_BYTES + CONTENT_BYTES + AES_GCM_TAG_BYTES;
-/** Largest number of blocks in one read or write. */
+/** Largest number of blocks in one read. */
 const BLOCKS_AT_ONCE = 17;
-/** Syncing gigabytes at once would hold up the commits of every database on the disk. */
-const SYNC_EVERY_BLOCKS = 256;
+/** A thread seals and writes this many blocks in one call. */
+const BATCH_BLOCKS = 32;
+/** One batch is sealed while another is written, and a third is filled meanwhile. */
+const BATCHES_UNDER_WAY = 2;
+
+const writeSealed = bulkFunction(
+  "int godwit_write_sealed(const void *key, int file, uint64_t first, void *blocks, size_t count, size_t block_bytes)",
+);
+
+const newBatch = (): Buffer => Buffer.allocUnsafeSlow(BATCH_BLOCKS * BLOCK_BYTES);
 
 export interface SealedPagesFile {
   readonly path: string;
@@ -30,18 +40,19 @@ export interface SealedPagesFile {
 
 export class SealedPagesWriter implements AsyncDisposable {
   readonly #file: FileHandle;
-  readonly #sealer: Sealer;
-  readonly #content = Buffer.allocUnsafeSlow(CONTENT_BYTES);
-  #sealed: Uint8Array[] = [];
-  #used = 0;
+  readonly #key: Uint8Array;
+  /** Each resolves with its buffer, which is then free again. */
+  readonly #underWay: Promise<Buffer>[] = [];
+  /** The blocks from number `#first` on lie here as in the file, but are not sealed yet. */
+  #batch = newBatch();
+  #first = 0;
   #blocks = 0;
-  #syncedBlocks = 0;
-  /** The write that is under way while the next blocks are sealed. */
-  #writing: Promise<void> = Promise.resolve();
+  /** The bytes of content in the block that is being filled. */
+  #used = 0;
 
   private constructor(file: FileHandle, key: Uint8Array) {
     this.#file = file;
-    this.#sealer = new Sealer(key);
+    this.#key = key;
   }
 
   static async create({ key, path }: SealedPagesFile): Promise<SealedPagesWriter> {
@@ -61,50 +72,39 @@ export class SealedPagesWriter implements AsyncDisposable {
   async write(bytes: Uint8Array): Promise<void> {
     for (let offset = 0; offset < bytes.byteLength;) {
       const part = bytes.subarray(offset, offset + CONTENT_BYTES - this.#used);
-      this.#content.set(part, this.#used);
-      this.#used += part.byteLength;
+      this.#batch.set(part, (this.#blocks - this.#first) * BLOCK_BYTES + SEAL_HEAD_BYTES + this.#used);
       offset += part.byteLength;
-      if (this.#used === CONTENT_BYTES) this.#seal();
-      if (this.#sealed.length === BLOCKS_AT_ONCE) await this.#beginWrite();
+      this.#used = (this.#used + part.byteLength) % CONTENT_BYTES;
+      if (this.#used === 0) this.#blocks += 1;
+      if (this.#blocks - this.#first === BATCH_BLOCKS) await this.#handOver();
     }
   }
 
   /** Writes the rest. The caller syncs the file. */
   async end(): Promise<void> {
-    if (this.#used > 0) {
-      this.#content.fill(0, this.#used);
-      this.#seal();
-    }
-    await this.#beginWrite();
-    await this.#writing;
+    if (this.#used > 0) await this.write(new Uint8Array(CONTENT_BYTES - this.#used));
+    await this.#handOver();
+    await Promise.all(this.#underWay);
   }
 
-  #seal(): void {
-    this.#sealed.push(this.#sealer.seal(SealedKind.chunk, this.#blocks, this.#content));
-    this.#blocks += 1;
-    this.#used = 0;
+  async #handOver(): Promise<void> {
+    const free = this.#underWay.length === BATCHES_UNDER_WAY ? await this.#underWay.shift() : undefined;
+    const written = this.#store(this.#batch, this.#first, this.#blocks - this.#first);
+    written.catch(() => undefined); // a later batch or the end reports it
+    this.#underWay.push(written);
+    this.#batch = free ?? newBatch();
+    this.#first = this.#blocks;
   }
 
-  async #beginWrite(): Promise<void> {
-    await this.#writing;
-    const syncs = this.#blocks - this.#syncedBlocks >= SYNC_EVERY_BLOCKS;
-    if (syncs) this.#syncedBlocks = this.#blocks;
-    this.#writing = this.#write(this.#sealed, syncs);
-    this.#writing.catch(() => undefined); // the next write reports it
-    this.#sealed = [];
-  }
-
-  async #write(blocks: readonly Uint8Array[], syncs: boolean): Promise<void> {
-    if (blocks.length === 0) return;
-    const { bytesWritten } = await this.#file.writev(blocks);
-    // On a full disk, the write of the rest fails with the reason.
-    if (bytesWritten < blocks.length * BLOCK_BYTES)
-      await this.#file.appendFile(Buffer.concat(blocks).subarray(bytesWritten));
-    if (syncs) await this.#file.datasync();
+  async #store(batch: Buffer, first: number, count: number): Promise<Buffer> {
+    const errno = await writeSealed.onThread(this.#key, this.#file.fd, first, batch, count, BLOCK_BYTES);
+    if (errno === 0) return batch;
+    const code = getSystemErrorName(-errno);
+    throw Object.assign(new Error(`${code}: ${getSystemErrorMessage(-errno)}, write`), { code });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.allSettled([this.#writing]);
+    await Promise.allSettled(this.#underWay);
     await this.#file.close();
   }
 }

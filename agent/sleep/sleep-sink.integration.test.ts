@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { mkdtempDisposableSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 
@@ -8,10 +9,11 @@ import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { readSealedFile } from "../checkpoints/sealed-file.ts";
 import { encodePageRun, LAST_ROUND, type PageKind } from "../migration/pages/page-run.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
-import { SealedPages } from "../pager/sealed-pages.ts";
+import { SealedPages, SealedPagesWriter } from "../pager/sealed-pages.ts";
 import { collect } from "../stream/record-bodies.ts";
 import { RecordWriter } from "../stream/record-writer.ts";
 import { readRecords } from "../stream/records.ts";
+import { SealedKind, Sealer } from "../stream/sealing.ts";
 import { type SleepFiles, sleepFilesOf } from "./sleep-files.ts";
 import { SleepSink } from "./sleep-sink.ts";
 import { decodeSlotIndex, SlotIndexWriter } from "./slot-index.ts";
@@ -100,6 +102,19 @@ test("the stream keeps all records but those of pages, and no file has plain con
   expect((await pagesIn(files)).size).toBe(512);
   expect(readFileSync(files.pages.path).includes("aaaaaaaa")).toBe(false);
   expect(readFileSync(files.stream.path).includes("dumped")).toBe(false);
+});
+
+test("pages that threads write in many batches are sealed as Node's own cipher does it", async () => {
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-sleep-`);
+  const [path, content, bytes] = [`${folder.path}/pages`, randomBytes(2_501 * PAGE_BYTES), 16 * PAGE_BYTES];
+  await using writer = await SealedPagesWriter.create({ path, key: KEY });
+  for (let at = 0; at < content.length; at += 300_001) await writer.write(content.subarray(at, at + 300_001));
+  await writer.end();
+  const sealer = new Sealer(KEY);
+  const blocks = Array.from({ length: Math.ceil(content.length / bytes) }, (_, at) =>
+    sealer.seal(SealedKind.chunk, at, Buffer.concat([content.subarray(at * bytes)], bytes)),
+  );
+  expect(readFileSync(path).equals(Buffer.concat(blocks))).toBe(true);
 });
 
 const BLOCK_BYTES = 16 * PAGE_BYTES + 25;

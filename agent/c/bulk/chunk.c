@@ -12,6 +12,8 @@
 #include <sys/types.h>
 #include <time.h>
 
+#include "seal.h"
+
 /* From zstd.h and openssl/evp.h, which set-up does not install. The cipher comes from Node's exported OpenSSL. */
 void *ZSTD_createCCtx(void);
 void *ZSTD_createDCtx(void);
@@ -30,9 +32,7 @@ int EVP_CIPHER_CTX_ctrl(void *context, int type, int length, void *data);
 #define EVP_CTRL_GCM_GET_TAG 0x10
 #define EVP_CTRL_GCM_SET_TAG 0x11
 
-#define SEAL_HEAD_BYTES 9
 #define NONCE_BYTES 12
-#define TAG_BYTES 16
 #define KIND_CHUNK 1
 enum encoding { STORED = 1, ZSTD = 2, ZERO = 3 };
 enum tag { TAG_ENCODING = 24, TAG_PAYLOAD = 42, TAG_ZERO_BLOCKS = 66 };
@@ -200,6 +200,15 @@ static bool run_cipher(const uint8_t *key, uint8_t *message, size_t length, bool
 	return is_done;
 }
 
+bool seal_in_place(const uint8_t *key, uint64_t number, uint8_t *message, size_t length)
+{
+	const uint64_t big_endian = htobe64(number);
+
+	message[0] = KIND_CHUNK;
+	memcpy(message + 1, &big_endian, sizeof(big_endian));
+	return run_cipher(key, message, length, true);
+}
+
 static uint8_t *put_field(uint8_t *at, enum tag tag, size_t value)
 {
 	*at++ = tag;
@@ -242,16 +251,14 @@ ssize_t godwit_seal_chunk(const uint8_t *key, uint64_t number, uint8_t *buffer, 
 	end = put_field(end, TAG_PAYLOAD, size);
 
 	size_t before = SEAL_HEAD_BYTES + fields_length + (end - head);
-	uint64_t big_endian = __builtin_bswap64(number);
 
 	if (before > offset)
 		return -1;
 	uint8_t *message = payload - before;
 
-	message[0] = KIND_CHUNK;
-	memcpy(mempcpy(mempcpy(message + 1, &big_endian, sizeof(big_endian)), fields, fields_length), head, end - head);
+	memcpy(mempcpy(message + SEAL_HEAD_BYTES, fields, fields_length), head, end - head);
 	job->start = offset - before;
-	return run_cipher(key, message, before + size + TAG_BYTES, true) ? (ssize_t)(before + size + TAG_BYTES) : -1;
+	return seal_in_place(key, number, message, before + size + TAG_BYTES) ? (ssize_t)(before + size + TAG_BYTES) : -1;
 }
 
 /* Decrypts a message in place. Returns 0 if it is not authentic: its content must then not be used. */
