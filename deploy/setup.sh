@@ -274,6 +274,7 @@ agent_flags=$("$node" --input-type=module -e \
 for program in agent/main agent/agent agent/fence/thread; do precompile "$program" $agent_flags; done &
 precompile agent/shim/main --max-old-space-size=32 --max-semi-space-size=1
 precompile services/api/main --external-memory-accounted-in-global-limit
+if $is_checkout; then "$node" "$repo/deploy/package/bundle.ts" || say "could not bundle the godwit command, so it starts more slowly"; fi
 wait $!
 
 # --- the command -----------------------------------------------------------------------------------

@@ -7,7 +7,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { isForTests, REPOSITORY } from "./contents.ts";
+import { addBundle, isForTests, REPOSITORY } from "./contents.ts";
 
 /** Matches the path of a program or a thread, which the compiler does not take for an import. */
 const PROGRAM_PATH = /"([\w.][\w./-]*)\.ts"/g;
@@ -33,6 +33,7 @@ export function compile(folder: string, version: string): void {
     stdio: ["ignore", 2, 2],
   });
   rmSync(project);
+  addBundle(folder);
   for (const path of globSync(`${folder}/**/*.js`))
     writeFileSync(path, readFileSync(path, "utf8").replace(PROGRAM_PATH, '"$1.js"'));
   for (const path of files) if (!path.endsWith(".ts")) cpSync(join(REPOSITORY, path), join(folder, path));

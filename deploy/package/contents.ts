@@ -9,6 +9,11 @@ export const REPOSITORY = join(import.meta.dirname, "../..");
 export const git = (...words: string[]): string =>
   execFileSync("git", words, { cwd: REPOSITORY, encoding: "utf8" }).trim();
 
+export const addBundle = (top: string): void =>
+  void execFileSync(process.execPath, [join(import.meta.dirname, "bundle.ts"), top], {
+    stdio: ["ignore", 2, 2],
+  });
+
 export const isForTests = (path: string): boolean => /\.test\.ts$|(^|\/)(test|testing|fixture)\//.test(path);
 
 /** Returns the product's files, relative to the repository. */

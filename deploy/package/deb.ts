@@ -16,7 +16,7 @@ import { gzipSync } from "node:zlib";
 
 import { makeProgram } from "../../services/cli/program.ts";
 import { hostFiles } from "../../services/machine/host-files.ts";
-import { git, npmPackages, productFiles, REPOSITORY } from "./contents.ts";
+import { addBundle, git, npmPackages, productFiles, REPOSITORY } from "./contents.ts";
 import { COMPLETION_SCRIPTS } from "../../services/cli/completion/scripts.ts";
 import { manPages } from "./manual.ts";
 import { debianFile, natsVersionOf } from "./scripts.ts";
@@ -41,6 +41,7 @@ function copyApp(root: string): void {
   productFiles().forEach(copy);
   for (const { path } of npmPackages()) if (!existsSync(join(root, APP, path))) copy(path);
   copy("node_modules/.bin/node");
+  addBundle(join(root, APP));
 }
 
 /** Returns the names of the tools that were taken from Debian. */

@@ -1,35 +1,13 @@
 /** Entry point of the `godwit` command. */
 
-import { EXIT, ending, ExitWith } from "./failure.ts";
-import { remark } from "./say.ts";
+import { bundledMain } from "./bundled.ts";
 
-// In `godwit ps | head -1`, the reader closes the pipe early. That is not a failure to report.
-for (const stream of [process.stdout, process.stderr]) {
-  stream.on("error", (error: NodeJS.ErrnoException) => {
-    process.exit(error.code === "EPIPE" ? 128 + 13 : EXIT.failed);
+async function fromSources(argv: readonly string[]): Promise<void> {
+  const { runAndExit } = await import("./run-and-exit.ts");
+  await runAndExit(async () => {
+    if (argv[0] === "dev") await (await import("./verb/dev.ts")).dev(argv.slice(1));
+    else await (await import("./program.ts")).runProgram(argv);
   });
 }
 
-async function main(argv: readonly string[]): Promise<void> {
-  if (argv[0] === "dev") {
-    const { dev } = await import("./verb/dev.ts");
-    await dev(argv.slice(1));
-  } else {
-    const { runProgram } = await import("./program.ts");
-    await runProgram(argv);
-  }
-}
-
-let exitCode: number = EXIT.done;
-try {
-  await main(process.argv.slice(2));
-} catch (error) {
-  const { lastAddress } = await import("./session.ts");
-  const end = ending(error, lastAddress.value);
-  exitCode = end.exitCode;
-  const line = end.line.replace(/\s*[\r\n]+\s*/g, " ").trim();
-  if (line !== "") remark(`godwit: ${line}`);
-  if (!(error instanceof ExitWith) && process.env["GODWIT_DEBUG"] !== undefined) console.error(error);
-}
-// Exit even if standard input or a channel is still open, but only after everything written has been flushed.
-process.stdout.write("", () => process.stderr.write("", () => process.exit(exitCode)));
+await (bundledMain(process.argv[2] ?? "") ?? fromSources)(process.argv.slice(2));

@@ -30,6 +30,8 @@ const NO_NAME = "api.godwit.invalid";
  * name.
  */
 function addressOf(target: string): string | undefined {
+  // `isIP` takes milliseconds to compile its pattern.
+  if (target.startsWith("unix:")) return undefined;
   const host = target.replace(/:[0-9]+$/, "").replace(/^\[(.*)\]$/, "$1");
   return isIP(host) === 0 ? undefined : host;
 }

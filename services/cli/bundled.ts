@@ -1,0 +1,76 @@
+/**
+ * Loads the bundle that deploy/package/bundle.ts makes of the verbs for containers. Finding and reading their 200 modules
+ * one by one takes longer than starting a container. The bundle is only a cache: an edited checkout runs from its sources.
+ */
+
+import type { main } from "./container-verbs.ts";
+
+// An import would load all that these modules export lazily.
+const { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } =
+  process.getBuiltinModule("node:fs");
+const { createRequire, getCompileCacheDir } = process.getBuiltinModule("node:module");
+const { Script } = process.getBuiltinModule("node:vm");
+
+/** These are below the top folder of a checkout or a package. */
+export const BUNDLE_CODE = "bundle/command.js";
+export const BUNDLE_NOTE = "bundle/command.json";
+
+export interface BundleNote {
+  /** A hash of the code. */
+  readonly digest: string;
+  readonly verbs: readonly string[];
+  /** The modification time in ms of each file that it was made of. A package lists none. */
+  readonly sources: Readonly<Record<string, number | undefined>>;
+}
+
+export const modifiedMs = (path: string): number | undefined =>
+  statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+
+/** Returns undefined unless there is a bundle that has this verb and is as new as its sources. */
+export function bundleFor(verb: string, top: string): BundleNote | undefined {
+  if (!existsSync(`${top}/${BUNDLE_NOTE}`)) return undefined;
+  const note = JSON.parse(readFileSync(`${top}/${BUNDLE_NOTE}`, "utf8")) as BundleNote;
+  if (!note.verbs.includes(verb)) return undefined;
+  return Object.entries(note.sources).every(([path, ms]) => modifiedMs(`${top}/${path}`) === ms)
+    ? note
+    : undefined;
+}
+
+let loaded: typeof main | undefined;
+
+export function bundledMain(verb: string): typeof main | undefined {
+  const top = `${import.meta.dirname}/../..`;
+  const note = bundleFor(verb, top);
+  return note && (loaded ??= load(top, verb, note));
+}
+
+/** Node's own compile cache has only the code that runs on loading. This one has all that the verb has needed before. */
+function load(top: string, verb: string, { digest }: BundleNote): typeof main {
+  const [filename, folder] = [`${top}/${BUNDLE_CODE}`, getCompileCacheDir()];
+  // Help and failures run little of the verb, so they do not make its cache.
+  const isHelp = process.argv.includes("--help") || process.argv.includes("-h");
+  const cache = folder && `${folder}/godwit-${isHelp ? "help" : verb}`;
+  const kept = cache && existsSync(cache) ? readFileSync(cache) : undefined;
+  const head = Buffer.from(filename + digest);
+  const cachedData = kept?.subarray(0, head.length).equals(head) ? kept.subarray(head.length) : undefined;
+  const script = new Script(readFileSync(filename, "latin1"), { filename, cachedData });
+  if (cache && script.cachedDataRejected !== false)
+    process.once("exit", (code) => {
+      if (code === 0) keep(cache, Buffer.concat([head, script.createCachedData()]));
+    });
+  const exports = {} as { main: typeof main };
+  (script.runInThisContext() as (...given: unknown[]) => void)(exports, createRequire(import.meta.url), top);
+  return exports.main;
+}
+
+/** V8 trusts what it is given, so a power cut must not leave half a file. */
+function keep(path: string, bytes: Buffer): void {
+  const draft = `${path}.${process.pid}`;
+  try {
+    writeFileSync(draft, bytes, { flag: "wx", mode: 0o600, flush: true });
+    renameSync(draft, path);
+  } catch {
+    // On a full or read-only disk, the next command compiles again.
+    if (existsSync(draft)) rmSync(draft);
+  }
+}
