@@ -70,6 +70,7 @@ build segments bin/godwit-segments "copies shared memory while its container run
 build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$c"/trees/*.[ch]
 build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$c"/bulk/*.[ch] "$c"/kernel/listing.[ch] -pthread \
   -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
+build warm bin/godwit-warm "brings the page cache of files along in a move" "$c"/warm/*.[ch]
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/bind.c"
 build relay bin/godwit-relay "connects a container's command with 'godwit run'" "$c/relay/relay.c" -static -s

@@ -32,8 +32,7 @@ import { lateSegmentsIn, listSavedPages } from "./saved-pages.ts";
 import { sleepFilesOf } from "./sleep-files.ts";
 import type { SleepHost } from "./sleep-host.ts";
 import { decodeSlotIndex } from "./slot-index.ts";
-import { memoryRoomBytes } from "../runtime/container/host-reserve.ts";
-import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
+import { spareMemoryBytes } from "../runtime/container/host-reserve.ts";
 import { logMissed } from "../criu/report.ts";
 import { RestoreFailed } from "../criu/criu.ts";
 
@@ -56,8 +55,7 @@ export interface WakePlace extends Disposable {
 
 /** Returns what the host lacks for the memory that the container had, whatever the log has reserved. */
 export function memoryLackedFor({ memoryBytes }: Sleep, { cgroups, config }: SleepHost): string | undefined {
-  const usedBytes = cgroups.container(CONTAINERS_CGROUP).residentBytes() ?? 0;
-  const fits = usedBytes + memoryBytes <= memoryRoomBytes(config, usedBytes);
+  const fits = memoryBytes <= spareMemoryBytes(cgroups, config);
   return fits ? undefined : `${Math.ceil(memoryBytes / 2 ** 20)} MiB of free memory`;
 }
 

@@ -274,7 +274,13 @@ class StreamReceiver implements ImageReceiver {
 
   #publishCredit(): void {
     const giveWay = this.#host.hasBlackout && !this.#isUrgent;
-    const figures = { ...this.#window.credit(), ...this.#offers, needsNoChecksums: true, giveWay };
+    const figures = {
+      ...this.#window.credit(),
+      ...this.#offers,
+      needsNoChecksums: true,
+      takesCachedFiles: true,
+      giveWay,
+    };
     this.#link.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());
   }
 

@@ -75,6 +75,7 @@ export interface ImageSender extends AsyncDisposable {
   readonly takesSegments: boolean;
   /** True when the receiver has said that the dump may have an archive. */
   readonly takesArchive: boolean;
+  readonly takesCachedFiles?: boolean;
   readonly takesCrowd: boolean;
   readonly takesInherited: boolean;
 }
@@ -206,6 +207,10 @@ class StreamSender implements LinkedSender {
 
   get offersPages(): boolean {
     return this.#said?.offersPages === true;
+  }
+
+  get takesCachedFiles(): boolean {
+    return this.#said?.takesCachedFiles === true;
   }
 
   get takesCrowd(): boolean {

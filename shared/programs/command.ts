@@ -1,6 +1,6 @@
 /** Runs other programs and collects their output. */
 
-import { spawn, type StdioOptions } from "node:child_process";
+import { type ChildProcess, spawn, type StdioOptions } from "node:child_process";
 import { constants } from "node:os";
 
 import { GodwitError } from "../error.ts";
@@ -15,13 +15,14 @@ export interface CommandOptions {
   readonly signal?: AbortSignal | undefined;
   /** In milliseconds; 30,000 by default. */
   readonly timeoutMs?: number;
-  /** Text for standard input, which is empty by default. */
-  readonly input?: string;
+  /** Standard input, which is empty by default. */
+  readonly input?: string | Uint8Array;
   /** Descriptor to use as standard input. */
   readonly inputDescriptor?: number;
   /** Descriptors to use as standard output and error. Their output is not captured then. */
   readonly outputDescriptors?: readonly [stdout: number, stderr: number];
   readonly environment?: Readonly<Record<string, string>>;
+  readonly onSpawn?: (child: ChildProcess) => void;
 }
 
 const CAPTURE_BYTES = 1024 * 1024;
@@ -52,6 +53,7 @@ export async function runCommand(
     cwd: "/",
     ...(options.environment === undefined ? {} : { env: { ...process.env, ...options.environment } }),
   });
+  options.onSpawn?.(child);
   const collect = (stream: NodeJS.ReadableStream | null): { text: string } => {
     const collected = { text: "" };
     stream?.setEncoding("utf8");

@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { longTest } from "../ci/test-if.ts";
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { expectGroupToFollowInMove, expectHolesAndFullVolume, expectTakeOver } from "./replicas.ts";
+import { moveWarm } from "./warm-files.ts";
 import { paceOf, workloadCommand } from "./workload-program.ts";
 import { FS } from "./volume-kind.ts";
 
@@ -70,6 +71,7 @@ test("a volume moves with its container, sends only differences on the way back,
   const { filesystemBytes } = await move("first n1");
   expect(filesystemBytes / (4 * MIB)).toBeGreaterThan(1);
   expect(filesystemBytes / (4 * MIB)).toBeLessThan(1.02);
+  expect((await moveWarm(cluster, "first", "n2", "/data/big")).filesystemBytes).toBeLessThan(MIB);
   await move("first n3 --mode cold");
   expect(await cluster.sh("first", "md5sum /data/big")).toBe(sum);
 

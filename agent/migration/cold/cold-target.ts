@@ -72,7 +72,7 @@ export async function receiveStopped(
   await inputs.switched();
   const switchedAt = performance.now();
   inputs.setStatus({ kind: "starting" });
-  await runtime.begin(record, signal);
+  await runtime.begin(record, init, signal);
   const runningAt = performance.now();
   progress.figures({ resumeMs: runningAt - switchedAt, blackoutMs: runningAt - receivedAt });
   return init;

@@ -69,6 +69,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   using deadline = new Deadline(inputs.signal);
   const { signal } = deadline;
   await filled(runtime.paths.lazyPages, signal);
+  using _paused = await runtime.warming.pause();
   await using undo = new AsyncDisposableStack();
   undo.defer(() => unmountAndRemove(runtime.paths.images));
   await makeDumpFolder(runtime.paths.images);

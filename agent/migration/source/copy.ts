@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
+import { CachedFiles } from "../files/cached-files.ts";
 import type { Copied } from "../files/copied.ts";
 import { RecordWriter } from "../../stream/record-writer.ts";
 import { openParts, PART_NAMES } from "../parts/all.ts";
@@ -30,6 +31,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
   const { step } = progress;
   await using undo = new AsyncDisposableStack();
   using afterwards = new DisposableStack();
+  afterwards.use(await runtime.warming.pause());
   const waitingDump = undo.use(await PreparedDump.start(host, running.init.pid, runtime.paths.images));
   undo.use(runtime.onKill(() => waitingDump.session[Symbol.asyncDispose]()));
   const copy: Copy = {
@@ -42,12 +44,13 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
   };
   await refuseObstacles(copy);
   pilot.follow(sender);
+  using cachedFiles = new CachedFiles(copy);
   const parts = await step("prepare the copy", () => openParts(copy, undo));
 
   const live = new RunningCopy(copy, parts);
   await step("copy files and volumes", () => live.copyFiles());
   await step("copy memory", () => live.copyMemory());
-  await step("catch up", () => live.catchUp());
+  await step("catch up", () => cachedFiles.send().then(() => live.catchUp()));
   using _turn = await step("wait for the turn to freeze", () => live.takeTurn());
   await step("settle", () => live.settle());
 

@@ -4,6 +4,7 @@ import { closeSync, openSync, writeSync } from "node:fs";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { MAX_LIST_BYTES } from "../../runtime/container/cache-warming.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
@@ -166,6 +167,9 @@ export async function receiveStream(
           if (isStill || header.name === LAST_ROUND || pages.contentBytes < PAGER_FROM_BYTES) break;
           pages.writeIndexes();
           lazyPages.roundEnded();
+          break;
+        case RecordKind.CACHED_FILES:
+          runtime.warming.list = await collect(body, MAX_LIST_BYTES);
           break;
         case RecordKind.DIGESTS:
           digests = Digests.decode(await collect(joinedBodies(next.value, iterator), MAX_DIGEST_BYTES));

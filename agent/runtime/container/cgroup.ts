@@ -129,6 +129,8 @@ export class ContainerCgroup {
   #io: { readonly rates: Rates; readonly disk: string } | undefined;
   /** While this is set, `thaw` does nothing, because this cgroup stands in for the host's closed fence. */
   isHeld = false;
+  /** This process of the agent works at the container's expense. `processes` leaves it out. */
+  visitorPid: number | undefined;
 
   constructor(mode: CgroupMode, folders: ReadonlyMap<string, string>) {
     this.#mode = mode;
@@ -170,6 +172,18 @@ export class ContainerCgroup {
     return [...this.#folders.values()]
       .filter((folder) => exists(folder))
       .map((folder) => `${folder}/cgroup.procs`);
+  }
+
+  /** A process that is written to these files uses the container's memory and its share of the disk. */
+  visitorProcsFiles(initPid: number): string[] {
+    // On v2, a system container's top cgroup takes no processes once its init has made others below it.
+    const folders = this.#v2
+      ? [
+          foldersFrom(this.v2Folder).find((one) => readPids(`${one}/cgroup.procs`).includes(initPid)) ??
+            this.v2Folder,
+        ]
+      : ["memory", "blkio"].flatMap((controller) => this.#folders.get(controller) ?? []);
+    return folders.map((folder) => `${folder}/cgroup.procs`);
   }
 
   exists(): boolean {
@@ -232,13 +246,9 @@ export class ContainerCgroup {
 
   /** Returns the pids of all processes inside, as the agent's pid namespace numbers them. */
   processes(): number[] {
-    const found: number[] = [];
-    const visit = (folder: string): void => {
-      for (const pid of readPids(`${folder}/cgroup.procs`)) found.push(pid);
-      for (const entry of list(folder)) visit(`${folder}/${entry}`);
-    };
-    visit(this.freezerPath);
-    return found;
+    return foldersFrom(this.freezerPath)
+      .flatMap((folder) => readPids(`${folder}/cgroup.procs`))
+      .filter((pid) => pid !== this.visitorPid);
   }
 
   isFrozen(): boolean {
@@ -573,6 +583,12 @@ function read(file: string): string {
 function readPids(file: string): number[] {
   return read(file).split("\n").filter(Boolean).map(Number);
 }
+
+/** Returns a cgroup's folder and all below it. */
+const foldersFrom = (folder: string): string[] => [
+  folder,
+  ...list(folder).flatMap((entry) => foldersFrom(`${folder}/${entry}`)),
+];
 
 function list(folder: string): string[] {
   try {

@@ -51,6 +51,12 @@ export function memoryRoomBytes(capacity: Capacity, residentBytes: number): numb
   return Math.min(limit, residentBytes + freemem());
 }
 
+/** Returns how much more resident memory the containers of this host could take. */
+export function spareMemoryBytes(cgroups: CgroupTree, capacity: Capacity): number {
+  const usedBytes = cgroups.container(CONTAINERS_CGROUP).residentBytes() ?? 0;
+  return memoryRoomBytes(capacity, usedBytes) - usedBytes;
+}
+
 /**
  * Sets a combined limit for all containers. Otherwise a single one without limits could take the host's last pid or
  * page of memory. The agent is outside of that cgroup, so an enforced capacity does not slow it down.

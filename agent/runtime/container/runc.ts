@@ -1,13 +1,17 @@
 /** Runs the runc program, which creates and starts the containers of this host. */
 
-import { closeSync } from "node:fs";
+import { closeSync, constants, openSync, readSync, rmSync } from "node:fs";
 import { readFile, rm, rmdir } from "node:fs/promises";
+import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { type CommandResult, mustRun, runCommand } from "../../../shared/programs/command.ts";
-import { processStat } from "../../../shared/linux/process.ts";
+import { isAlive, processStat } from "../../../shared/linux/process.ts";
+import type { InitProcess } from "../../model/record.ts";
 import { openPipe } from "../../native/sockets.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
+
+const START_MS = 30_000;
 
 interface StateFile {
   init_process_pid: number;
@@ -87,9 +91,27 @@ export class Runc {
     return pid;
   }
 
-  /** Makes the init run the container's command. If the init is frozen, this waits until it is thawed. */
-  async start(id: string, signal: AbortSignal): Promise<void> {
-    await mustRun(this.path, [...this.globalArguments, "start", id], { signal });
+  /**
+   * Makes the init run the container's command. If the init is frozen, this waits until it is thawed. It does what
+   * `runc start` does, without the time that runc needs to load: the init waits for a reader of this pipe, writes a byte
+   * to it, and closes it with its exec.
+   */
+  async start(id: string, { pid, startTicks }: InitProcess, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const [path, deadlineMs] = [`${this.root}/${id}/exec.fifo`, performance.now() + START_MS];
+    using opened = new DisposableStack();
+    const pipe = opened.adopt(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), closeSync);
+    for (let round = 0, hasWritten = false; ; round += 1) {
+      const wasAlive = isAlive(pid, startTicks);
+      const bytes = readNow(pipe);
+      if (bytes === 0 && hasWritten) return rmSync(path);
+      if (bytes === 0 && !wasAlive)
+        throw new GodwitError("internal", "the container's first process ended before its command began");
+      if (performance.now() > deadlineMs)
+        throw new GodwitError("deadline", "the container's command did not begin in time");
+      if (bytes === 1) hasWritten = true;
+      else await delay(Math.min(1 + round / 10, 50), undefined, { signal });
+    }
   }
 
   /** Returns undefined when runc knows no such container. */
@@ -148,5 +170,15 @@ export class Runc {
     const text = await readFile(this.#logFile, "utf8").catch(() => "");
     const line = text.trim().split("\n").at(-1) ?? "";
     return /msg="((?:[^"\\]|\\.)*)"/.exec(line)?.[1]?.replace(/\\"/g, '"') ?? (line || "no reason given");
+  }
+}
+
+/** Reads one byte from a pipe. Returns 0 if it has no writer, and undefined if its writer is silent. */
+function readNow(pipe: number): number | undefined {
+  try {
+    return readSync(pipe, Buffer.alloc(1));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EAGAIN") return undefined;
+    throw error;
   }
 }

@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
@@ -39,6 +40,8 @@ import {
 import { expectBootId, renewBootId } from "./boot-id.ts";
 import { type BoundFile, boundFilesOf } from "./bound-files.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
+import { CacheWarming, warmTreesOf } from "./cache-warming.ts";
+import { spareMemoryBytes } from "./host-reserve.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
   checkMountPoints,
@@ -75,6 +78,7 @@ export class ContainerRuntime {
   readonly disk: QuotaDisk;
   readonly storage: ContainerStorage;
   readonly sleeper: SleeperLink;
+  readonly warming: CacheWarming;
   /** This says what a start is doing, for the warning that it takes long. It completes the sentence "its host is …". */
   startStage = "";
   readonly #host: RuntimeHost;
@@ -96,6 +100,7 @@ export class ContainerRuntime {
     const logger = host.logger.child({ container: id });
     this.disk = new QuotaDisk(this.paths.data, logger);
     this.sleeper = new SleeperLink(this.attachment, this.paths.sleeperConnections, logger);
+    this.warming = new CacheWarming(this.cgroup, logger);
     this.storage = new ContainerStorage(host.config, this.paths);
   }
 
@@ -114,7 +119,7 @@ export class ContainerRuntime {
   /** Starts the container from its image and writable layer. Resolves when it runs. */
   async start(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const init = await this.create(record, signal);
-    await this.begin(record, signal);
+    await this.begin(record, init, signal);
     return init;
   }
 
@@ -133,7 +138,24 @@ export class ContainerRuntime {
     await this.prepareLayer(record, signal);
     await makeMemoryMounts(spec, this.paths);
     await prepareProvidedMounts(spec, this);
-    await this.prepareNetwork(record);
+    const namespace = Promise.withResolvers<void>();
+    const network = this.prepareNetwork(record, namespace.resolve);
+    // runc needs only the namespace, unless it is to set sysctls: those may name its links, and replace their defaults.
+    await (spec.sandbox?.sysctls.length ? network : Promise.race([namespace.promise, network]));
+    let init: InitProcess;
+    try {
+      init = await this.#createInit(record, signal);
+    } finally {
+      // A clean-up must not begin while the network is still being made.
+      this.startStage = "preparing its network";
+      await network;
+    }
+    await this.applyOwnLimits(spec);
+    return init;
+  }
+
+  async #createInit(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
+    const { spec } = record;
     await this.mountRootfs(record, signal, ({ givenEtc }) =>
       takeOverEtc(this.paths.rootfs, record, givenEtc),
     );
@@ -162,14 +184,13 @@ export class ContainerRuntime {
     const mayHaveBootId = this.#host.network.peers.every(({ takesBootIds }) => takesBootIds === true);
     await renewBootId(this.paths, pid, mayHaveBootId ? this.#host.bindProgram : undefined);
     await this.attachOutput(record, pipes, init);
-    await this.applyOwnLimits(spec);
     return init;
   }
 
   /** Connects a created container to the container network and runs its command. */
-  async begin(record: ContainerRecord, signal: AbortSignal): Promise<void> {
+  async begin(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
     (await this.plug(record)).plugIn();
-    await this.#host.runc.start(this.id, signal);
+    await this.#host.runc.start(this.id, init, signal);
   }
 
   /**
@@ -265,6 +286,17 @@ export class ContainerRuntime {
     await mountVolumes(this.#host, { spec, paths: this.paths });
   }
 
+  /** Begins to read what the source of its move had cached. Call this when the container's own memory is in place. */
+  warmCache(record: ContainerRecord | undefined): void {
+    if (this.warming.list === undefined || record?.status.kind !== "running") return;
+    this.warming.begin({
+      trees: warmTreesOf(record.spec, this.paths),
+      initPid: record.status.init.pid,
+      limitBytes: record.spec.limits?.memoryBytes ?? 0,
+      hostBytes: spareMemoryBytes(this.#host.cgroups, this.#host.config),
+    });
+  }
+
   /** Changes the limits of a container that may be running. */
   async applyLimits(spec: ContainerSpec, before = spec, kinds = LIMIT_KINDS): Promise<void> {
     await attemptAll([
@@ -278,13 +310,16 @@ export class ContainerRuntime {
     if (featuresFor(limits).length > 0) await enforceLimits(this, limits);
   }
 
-  async prepareNetwork(record: ContainerRecord): Promise<void> {
+  /** @param onNamespace is called when the namespace exists, before it has its links and rules */
+  async prepareNetwork(record: ContainerRecord, onNamespace?: () => void): Promise<void> {
     this.#dropPlug();
     this.sleeper.stopListening();
-    await this.#host.network.attach(
-      record,
-      isGuest(record.spec) ? (name) => makeGuestNamespaces(this.paths, name) : undefined,
-    );
+    await this.#host.network.attach(record, async (name) => {
+      await (isGuest(record.spec)
+        ? makeGuestNamespaces(this.paths, name)
+        : mustRun("ip", ["netns", "add", name]));
+      onNamespace?.();
+    });
   }
 
   /** Returns the container's connection to the container network. Its network namespace must exist. */
@@ -510,7 +545,7 @@ export class ContainerRuntime {
   /** A container that is frozen beside its dump lives on elsewhere or later, and keeps its locks. */
   async #killCopy(): Promise<void> {
     if (existsSync(this.paths.images) && this.cgroup.isFrozen()) disownMutexes(this.cgroup.processes());
-    await this.cgroup.killAll();
+    await Promise.all([this.warming.end(), this.cgroup.killAll()]);
   }
 
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */

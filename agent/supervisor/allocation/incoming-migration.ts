@@ -364,6 +364,7 @@ export class IncomingMigration {
       // The container has woken from these files, or a sleep was interrupted. No sleep begins before this has ended.
       () => runtime.hasSleepFiles && runtime.dropSleep(),
       () => this.#isWhole(),
+      () => runtime.warmCache(this.#container.record),
     ]);
   }
 

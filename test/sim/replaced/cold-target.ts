@@ -46,6 +46,6 @@ export async function receiveStopped(
   progress.enter(MigrationPhase.RESTORED);
   await within(inputs.switched(), signal);
   inputs.setStatus({ kind: "starting" });
-  await runtime.begin(record, signal);
+  await runtime.begin(record, init, signal);
   return init;
 }

@@ -103,6 +103,7 @@ export class ContainerRuntime {
     this.paths = { images: `${this.#machine.name}/${id}`, rootfs: "", log: "", bundle: "", lazyPages: "" };
   }
 
+  warmCache(): void {}
   applyLimits(): void {}
   applyOwnLimits(): void {}
 
@@ -113,7 +114,7 @@ export class ContainerRuntime {
 
   async start(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const init = await this.create(record, signal);
-    await this.begin(record, signal);
+    await this.begin(record, init, signal);
     return init;
   }
 
@@ -143,7 +144,7 @@ export class ContainerRuntime {
     return this.#machine.isFenced || this.#machine.copies.get(this.id)?.isHeldBack === true;
   }
 
-  async begin(record: ContainerRecord, signal: AbortSignal): Promise<void> {
+  async begin(record: ContainerRecord, _init: InitProcess, signal: AbortSignal): Promise<void> {
     const { kernel, random } = context();
     await sleep(random.between(0, 5));
     await this.#untilOpen(signal);

@@ -120,6 +120,8 @@ export const RecordKind = {
   VOLUME_SNAPSHOT: "RECORD_KIND_VOLUME_SNAPSHOT",
   /** VOLUME_ROUND - A VolumeRound, which follows the snapshots of one round. `name` is the volume's id. */
   VOLUME_ROUND: "RECORD_KIND_VOLUME_ROUND",
+  /** CACHED_FILES - The pages of the container's files that are in the source's page cache, as agent/c/warm/warm.h describes them. */
+  CACHED_FILES: "RECORD_KIND_CACHED_FILES",
   /** DIGESTS - A part of the Digests of a verified copy; an empty one ends them. */
   DIGESTS: "RECORD_KIND_DIGESTS",
   /** SEGMENT - A SharedSegment: it makes the segment or gives it another size. `name` is the segment's inode on the source. */
@@ -151,6 +153,7 @@ export namespace RecordKind {
   export type PACKET = typeof RecordKind.PACKET;
   export type VOLUME_SNAPSHOT = typeof RecordKind.VOLUME_SNAPSHOT;
   export type VOLUME_ROUND = typeof RecordKind.VOLUME_ROUND;
+  export type CACHED_FILES = typeof RecordKind.CACHED_FILES;
   export type DIGESTS = typeof RecordKind.DIGESTS;
   export type SEGMENT = typeof RecordKind.SEGMENT;
   export type SEGMENT_PAGES = typeof RecordKind.SEGMENT_PAGES;
@@ -208,6 +211,9 @@ export function recordKindFromJSON(object: any): RecordKind {
     case 361:
     case "RECORD_KIND_VOLUME_ROUND":
       return RecordKind.VOLUME_ROUND;
+    case 7350:
+    case "RECORD_KIND_CACHED_FILES":
+      return RecordKind.CACHED_FILES;
     case 480:
     case "RECORD_KIND_DIGESTS":
       return RecordKind.DIGESTS;
@@ -262,6 +268,8 @@ export function recordKindToJSON(object: RecordKind): string {
       return "RECORD_KIND_VOLUME_SNAPSHOT";
     case RecordKind.VOLUME_ROUND:
       return "RECORD_KIND_VOLUME_ROUND";
+    case RecordKind.CACHED_FILES:
+      return "RECORD_KIND_CACHED_FILES";
     case RecordKind.DIGESTS:
       return "RECORD_KIND_DIGESTS";
     case RecordKind.SEGMENT:
@@ -311,6 +319,8 @@ export function recordKindToNumber(object: RecordKind): number {
       return 360;
     case RecordKind.VOLUME_ROUND:
       return 361;
+    case RecordKind.CACHED_FILES:
+      return 7350;
     case RecordKind.DIGESTS:
       return 480;
     case RecordKind.SEGMENT:
@@ -392,6 +402,10 @@ export interface Credit {
     | undefined;
   /** The target takes pages that a process has in common with the one before it, without their content. */
   takesInherited?:
+    | boolean
+    | undefined;
+  /** The target takes a CACHED_FILES record. */
+  takesCachedFiles?:
     | boolean
     | undefined;
   /** Only 0.3 sets and reads this: the target takes the dump files of single processes ahead of the rest. */
@@ -850,6 +864,7 @@ function createBaseCredit(): Credit {
     takesArchive: undefined,
     takesCrowd: undefined,
     takesInherited: undefined,
+    takesCachedFiles: undefined,
     takesEarlyFiles: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
@@ -890,6 +905,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesInherited !== undefined) {
       writer.uint32(88).bool(message.takesInherited);
+    }
+    if (message.takesCachedFiles !== undefined) {
+      writer.uint32(58800).bool(message.takesCachedFiles);
     }
     if (message.takesEarlyFiles !== undefined) {
       writer.uint32(96).bool(message.takesEarlyFiles);
@@ -1004,6 +1022,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesInherited = reader.bool();
             continue;
           }
+          case 7350: {
+            if (tag !== 58800) {
+              break;
+            }
+
+            message.takesCachedFiles = reader.bool();
+            continue;
+          }
           case 12: {
             if (tag !== 96) {
               break;
@@ -1073,6 +1099,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_inherited)
         ? globalThis.Boolean(object.takes_inherited)
         : undefined,
+      takesCachedFiles: isSet(object.takesCachedFiles)
+        ? globalThis.Boolean(object.takesCachedFiles)
+        : isSet(object.takes_cached_files)
+        ? globalThis.Boolean(object.takes_cached_files)
+        : undefined,
       takesEarlyFiles: isSet(object.takesEarlyFiles)
         ? globalThis.Boolean(object.takesEarlyFiles)
         : isSet(object.takes_early_files)
@@ -1126,6 +1157,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesInherited !== undefined) {
       obj.takesInherited = message.takesInherited;
     }
+    if (message.takesCachedFiles !== undefined) {
+      obj.takesCachedFiles = message.takesCachedFiles;
+    }
     if (message.takesEarlyFiles !== undefined) {
       obj.takesEarlyFiles = message.takesEarlyFiles;
     }
@@ -1154,6 +1188,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesArchive = object.takesArchive ?? undefined;
     message.takesCrowd = object.takesCrowd ?? undefined;
     message.takesInherited = object.takesInherited ?? undefined;
+    message.takesCachedFiles = object.takesCachedFiles ?? undefined;
     message.takesEarlyFiles = object.takesEarlyFiles ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;

@@ -1,0 +1,25 @@
+import { expect } from "vitest";
+
+import { cachedPages, cacheOnly, pagesFrom } from "../../agent/runtime/container/testing/cached-pages.ts";
+import { type MoveRow, type TestCluster, until } from "./cluster.ts";
+
+/** Moves a container with a part of a file cached, and expects that part in the target's cache. The file is in a volume, and has 4 MiB or more. */
+export async function moveWarm(
+  cluster: TestCluster,
+  name: string,
+  to: string,
+  path: string,
+): Promise<MoveRow> {
+  const { id, node } = await cluster.container(name);
+  const fileOn = (host: string): string => `/proc/${cluster.processesOn(host, id)[0]}/root${path}`;
+  const pages = [...pagesFrom(16, 80), ...pagesFrom(512, 320)];
+  await until("the file to be cached in part", () => {
+    cacheOnly(fileOn(node), pages);
+    return cachedPages(fileOn(node)).length === pages.length;
+  });
+  // A verification would read the whole file.
+  const move = await cluster.json<MoveRow>("move", name, to, "--no-verify");
+  await until("the file to be warm", () => cachedPages(fileOn(to)).length >= pages.length);
+  expect(cachedPages(fileOn(to))).toEqual(pages);
+  return move;
+}
