@@ -279,6 +279,7 @@ class StreamReceiver implements ImageReceiver {
       ...this.#offers,
       needsNoChecksums: true,
       takesBatches: true,
+      takesCachedFiles: true,
       giveWay,
     };
     this.#link.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());

@@ -77,6 +77,7 @@ export interface ImageSender extends AsyncDisposable {
   readonly takesBatches?: boolean;
   /** True when the receiver has said that the dump may have an archive. */
   readonly takesArchive: boolean;
+  readonly takesCachedFiles?: boolean;
   readonly takesCrowd: boolean;
   readonly takesInherited: boolean;
 }
@@ -212,6 +213,10 @@ class StreamSender implements LinkedSender {
 
   get takesBatches(): boolean {
     return this.#said?.takesBatches === true;
+  }
+
+  get takesCachedFiles(): boolean {
+    return this.#said?.takesCachedFiles === true;
   }
 
   get takesCrowd(): boolean {
