@@ -47,24 +47,19 @@ export async function estimateTree(tree: Tree, writers: Writers, signal: AbortSi
   };
 }
 
-/** Estimates the number of a volume's files and their compressed size. */
-export async function surveyVolume(
-  folder: string,
-  usedBytes: number,
-  signal: AbortSignal,
-): Promise<{ files: number; compressedBytes: number }> {
-  const sample = new FileSample();
-  let files = 0;
+/** Estimates the number of a volume's files. */
+export async function filesInVolume(folder: string, usedBytes: number, signal: AbortSignal): Promise<number> {
+  let [files, bytes] = [0, 0];
   const countFile = (_: string, parent: number, name: string): boolean => {
     if (files >= SURVEYED_FILES) return true;
     const file = sizeOfFile(parent, name);
     if (file === undefined) return false;
     files += 1;
-    sample.note(parent, name, file.heldBytes);
+    bytes += file.heldBytes;
     return true;
   };
   for await (const _ of walkLayer(realpathSync(folder, "buffer"), signal, countFile))
-    if ((files += 1) >= SURVEYED_FILES) break;
-  const scale = files < SURVEYED_FILES ? 1 : Math.max(1, usedBytes / (sample.bytes + files * INODE_BYTES));
-  return { files: Math.round(files * scale), compressedBytes: usedBytes * (await sample.share()) };
+    if ((files += 1) >= SURVEYED_FILES)
+      return Math.round(files * Math.max(1, usedBytes / (bytes + files * INODE_BYTES)));
+  return files;
 }

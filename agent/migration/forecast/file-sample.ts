@@ -1,13 +1,17 @@
-/** Estimates how well a tree's files compress, from pieces of some of them. */
+/** Estimates how well a container's files compress, from pieces of some of them. */
 
 import { closeSync, constants, fstatSync, openSync, read } from "node:fs";
 import { promisify } from "node:util";
 
+import { nextData } from "../../native/files.ts";
 import { sizeIn } from "../../stream/compression.ts";
 
 const PIECE_BYTES = 32 * 1024;
 /** A piece stands for at least this much, and for this share of all bytes before it. So a terabyte takes about 100 pieces. */
 const STEP = { bytes: 8 * 2 ** 20, share: 1 / 8 };
+const IMAGE = { pieces: 32, tries: 2_000 };
+/** The fractions of its multiples are spread evenly, however many are taken. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
 export class FileSample {
   /** This is the size of all files that were noted. */
@@ -38,14 +42,32 @@ async function shareOf(path: Buffer): Promise<number> {
   using opened = new DisposableStack();
   const file = opened.adopt(openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOATIME), closeSync);
   const status = fstatSync(file);
-  if (!status.isFile()) return 1;
-  const middle = Math.floor(Math.max(0, status.size - PIECE_BYTES) / 2);
+  return status.isFile() ? await shareAt(file, Math.floor(Math.max(0, status.size - PIECE_BYTES) / 2)) : 1;
+}
+
+async function shareAt(file: number, position: number): Promise<number> {
   const { buffer, bytesRead } = await promisify(read)(
     file,
     Buffer.allocUnsafe(PIECE_BYTES),
     0,
     PIECE_BYTES,
-    middle,
+    position,
   );
   return Math.min(1, sizeIn("dense", buffer.subarray(0, bytesRead)) / bytesRead);
+}
+
+/** Samples the sparse file that holds a volume. Opening the volume's own files would break the container's leases on them. */
+export async function shareOfImage(path: string, usedBytes: number): Promise<number> {
+  using opened = new DisposableStack();
+  const file = opened.adopt(openSync(path, "r"), closeSync);
+  const { size } = fstatSync(file);
+  const wanted = Math.min(IMAGE.pieces, Math.floor(usedBytes / STEP.bytes));
+  let [sum, count] = [0, 0];
+  for (let tries = 1; tries <= IMAGE.tries && count < wanted; tries += 1) {
+    const position = Math.floor(((tries * GOLDEN_RATIO) % 1) * size);
+    if (nextData(file, position)?.offset !== position) continue;
+    sum += await shareAt(file, position);
+    count += 1;
+  }
+  return count === 0 ? 1 : sum / count;
 }

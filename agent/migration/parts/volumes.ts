@@ -10,7 +10,8 @@ import type { Stage } from "../../volumes/gathering.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
 import { findOtherNames } from "../../volumes/other-names.ts";
 import { lockOnStorage } from "../../volumes/shared-storage.ts";
-import { surveyVolume } from "../files/estimate.ts";
+import { filesInVolume } from "../files/estimate.ts";
+import { shareOfImage } from "../forecast/file-sample.ts";
 import { refuseSharedState } from "../preflight/shared-state.ts";
 import type { Copy } from "../source/copy-job.ts";
 import type { Freeze } from "../source/freeze.ts";
@@ -35,9 +36,10 @@ export class Volumes implements Part {
     const found: Amounts[] = [{ volumes: spec?.volumes.filter(isVolume).length ?? 0 }];
     for (const volume of host.volumes.toMove(spec, to)) {
       const filesystemBytes = volume.usedBytes() ?? 0;
-      const { compressedBytes, files } = await surveyVolume(volume.files.live, filesystemBytes, signal);
+      const compressedFileBytes = filesystemBytes * (await shareOfImage(volume.disk.image, filesystemBytes));
+      const files = await filesInVolume(volume.files.live, filesystemBytes, signal);
       const counted = volume.fileSystem === "xfs" ? { xfsFiles: files } : { btrfsFiles: files };
-      found.push({ filesystemBytes, compressedFileBytes: compressedBytes, ...counted });
+      found.push({ filesystemBytes, compressedFileBytes, ...counted });
     }
     return sumOf(found);
   }

@@ -1,6 +1,6 @@
 /** Runs the runc program, which creates and starts the containers of this host. */
 
-import { closeSync, constants, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, constants, existsSync, openSync, readSync, rmSync } from "node:fs";
 import { readFile, rm, rmdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -99,6 +99,9 @@ export class Runc {
   async start(id: string, { pid, startTicks }: InitProcess, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const [path, deadlineMs] = [`${this.root}/${id}/exec.fifo`, performance.now() + START_MS];
+    // The pipe is no promise of runc's, and set-up takes new releases.
+    if (!existsSync(path))
+      return void (await mustRun(this.path, [...this.globalArguments, "start", id], { signal }));
     using opened = new DisposableStack();
     const pipe = opened.adopt(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), closeSync);
     for (let round = 0, hasWritten = false; ; round += 1) {
