@@ -44,3 +44,6 @@ export function cpuRanges(list: string): (readonly [first: number, last: number]
   });
   return ranges.every(([first, last]) => first <= last) ? ranges : undefined;
 }
+
+export const USUAL_CPU_WEIGHT = 100;
+export const cpuWeightOf = (given: number | undefined): number => given || USUAL_CPU_WEIGHT;

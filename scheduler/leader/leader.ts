@@ -266,6 +266,7 @@ export class Leader implements AsyncDisposable {
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
         planPower: () => this.#planPower(),
         settlesPorts: this.#options.logVersion() >= SINCE.v0_3,
+        movesGroups: this.#options.logVersion() >= SINCE.v0_4,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });
       // Replicas take over in a round of a tick, and should do so before other containers take their room.

@@ -58,6 +58,7 @@ interface RoundPlanner {
       readonly cluster: Cluster;
       readonly seen: ObservedMoves;
       readonly nowMs: number;
+      readonly movesGroups: boolean;
     },
     newId: () => string,
   ): Command[];

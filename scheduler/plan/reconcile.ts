@@ -52,6 +52,8 @@ export interface ReconcileOptions {
   readonly planPower?: () => Command[];
   /** False while some scheduler is too old to read log entries about the owners of ports. */
   readonly settlesPorts?: boolean;
+  /** False while some scheduler is too old to accept the balancer's moves of containers that share volumes. */
+  readonly movesGroups?: boolean;
   /** Creates an AES-256 key, for a checkpoint or as the secret of sleep. */
   readonly newKey: () => Uint8Array;
 }
@@ -99,7 +101,7 @@ export const reconcile = (
   options: ReconcileOptions,
 ): Command[] => {
   const disruptions = new PlannedDisruptions(cluster);
-  const { isTick = true, leaseMs, nowMs } = options;
+  const { isTick = true, leaseMs, movesGroups = false, nowMs } = options;
   const names = isTick ? Object.keys(cluster.state.nodes) : observed.fresh;
   return [
     ...planMigrations(cluster, observed, nowMs),
@@ -134,7 +136,7 @@ export const reconcile = (
     }),
     ...planNodes(cluster, observed, disruptions, options),
     ...planMaintenance(cluster, observed, { ...options, disruptions }),
-    ...(observed.balancer?.round({ cluster, seen: observed, nowMs }, options.newId) ?? []),
+    ...(observed.balancer?.round({ cluster, seen: observed, nowMs, movesGroups }, options.newId) ?? []),
     ...(isTick ? (options.planPower?.() ?? []) : []),
   ];
 };

@@ -1,5 +1,6 @@
 /** A BalanceWorld whose containers wait for CPUs and disks, report that as pressure, and are killed when memory runs out. */
 
+import { cpuWeightOf } from "../../proto/contract/rates.ts";
 import { Load, ObservedAllocation } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
@@ -56,17 +57,23 @@ export class WaitingWorld extends BalanceWorld {
     const cores = info.cpuMillis / 1_000;
     const need = (name: string, kind: keyof Needs): number =>
       at(this.#needs.get(name)?.[kind] ?? 0, this.atMs);
-    const names = this.namesOn(node).sort((a, b) => need(a, "cpuMillis") - need(b, "cpuMillis"));
+    const weightOf = (name: string): number =>
+      cpuWeightOf(this.cluster.state.containers[this.guests.get(name)?.id ?? ""]?.spec?.limits?.cpuWeight);
+    const names = this.namesOn(node).sort(
+      (a, b) => need(a, "cpuMillis") / weightOf(a) - need(b, "cpuMillis") / weightOf(b),
+    );
+    let leftWeight = names.reduce((all, name) => all + weightOf(name), 0);
     const sum = (kind: keyof Needs): number => names.reduce((all, name) => all + need(name, kind), 0);
     const waiting = waitingTasks(sum("cpuMillis") / 1_000, cores);
     if (sum("residentMib") > ROOM_MIB) this.killers.add(node);
     let leftMillis = info.cpuMillis;
-    const allocations = names.map((name, number) => {
+    const allocations = names.map((name) => {
       const id = this.guests.get(name)?.id ?? "";
       const epoch = this.cluster.state.containers[id]?.allocation?.epoch ?? 0;
       const cgroup = this.#cgroup(`${name} ${epoch}`);
       // The kernel shares fairly: those that want least get all of it.
-      const millis = Math.min(need(name, "cpuMillis"), leftMillis / (names.length - number));
+      const millis = Math.min(need(name, "cpuMillis"), (leftMillis * weightOf(name)) / leftWeight);
+      leftWeight -= weightOf(name);
       leftMillis -= millis;
       const disk = need(name, "disk");
       const stretch = 1 / Math.max(1 / MAX_DISK_STRETCH, 1 - (sum("disk") - disk));

@@ -1,8 +1,8 @@
 /**
- * Puts redis servers under clients through five kinds of trouble: with `balance set --policy auto` and no other setting,
+ * Puts redis servers under clients through six kinds of trouble: with `balance set --policy auto` and no other setting,
  * with evicting and restarting, and without balancing. Prints a trace of each run, and a table. Asserts nothing about time.
  *
- *   npm run bench -- balance [--scenarios cpu,memory,disk,join,swing] [--methods auto,evict,none] [--json FILE]
+ *   npm run bench -- balance [--scenarios cpu,memory,disk,join,full,swing] [--methods auto,evict,none] [--json FILE]
  */
 
 import { writeFileSync } from "node:fs";
@@ -54,6 +54,7 @@ const table = new Table({
     "at the end",
     "back after",
     "moves",
+    "on each host",
     "kills",
     "failed requests",
   ],
@@ -67,6 +68,7 @@ for (const {
   method,
   moves,
   overallMs,
+  placed,
   quietMs,
   scenario,
   seconds,
@@ -79,6 +81,7 @@ for (const {
     ...[quietMs, overallMs, lastMs].map((ms) => ms.toFixed(1)),
     quietMs > MAX_QUIET_MS ? "machine was busy" : back,
     moves,
+    placed.join(", "),
     kills,
     failed,
   ]);

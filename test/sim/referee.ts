@@ -14,6 +14,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { companionsOf } from "../../scheduler/state/group-move.ts";
 import { balanceSettingsOf } from "../../scheduler/resources/balancing/commands.ts";
 import { isAvailable } from "../../scheduler/state/availability.ts";
 import { beginsAnew } from "../../scheduler/state/failover.ts";
@@ -290,9 +291,16 @@ export class Referee implements Ruling {
   #balanceFault({ balance, containerId }: MigrationStarted): string | undefined {
     if (balance === undefined || !this.#world.hasTrueClocks) return undefined;
     const { coolDownMs, parallel } = balanceSettingsOf(this.state);
-    const restedMs = this.#madeAtMs - (this.#movedAtMs.get(containerId) ?? -Infinity);
-    if (restedMs < coolDownMs - LATE_MS)
-      return `${containerId} is balanced again after ${Math.round(restedMs)} of ${coolDownMs} ms`;
+    const container = this.state.containers[containerId];
+    const along = container ? companionsOf(this.replica.cluster, container, MigrationMode.PRECOPY) : [];
+    const running = along.filter(({ stopped }) => !stopped);
+    if (running.some(({ mode }) => mode === MigrationMode.COLD))
+      return `${containerId} is balanced, which restarts another of its group`;
+    for (const id of [containerId, ...running.map((one) => one.container.id)]) {
+      const restedMs = this.#madeAtMs - (this.#movedAtMs.get(id) ?? -Infinity);
+      if (restedMs < coolDownMs - LATE_MS)
+        return `${id} is balanced again after ${Math.round(restedMs)} of ${coolDownMs} ms`;
+    }
     const moving = [...this.replica.cluster.index.moving].filter(
       (id) => this.state.migrations[id]?.balance !== undefined,
     ).length;
@@ -372,6 +380,8 @@ export class Referee implements Ruling {
   #count(command: Command, isAccepted: boolean): void {
     const kind = `${command.command?.$case ?? "?"}${isAccepted ? "" : " (rejected)"}`;
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
+    if (isAccepted && command.command?.$case === "migrationStarted" && command.command.value.balance?.ofGroup)
+      this.counts.set("group balanced", (this.counts.get("group balanced") ?? 0) + 1);
     const { requestId = "" } = command;
     const isRepeated = this.#requests.has(requestId);
     if (isAccepted && requestId !== "") this.#requests.add(requestId);

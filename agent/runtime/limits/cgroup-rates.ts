@@ -1,5 +1,6 @@
 /** Translates a container's I/O rates and weights into the files of either version of cgroups. Pure. */
 
+import { cpuWeightOf, USUAL_CPU_WEIGHT } from "../../../proto/contract/rates.ts";
 import type { Rates } from "../../../proto/contract/rates.ts";
 
 export interface CgroupSetting {
@@ -29,8 +30,8 @@ const USUAL_WEIGHT = 100;
 const USUAL_SHARES = 1024;
 
 export function weightSetting(given: number | undefined, isV2: boolean): CgroupSetting {
-  const weight = given || USUAL_WEIGHT;
-  const shares = Math.round((weight * USUAL_SHARES) / USUAL_WEIGHT);
+  const weight = cpuWeightOf(given);
+  const shares = Math.round((weight * USUAL_SHARES) / USUAL_CPU_WEIGHT);
   return {
     controller: "cpu",
     file: isV2 ? "cpu.weight" : "cpu.shares",

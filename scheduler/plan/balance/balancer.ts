@@ -23,6 +23,7 @@ import { Heat, type HotNode } from "./heat.ts";
 import type { LoadBook } from "./load.ts";
 import { measureMoves, missesInARow, settlingNodes } from "./measure.ts";
 import { memoryLastsMs, OUT_OF_MEMORY } from "./rescue.ts";
+import { isFull } from "./shares.ts";
 import { Simulation } from "./simulate.ts";
 import { OUTLOOK_MS } from "./smooth.ts";
 import { MIN_WAITING, waitingOf } from "./waiting.ts";
@@ -38,7 +39,15 @@ export interface RoundOptions {
   readonly cluster: Cluster;
   readonly seen: ObservedMoves;
   readonly nowMs: number;
+  /** Whether all schedulers accept moves of containers that share volumes. */
+  readonly movesGroups?: boolean;
 }
+
+/** A host forecasts the move of one container at a time. */
+export type Question = Pick<BalanceMove, "blackoutBudgetMs" | "container" | "from" | "to">;
+
+export const questionsOf = (move: BalanceMove): Question[] =>
+  move.members.map((container) => ({ ...move, container }));
 
 /** Why nothing may be moved now, not even on request; undefined when moves are allowed. */
 export const frozenBecause = (settings: Readonly<BalanceSettings>, nowMs: number): string | undefined => {
@@ -81,7 +90,7 @@ export class Balancer {
   readonly book: LoadBook;
   readonly forecasts = new HostForecasts();
   /** Moves that wait for a forecast. While it is undefined, nobody fetches forecasts, and no move waits. */
-  #questions: readonly BalanceMove[] | undefined;
+  #questions: readonly Question[] | undefined;
   readonly #heat = new Heat();
   /** When no move was found for a node, during the last REST_ROUNDS. */
   readonly #stuckAtMs = new Map<string, number>();
@@ -103,13 +112,13 @@ export class Balancer {
   }
 
   /** Returns the moves whose hosts should be asked for a forecast. */
-  takeQuestions(): readonly BalanceMove[] {
+  takeQuestions(): readonly Question[] {
     const questions = this.#questions ?? [];
     this.#questions = [];
     return questions;
   }
 
-  lacksForecast({ container, from }: BalanceMove, nowMs: number): boolean {
+  lacksForecast({ container, from }: Question, nowMs: number): boolean {
     return this.forecasts.of(container.id, from, nowMs) === undefined;
   }
 
@@ -175,7 +184,8 @@ export class Balancer {
     if (this.#questions === undefined) return choice;
     // A rescue has no time for a forecast. Its source still checks the budget before the freeze.
     const lacks = (move: BalanceMove): boolean =>
-      move.forecast.cause !== OUT_OF_MEMORY && this.lacksForecast(move, options.nowMs);
+      move.forecast.cause !== OUT_OF_MEMORY &&
+      questionsOf(move).some((one) => this.lacksForecast(one, options.nowMs));
     const unhurried = {
       ...settings,
       parallelPerNode: Math.max(MOVES_AHEAD, settings.parallelPerNode),
@@ -183,7 +193,7 @@ export class Balancer {
     };
     const ahead =
       this.hot.size > 0 ? this.#choose(options, this.#simulate(options), unhurried, true).moves : [];
-    const lacking = [...ahead, ...choice.moves].filter(lacks);
+    const lacking = [...ahead, ...choice.moves].filter(lacks).flatMap(questionsOf);
     this.#questions = [...new Map(lacking.map((move) => [move.container.id, move])).values()];
     // Each move of a choice counts on those before it.
     const first = choice.moves.findIndex(lacks);
@@ -201,7 +211,7 @@ export class Balancer {
     return new Simulation(cluster, this.book, nowMs);
   }
 
-  /** Lists the nodes that containers should leave: first those that run out of memory, then those above the mean. */
+  /** Lists the nodes that containers should leave: first those that run out of memory, then those above the mean or with low shares. */
   #sources(
     simulation: Simulation,
     settings: Readonly<BalanceSettings>,
@@ -215,26 +225,33 @@ export class Balancer {
     const hasColdNode =
       this.#heat.cold.values().some(holds) ||
       (isAtOnce && loads.some((load) => simulation.slackOf(load) > threshold));
+    const topShare = loads.reduce((most, load) => Math.max(most, load.topShare), 0);
     const sources: (Source & { readonly urgency: number })[] = [];
     for (const load of loads) {
       const { node } = load;
       const [excess, lastsMs, hot] = [simulation.excessOf(load), memoryLastsMs(load), this.hot.get(node)];
       const isEndangered = lastsMs < OUTLOOK_MS;
-      const isHot = holds(hot) || (isAtOnce && excess > threshold);
-      if (!isEndangered && !isHot && !(hasColdNode && excess > 0 && waitingOf(load) >= MIN_WAITING)) continue;
+      const isHot =
+        isEndangered ||
+        holds(hot) ||
+        (isAtOnce && excess > threshold) ||
+        (hasColdNode && excess > 0 && waitingOf(load) >= MIN_WAITING);
+      const shortfall =
+        isFull(load) && load.topShare * (1 + threshold) < topShare ? 1 - load.topShare / topShare : 0;
+      if (!isHot && shortfall === 0) continue;
       // A round looks at only a few nodes, so those where nothing could be done lately give way to the others.
       const rested = Math.min(
         1,
         (nowMs - (this.#stuckAtMs.get(node) ?? -Infinity)) / (REST_ROUNDS * roundMs),
       );
-      const urgency = rested * (Math.max(0, excess) + OUTLOOK_MS / Math.max(1_000, lastsMs) - 1);
-      sources.push({ node, hotMs: nowMs - (hot?.sinceMs ?? nowMs), isEndangered, urgency });
+      const urgency = rested * (Math.max(shortfall, excess) + OUTLOOK_MS / Math.max(1_000, lastsMs) - 1);
+      sources.push({ node, hotMs: nowMs - (hot?.sinceMs ?? nowMs), isEndangered, isHot, urgency });
     }
     return sources.sort((a, b) => b.urgency - a.urgency || (a.node < b.node ? -1 : 1));
   }
 
   #choose(
-    { cluster, nowMs, seen }: RoundOptions,
+    { cluster, movesGroups = false, nowMs, seen }: RoundOptions,
     simulation: Simulation,
     settings: Readonly<BalanceSettings>,
     isAtOnce: boolean,
@@ -260,6 +277,7 @@ export class Balancer {
       simulation,
       settings,
       nowMs,
+      movesGroups,
       sources,
       heat: isAtOnce ? undefined : this.#heat,
       closed: (node) => (settling.has(node) ? "settles after a move" : undefined),

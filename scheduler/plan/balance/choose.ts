@@ -1,4 +1,4 @@
-/** Chooses which containers to move off nodes that are hot or run out of memory, and where to. Pure functions. */
+/** Chooses which containers to move off nodes that are hot, full or run out of memory, and where to. Pure functions. */
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import {
@@ -7,21 +7,24 @@ import {
   type BalanceSettings,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatSeconds } from "../../model/quantity.ts";
-import { limitsOf, type Cluster } from "../../state/cluster.ts";
+import { byName, limitsOf, type Cluster } from "../../state/cluster.ts";
 import { hasRoom } from "../../state/capacity.ts";
 import { stayCheck, targetRefusals } from "../movable.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { PlannedUse } from "../placement/choose-node.ts";
-import { MoveHistory } from "./cost.ts";
+import { jointCost, MoveHistory } from "./cost.ts";
 import type { HostForecasts } from "./forecasts.ts";
 import type { Heat } from "./heat.ts";
-import type { LoadBook } from "./load.ts";
+import { jointLoad, type LoadBook } from "./load.ts";
 import { strainOf, type NodeLoad } from "./node-load.ts";
-import { forecastOf, optionsOf, type Candidate, type Option } from "./option.ts";
+import { forecastOf, optionsOf, type Candidate, type Member, type Option } from "./option.ts";
 import { leadMsOf, memoryLastsMs, OUT_OF_MEMORY, rankRescues } from "./rescue.ts";
+import { CPU_SHARE, isFull, Shares } from "./shares.ts";
 import type { Simulation } from "./simulate.ts";
 import { MIN_WAITING, waitingOf } from "./waiting.ts";
 import { movesAsGroup } from "../../state/group-move.ts";
+import { staysStopped } from "../../state/conditions.ts";
+import { sharersOf } from "../../state/sharing.ts";
 import { isAsleep } from "../../state/sleep.ts";
 import { takesReplicaRoom } from "../../state/replica-room.ts";
 
@@ -37,8 +40,21 @@ const RETURN_TIMES = 3;
 /** Minimum pause for a container after a move or a failed attempt, whatever the cool-down is. */
 const MIN_REST_MS = 5_000;
 
+/** What a move is for: less waiting, memory that lasts, or a higher share of full CPUs. */
+type Aim = "relief" | "rescue" | "share";
+
+/** The order of targets for each aim, the lowest first. */
+const RANKS: Readonly<Record<Aim, (load: NodeLoad) => number>> = {
+  // The sum puts a node that is idle before one that only has as much of its scarcest resource.
+  relief: (load) => strainOf(load) + load.cpu + load.disk,
+  rescue: (load) => load.comingBytes - Math.min(load.spareBytes, (1 - load.memory) * load.memoryBytes),
+  share: (load) => -load.topShare,
+};
+
 export interface BalanceMove {
   readonly container: Container;
+  /** The container, and those that run and share volumes with it. */
+  readonly members: readonly Container[];
   readonly from: string;
   readonly to: string;
   readonly blackoutBudgetMs: number;
@@ -53,6 +69,7 @@ export interface ChooseInputs {
   readonly simulation: Simulation;
   readonly settings: Readonly<BalanceSettings>;
   readonly nowMs: number;
+  readonly movesGroups: boolean;
   /** Nodes to relieve, the most urgent first. */
   readonly sources: readonly Source[];
   /** The loads of earlier rounds. Without them, the present loads are taken to last. */
@@ -76,6 +93,8 @@ export interface Choice {
 /** A node that containers should leave. */
 export interface Source {
   readonly node: string;
+  /** If it is not hot, it is full, and containers get higher shares elsewhere. */
+  readonly isHot: boolean;
   /** How long it has been hot. */
   readonly hotMs: number;
   /** Whether its memory will run out if its containers go on growing. */
@@ -112,14 +131,16 @@ class Chooser {
   readonly #endedAtMs = new Map<string, number>();
   readonly #chosen = new Set<string>();
   readonly #underWay: Map<string, number>;
-  /** Nodes that take containers, by each of the two orders of `#targets`. */
-  readonly #open = new Map<boolean, string[]>();
+  readonly #shares: Shares;
+  /** Nodes that take containers. */
+  readonly #open = new Map<Aim, string[]>();
 
   constructor(inputs: ChooseInputs) {
     const { cluster } = inputs;
     this.#inputs = inputs;
     this.#planned = new PlannedUse(cluster);
     this.#history = new MoveHistory(cluster);
+    this.#shares = new Shares(cluster, inputs.book);
     this.#underWay = new Map(inputs.underWay);
     for (const id of cluster.index.ended) {
       const migration = cluster.state.migrations[id];
@@ -159,33 +180,35 @@ class Chooser {
   }
 
   #take(option: Option, cause: string): BalanceMove {
-    const { simulation, settings } = this.#inputs;
-    const { before, container, load } = option;
+    const { cluster, simulation, settings } = this.#inputs;
+    const { before, container } = option;
     const [from, to] = [before.from.node, before.to.node];
     const now = { from: simulation.of(from) ?? before.from, to: simulation.of(to) ?? before.to };
-    const forecast = forecastOf(option, cause, now);
-    simulation.move(container, load, from, to);
-    this.#planned.add(to, container);
-    this.#chosen.add(container.id);
+    const forecast = {
+      ...forecastOf(option, cause, now),
+      ...(movesAsGroup(cluster, container) && { ofGroup: true }),
+    };
+    for (const one of option.members) {
+      simulation.move(one.container, one.load, from, to);
+      this.#planned.add(to, one.container);
+      this.#chosen.add(one.container.id);
+    }
+    const members = option.members.map((one) => one.container);
     for (const node of [from, to]) this.#underWay.set(node, (this.#underWay.get(node) ?? 0) + 1);
-    return { container, from, to, blackoutBudgetMs: budgetOf(container, settings), forecast };
+    return { container, members, from, to, blackoutBudgetMs: budgetOf(container, settings), forecast };
   }
 
-  /** The nodes that may take a container, at the peak of their loads: the coldest, or for a rescue those with most memory. */
-  #targets(from: string, isRescue: boolean): NodeLoad[] {
+  /** The best nodes that may take a container, at the peak of their loads. */
+  #targets(from: string, aim: Aim): NodeLoad[] {
     const { closed, cluster, heat, settings, simulation, slots } = this.#inputs;
     const isFree = (node: string): boolean => (this.#underWay.get(node) ?? 0) < settings.parallelPerNode;
-    // The sum puts a node that is idle before one that only has as much of its scarcest resource.
-    const rankOf = (load: NodeLoad): number =>
-      isRescue
-        ? load.comingBytes - Math.min(load.spareBytes, (1 - load.memory) * load.memoryBytes)
-        : strainOf(load) + load.cpu + load.disk;
-    let open = this.#open.get(isRescue);
+    const rankOf = RANKS[aim];
+    let open = this.#open.get(aim);
     if (open === undefined) {
       const takes = (node: string): boolean =>
         cluster.state.nodes[node]?.schedulable === true && closed(node) === undefined && isFree(node);
       open = lowest(simulation.loads, TARGETS_LOOKED_AT + 2 * slots, rankOf, takes).map(({ node }) => node);
-      this.#open.set(isRescue, open);
+      this.#open.set(aim, open);
     }
     const loads = open.flatMap((node) => simulation.of(node) ?? []);
     return lowest(loads, TARGETS_LOOKED_AT, rankOf, (node) => node !== from && isFree(node)).map(
@@ -194,32 +217,61 @@ class Chooser {
   }
 
   /** Returns the best move off the node, or why there is none. */
-  #best({ hotMs, isEndangered, node }: Source): BalanceMove | string {
-    const { heat, settings, simulation } = this.#inputs;
+  #best({ hotMs, isEndangered, isHot, node }: Source): BalanceMove | string {
+    const { heat, simulation } = this.#inputs;
     const load = simulation.of(node);
     if (load === undefined) return `${node} does not report`;
     const rescue = isEndangered ? this.#rescue(load) : undefined;
     if (typeof rescue === "object") return rescue;
     const from = heat?.lasting(load) ?? load;
+    const state = `${node} is ${isHot ? "hot" : "full"}`;
     if (waitingOf(from) < MIN_WAITING)
-      return rescue ?? `${node} is hot, but its containers do not wait, or only in bursts`;
+      return rescue ?? `${state}, but its containers do not wait, or only in bursts`;
+    const relief = isHot
+      ? this.#worthiest(from, hotMs, "relief", (options) => options.filter(({ isRoomy }) => isRoomy))
+      : undefined;
+    if (typeof relief === "object") return this.#take(relief, relief.resource);
+    const share = isFull(from)
+      ? this.#worthiest(from, hotMs, "share", (options) =>
+          options.flatMap((option) => this.#forShare(option)),
+        )
+      : "only in bursts";
+    return typeof share === "object"
+      ? this.#take(share, CPU_SHARE)
+      : (rescue ?? `${state}, but ${relief ?? share}`);
+  }
+
+  /** Weighs a move by the waiting of its own containers alone, if the target's have had higher shares all the time. */
+  #forShare(option: Option): Option | [] {
+    const { threshold } = this.#inputs.settings;
+    const { from, to } = option.before;
+    const isChanging = this.#underWay.has(from.node) || this.#underWay.has(to.node);
+    if (isChanging || !option.hasMemoryAndDisk || to.topShare <= from.topShare * (1 + threshold)) return [];
+    const relief = this.#shares.gainOf(option, threshold);
+    return { ...option, relief, benefitCoreSeconds: (relief * option.stayMs) / 1_000 };
+  }
+
+  /** Returns the move whose benefit exceeds its cost most, among those that `weigh` returns, or why there is none. */
+  #worthiest(
+    from: NodeLoad,
+    hotMs: number,
+    aim: Aim,
+    weigh: (options: Option[]) => Option[],
+  ): Option | string {
     const netOf = (option: Option): number =>
-      option.benefitCoreSeconds - settings.gainOverCost * option.costCoreSeconds;
-    const found = this.#search(
+      option.benefitCoreSeconds - this.#inputs.settings.gainOverCost * option.costCoreSeconds;
+    return this.#search(
       from,
       hotMs,
-      false,
+      aim,
       (options) => {
-        const useful = options.filter(({ isRoomy, relief }) => isRoomy && relief > 0);
+        const useful = weigh(options).filter(({ relief }) => relief > 0);
         const worthy = useful.filter((option) => netOf(option) > 0);
         if (worthy.length > 0) return worthy;
         return useful.length > 0 ? "not worth the cost of a move" : "would not improve the balance";
       },
       (options) => options.sort((a, b) => netOf(b) - netOf(a)),
     );
-    return typeof found === "string"
-      ? (rescue ?? `${node} is hot, but ${found}`)
-      : this.#take(found, found.resource);
   }
 
   /** Returns the move that keeps the node from running out of memory, or why there is none yet. */
@@ -231,7 +283,7 @@ class Chooser {
     const found = this.#search(
       from,
       0,
-      true,
+      "rescue",
       (options) => (rank(options).length > 0 ? options : "would not help"),
       rank,
     );
@@ -249,12 +301,13 @@ class Chooser {
   #search(
     from: NodeLoad,
     hotMs: number,
-    isRescue: boolean,
+    aim: Aim,
     sift: (options: Option[]) => Option[] | string,
     rank: (options: Option[]) => Option[],
   ): Option | string {
     const { cluster, settings, simulation } = this.#inputs;
-    const targets = this.#targets(from.node, isRescue);
+    const isRescue = aim === "rescue";
+    const targets = this.#targets(from.node, aim);
     if (targets.length === 0) return "no other node can take containers now";
     const tally = new Map<string, number>();
     const count = (why: string): void => void tally.set(why, (tally.get(why) ?? 0) + 1);
@@ -288,8 +341,29 @@ class Chooser {
       : `none of its containers can move: ${reasons.join(", ")}`;
   }
 
-  /** Returns what is known of the container, or why the balancer leaves it where it is. */
+  /** Returns what is known of the container and its group, or why the balancer leaves it where it is. */
   #candidateOf(container: Container, from: string, hotMs: number, isRescue: boolean): Candidate | string {
+    const { cluster, movesGroups, settings } = this.#inputs;
+    if (!movesGroups && movesAsGroup(cluster, container)) return "tied to others by a shared volume";
+    const sharers = sharersOf(cluster, container).filter((one) => !staysStopped(one));
+    if (sharers.some((one) => byName(one, container) < 0)) return "moved only with its group";
+    const members: Member[] = [];
+    for (const one of [container, ...sharers]) {
+      const member = this.#memberOf(one, from, isRescue);
+      if (typeof member === "string") return member;
+      members.push(member);
+    }
+    const cost = jointCost(members.map((one) => one.cost));
+    if (members.some((one) => cost.blackoutMs > (budgetOf(one.container, settings) || Infinity)))
+      return "over the blackout budget";
+    const stayMs = Math.min(
+      Math.max(settings.expectedStayMs, hotMs),
+      this.#history.stayMs(container.id) ?? Infinity,
+    );
+    return { container, members, load: jointLoad(members.map(({ load }) => load)), cost, stayMs };
+  }
+
+  #memberOf(container: Container, from: string, isRescue: boolean): Member | string {
     const { book, forecasts, nowMs, settings } = this.#inputs;
     const load = book.container(container.id);
     const policy = container.spec?.migration;
@@ -302,13 +376,7 @@ class Chooser {
       return `moved (or tried) within the last ${formatSeconds(settings.coolDownMs)}`;
     const cost =
       forecasts.of(container.id, from, nowMs)?.cost ?? this.#history.expect(container.id, load.residentBytes);
-    const budgetMs = budgetOf(container, settings);
-    if (budgetMs > 0 && cost.blackoutMs > budgetMs) return "over the blackout budget";
-    const stayMs = Math.min(
-      Math.max(settings.expectedStayMs, hotMs),
-      this.#history.stayMs(container.id) ?? Infinity,
-    );
-    return { container, load, cost, stayMs };
+    return { container, load, cost };
   }
 
   #leftLately(containerId: string): ReadonlySet<string> {
@@ -346,15 +414,15 @@ class Chooser {
   }
 
   /** Why the placement filters refuse the move. They cost more than all earlier checks, so they come last. */
-  #refusal({ before: { to }, container }: Option, isRescue: boolean): string | undefined {
+  #refusal({ before: { to }, container, members }: Option, isRescue: boolean): string | undefined {
     const { cluster, seen } = this.#inputs;
-    if (movesAsGroup(cluster, container)) return "tied to others by a shared volume";
-    if (isAsleep(container) || stayCheck(cluster, seen, container, false) !== undefined)
+    const all = members.map((one) => one.container);
+    if (all.some(isAsleep) || stayCheck(cluster, seen, container, false) !== undefined)
       return "not movable now";
     if (targetRefusals(cluster, seen, container, to.node).length > 0) return "refused by cooler nodes";
     const node = cluster.state.nodes[to.node];
-    if (!isRescue && this.#crowds(container, to.node)) return "would join others of its service";
-    if (!isRescue && takesReplicaRoom(cluster, to.node, this.#planned.of(to.node), [container]))
+    if (!isRescue && all.some((one) => this.#crowds(one, to.node))) return "would join others of its service";
+    if (!isRescue && takesReplicaRoom(cluster, to.node, this.#planned.of(to.node), all))
       return "would take the room of a failover";
     return node !== undefined && hasRoom(node, this.#planned.of(to.node), limitsOf(container))
       ? undefined

@@ -99,16 +99,25 @@ export class MoveHistory {
   }
 }
 
+/** Containers that move together share one link, and all of them are frozen until the last is restored. */
+export const jointCost = (costs: readonly MoveCost[]): MoveCost =>
+  costs.reduce((all, one) => ({
+    blackoutMs: Math.max(all.blackoutMs, one.blackoutMs),
+    totalMs: all.totalMs + one.totalMs,
+    sentBytes: all.sentBytes + one.sentBytes,
+  }));
+
 /**
- * Returns the cost of a move in seconds of one core: for the container, its clients, and both hosts. CPU time
+ * Returns the cost of a move in seconds of one core: for the containers, their clients, and both hosts. CPU time
  * costs more on a busier host.
  */
 export const coreSecondsOf = (
   cost: MoveCost,
+  containers: number,
   cpuMillis: number,
   strains: readonly [from: number, to: number],
 ): number => {
   const host = (CORES_WHILE_MOVING * cost.totalMs) / 1_000 + (CORE_SECONDS_PER_GB * cost.sentBytes) / GB;
   const hosts = strains.reduce((sum, strain) => sum + host * (IDLE_SHARE + strain), 0);
-  return (cost.blackoutMs / 1_000) * (cpuMillis / 1_000 + CORES_OF_CLIENTS) + hosts;
+  return (cost.blackoutMs / 1_000) * (cpuMillis / 1_000 + containers * CORES_OF_CLIENTS) + hosts;
 };

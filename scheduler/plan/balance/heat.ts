@@ -24,6 +24,7 @@ interface Glimpse {
   readonly cpu: number;
   readonly cpuPressure: number;
   readonly disk: number;
+  readonly topShare: number;
 }
 
 const note = (
@@ -68,6 +69,7 @@ export class Heat {
         cpu: (usage?.recentCpuMillis ?? 0) / Math.max(1, load.cores * 1_000),
         cpuPressure: usage?.recentCpuPressure ?? 0,
         disk: usage?.recentDiskWait ?? 0,
+        topShare: load.topShare,
       });
       while (glimpses.length > this.#hold * LONG_HOLDS) glimpses.shift();
     }
@@ -90,6 +92,7 @@ export class Heat {
       ...load,
       cpu: lasting("cpu", load.cpu),
       disk: lasting("disk", load.disk),
+      topShare: Math.max(...(this.#sharesOf(load) ?? [Infinity])),
       pressure: pressure && { ...pressure, cpu: lasting("cpuPressure", pressure.cpu) },
     };
   }
@@ -101,6 +104,13 @@ export class Heat {
       cpu = Math.max(cpu, glimpse.cpu);
       disk = Math.max(disk, glimpse.disk / DISK_NOISE);
     }
-    return { ...load, cpu, disk };
+    return { ...load, cpu, disk, topShare: Math.min(...(this.#sharesOf(load) ?? [0])) };
+  }
+
+  /** Even a part of a burst lowers a round's share, so this covers one more round at each end of the holding time. */
+  #sharesOf({ node }: NodeLoad): number[] | undefined {
+    const rounds = this.#hold + 2;
+    const glimpses = this.#glimpses.get(node) ?? [];
+    return glimpses.length < rounds ? undefined : glimpses.slice(-rounds).map(({ topShare }) => topShare);
   }
 }

@@ -27,6 +27,8 @@ export const Field = {
   node: 15,
   /** Time of the last sample by its host's clock. NaN: not sampled yet. */
   clockMs: 16,
+  /** CPU use between the last two samples, divided by the container's weight. */
+  recentShare: 17,
 } as const;
 export type Field = (typeof Field)[keyof typeof Field];
 

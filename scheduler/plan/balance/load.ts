@@ -63,6 +63,8 @@ export interface NodeUsage extends Use {
   readonly pressure: Pressure | undefined;
   /** CPU pressure between the last two samples. */
   readonly recentCpuPressure: number;
+  /** The most CPU that a container got for each unit of its weight, between its last two samples. */
+  readonly topShare: number;
   /** Resident memory of all containers at which the kernel kills a process; Infinity if the agent does not say. */
   readonly memoryRoomBytes: number;
   /** When the node was last sampled. */
@@ -82,6 +84,7 @@ class NodeEntry implements NodeUsage {
   diskBytesPerSecond = 0;
   memoryRoomBytes = Infinity;
   recentCpuPressure = 0;
+  topShare = 0;
   /** The kernel's average of the CPU pressure at the last sample. */
   baseCpuPressure = 0;
   pressure: Pressure | undefined;
@@ -222,6 +225,9 @@ export class LoadBook {
     this.#smoothPressure(entry, load, elapsedMs, options.halfLifeMs);
     entry.watchedMs += elapsedMs;
     if (elapsedMs === 0) return;
+    entry.topShare = 0;
+    for (const row of entry.containers)
+      entry.topShare = Math.max(entry.topShare, this.#table.get(row, Field.recentShare));
     entry.samples += 1;
     if (entry.samples % SAMPLES_PER_COUNT === 0) recount(entry, this.#table);
   }
@@ -286,6 +292,14 @@ const SUMMED = [
   "recentDiskWait",
   "diskBytesPerSecond",
 ] as const satisfies (keyof Use)[];
+
+/** Returns the load of containers that move together. */
+export const jointLoad = (loads: readonly ContainerLoad[]): ContainerLoad =>
+  loads.reduce((all, one) => {
+    const sum = { ...all, cpuWait: all.cpuWait + one.cpuWait };
+    for (const field of SUMMED) sum[field] += one[field];
+    return sum;
+  });
 
 /** This runs twice for each sample, and a loop over SUMMED would take several times as long. */
 const addTo = (node: NodeEntry, table: LoadTable, row: number, sign: 1 | -1): void => {

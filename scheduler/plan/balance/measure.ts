@@ -3,9 +3,11 @@
 import { AllocationState, MigrationState, type Migration } from "../../../proto/gen/godwit/v1/log.ts";
 import type { BalanceForecast, BalanceOutcome, BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../../state/cluster.ts";
-import type { ContainerLoad, LoadBook } from "./load.ts";
+import { movesWith } from "../../state/sharing.ts";
+import { type ContainerLoad, jointLoad, type LoadBook } from "./load.ts";
 import { loadOf, nodeLoadOf, shifted, useOf, type NodeLoad } from "./node-load.ts";
 import { OUT_OF_MEMORY } from "./rescue.ts";
+import { CPU_SHARE } from "./shares.ts";
 import type { Pair } from "./waiting.ts";
 
 /** A prediction is missed when less than this part of it comes true, apart from noise. */
@@ -69,10 +71,13 @@ const outcomeOf = (
   const [source, target] = [from, to].map((name) => loadNow(cluster, book, name));
   if (source === undefined || target === undefined || moved === undefined) return undefined;
   const [fromWait = 0, toWait = 0] = [from, to].map((name) => book.node(name)?.recentDiskWait);
+  const all = jointLoad(
+    movesWith(cluster, migration).flatMap((one) => book.container(one.containerId) ?? []),
+  );
   const actualGain =
     balance.cause === "disk"
       ? diskGainOf(balance, fromWait, toWait)
-      : gainOf(balance.cause, { from: source, to: target }, moved);
+      : gainOf(balance, { from: source, to: target }, all);
   return {
     measuredAtMs: nowMs,
     actualGain,
@@ -86,6 +91,7 @@ const outcomeOf = (
 
 /** Returns the load that a move with this cause is about. Moves of earlier versions have no cause. */
 export const loadFor = (cause: string | undefined, load: NodeLoad): number => {
+  if (cause === CPU_SHARE) return load.cpu;
   if (cause === "cpu" || cause === "disk") return load[cause];
   return cause === undefined ? loadOf(load) : load.memory;
 };
@@ -98,7 +104,9 @@ export const gapOf = (cause: string | undefined, { from, to }: Pair): number =>
  * containers that have started, ended or moved there meanwhile thus do not count as a gain or a loss of this
  * move.
  */
-const gainOf = (cause: string | undefined, { from, to }: Pair, moved: ContainerLoad): number => {
+const gainOf = ({ cause, cpuMillis }: BalanceForecast, { from, to }: Pair, moved: ContainerLoad): number => {
+  // Both nodes stay full, so only the container itself shows a gain.
+  if (cause === CPU_SHARE) return (moved.cpuMillis - cpuMillis) / 1_000 / to.cores;
   const use = useOf(moved, to);
   return gapOf(cause, { from: shifted(from, use, 1), to: shifted(to, use, -1) }) - gapOf(cause, { from, to });
 };

@@ -23,6 +23,8 @@ export interface NodeLoad {
   readonly disk: number;
   readonly diskBytesPerSecond: number;
   readonly pressure: Pressure | undefined;
+  /** The highest share that a container gets here; see shares.ts. */
+  readonly topShare: number;
   /** Memory that the containers can still take safely; Infinity if that is not known. */
   readonly spareBytes: number;
   readonly growthBytesPerSecond: number;
@@ -48,6 +50,7 @@ export const nodeLoadOf = (info: NodeInfo, usage: NodeUsage): NodeLoad => ({
   disk: Math.max(0, usage.diskWait),
   diskBytesPerSecond: usage.diskBytesPerSecond,
   pressure: usage.pressure,
+  topShare: usage.topShare,
   spareBytes: usage.memoryRoomBytes * (1 - MEMORY_MARGIN) - usage.residentBytes,
   growthBytesPerSecond: usage.growthBytesPerSecond,
   comingBytes: usage.comingBytes,
@@ -75,6 +78,7 @@ export const shifted = (load: NodeLoad, weight: Weight, sign: 1 | -1): NodeLoad 
   disk: Math.max(0, load.disk + sign * weight.diskWait),
   diskBytesPerSecond: load.diskBytesPerSecond,
   pressure: load.pressure,
+  topShare: load.topShare,
   spareBytes: load.spareBytes - sign * weight.residentBytes,
   growthBytesPerSecond: load.growthBytesPerSecond + sign * weight.growthBytesPerSecond,
   comingBytes: Math.max(0, load.comingBytes + sign * weight.comingBytes),
@@ -100,12 +104,12 @@ export const useOf = (load: ContainerLoad, from: NodeLoad): Weight => ({
 });
 
 /**
- * Resources that the container would use on another node: more CPU than now if containers on its node have to wait,
+ * Resources that a container or a group would use on another node: more CPU than now if containers on its node have to wait,
  * and only its own part of the disk's time.
  */
-export const weightOf = (container: Container, load: ContainerLoad, from: NodeLoad): Weight => {
+export const weightOf = (containers: readonly Container[], load: ContainerLoad, from: NodeLoad): Weight => {
   const wanted = load.cpuMillis * (1 + (from.pressure?.cpu ?? 0));
-  const limit = limitsOf(container).cpuMillis || Infinity;
+  const limit = containers.reduce((sum, one) => sum + (limitsOf(one).cpuMillis || Infinity), 0);
   return {
     ...useOf(load, from),
     cpuMillis: Math.max(load.cpuMillis, Math.min(limit, wanted)),

@@ -1,4 +1,4 @@
-/** Weighs one move: a container, from its node to another. Pure functions. */
+/** Weighs one move: a container with those that share its volumes, from its node to another. Pure functions. */
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { BalanceForecast } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -16,6 +16,7 @@ import {
   type Resource,
 } from "./node-load.ts";
 import { hasSafeMemory } from "./rescue.ts";
+import { CPU_SHARE } from "./shares.ts";
 import { DISK_EASY, reliefOf, type Pair } from "./waiting.ts";
 
 /** A target may be filled to these loads whatever the mean is, because hardly anybody waits below them. */
@@ -28,15 +29,20 @@ const IDLE = 0.003;
 const isDiskIdle = ({ disk, diskBytesPerSecond }: NodeLoad): boolean =>
   disk < 0.0001 && diskBytesPerSecond < 4_096;
 
-export interface Candidate {
+export interface Member {
   readonly container: Container;
   readonly load: ContainerLoad;
   readonly cost: MoveCost;
+}
+
+/** Its load and cost are those of all members. The move of its container takes the others along. */
+export interface Candidate extends Member {
+  readonly members: readonly Member[];
   /** How long the container is expected to stay on its target. */
   readonly stayMs: number;
 }
 
-export interface Option extends Omit<Candidate, "stayMs"> {
+export interface Option extends Candidate {
   readonly before: Pair;
   readonly after: Pair;
   /** Waiting that the move saves, in seconds per second, and the resource for which it saves most. */
@@ -45,6 +51,7 @@ export interface Option extends Omit<Candidate, "stayMs"> {
   readonly diskRelief: number;
   /** Whether the target can take the container without becoming the next node where containers wait. */
   readonly isRoomy: boolean;
+  readonly hasMemoryAndDisk: boolean;
   readonly benefitCoreSeconds: number;
   readonly costCoreSeconds: number;
 }
@@ -61,7 +68,11 @@ export const optionsOf = (
   threshold: number,
 ): Option[] => {
   const relieved = shifted(from, useOf(candidate.load, from), -1);
-  const weight = weightOf(candidate.container, candidate.load, from);
+  const weight = weightOf(
+    candidate.members.map(({ container }) => container),
+    candidate.load,
+    from,
+  );
   const most = (resource: Resource): number =>
     Math.min(1, Math.max(EASY[resource], means[resource] + threshold * TARGET_PART));
   const limits = { cpu: most("cpu"), memory: most("memory"), disk: most("disk") };
@@ -72,7 +83,7 @@ export const optionsOf = (
 
 /** @param limits the strains up to which the target may be filled */
 const optionOf = (
-  { container, cost, load, stayMs }: Candidate,
+  { container, cost, load, members, stayMs }: Candidate,
   before: Pair,
   after: Pair,
   limits: Readonly<Record<Resource, number>>,
@@ -81,8 +92,14 @@ const optionOf = (
   const reliefs = reliefOf(load, before, after);
   const relief = reliefs.cpu + reliefs.memory + reliefs.disk;
   const fits = (resource: Resource): boolean => strainIn(resource, after.to) <= limits[resource];
+  // A container that takes all the CPU or disk time there is can only go where nobody else needs it.
+  const hasCpu = fits("cpu") || to.cpu * to.cores < IDLE;
+  const hasMemoryAndDisk =
+    (fits("disk") || isDiskIdle(to) || load.diskWait < IDLE) && fits("memory") && hasSafeMemory(after.to);
   return {
     container,
+    members,
+    stayMs,
     load,
     cost,
     before,
@@ -90,14 +107,10 @@ const optionOf = (
     relief,
     resource: RESOURCES.reduce((most, one) => (reliefs[one] > reliefs[most] ? one : most)),
     diskRelief: reliefs.disk,
-    // A container that takes all the CPU or disk time there is can only go where nobody else needs it.
-    isRoomy:
-      (fits("cpu") || to.cpu * to.cores < IDLE) &&
-      (fits("disk") || isDiskIdle(to) || load.diskWait < IDLE) &&
-      fits("memory") &&
-      hasSafeMemory(after.to),
+    isRoomy: hasCpu && hasMemoryAndDisk,
+    hasMemoryAndDisk,
     benefitCoreSeconds: (relief * stayMs) / 1_000,
-    costCoreSeconds: coreSecondsOf(cost, load.cpuMillis, [strainOf(from), strainOf(to)]),
+    costCoreSeconds: coreSecondsOf(cost, members.length, load.cpuMillis, [strainOf(from), strainOf(to)]),
   };
 };
 
@@ -110,13 +123,14 @@ export const forecastOf = (option: Option, cause: string, now: Pair): BalanceFor
   const { cost, load } = option;
   const use = useOf(load, now.from);
   const after = { from: shifted(now.from, use, -1), to: shifted(now.to, use, 1) };
+  const ownGain = { disk: option.diskRelief, [CPU_SHARE]: option.relief / now.to.cores }[cause];
   return {
     cause,
     fromLoad: loadFor(cause, now.from),
     toLoad: loadFor(cause, now.to),
     cpuMillis: load.cpuMillis,
     memoryBytes: Math.round(load.memoryBytes),
-    predictedGain: cause === "disk" ? option.diskRelief : gapOf(cause, now) - gapOf(cause, after),
+    predictedGain: ownGain ?? gapOf(cause, now) - gapOf(cause, after),
     blackoutMs: cost.blackoutMs,
     totalMs: cost.totalMs,
     sentBytes: Math.round(cost.sentBytes),

@@ -63,7 +63,7 @@ export class Simulation {
     if (target !== undefined)
       this.#loads.set(
         to,
-        shifted(target, source === undefined ? load : weightOf(container, load, source), 1),
+        shifted(target, source === undefined ? load : weightOf([container], load, source), 1),
       );
   }
 }

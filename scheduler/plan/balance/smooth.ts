@@ -1,6 +1,7 @@
 /** Takes one sample of a container's use into its smoothed figures. Does no I/O. */
 
 import { limitsInForce } from "../../../proto/contract/limits-in-force.ts";
+import { cpuWeightOf } from "../../../proto/contract/rates.ts";
 import type { ObservedAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { isOver } from "../../model/allocation-state.ts";
@@ -15,6 +16,8 @@ const GROWTH_HALF_LIFE_MS = 5_000;
 const MIN_GROWTH = 1_024;
 /** For this long after a move, a start or a wake, a container's memory may still be arriving. That is no trend. */
 const ARRIVAL_MS = 10_000;
+/** The weight of a container that uses less CPU than this is not looked up. */
+const IDLE_MILLIS = 3;
 /** Time constant of the kernel's shortest average of pressure. */
 const PSI_WINDOW_MS = 10_000;
 
@@ -118,6 +121,9 @@ export const smooth = (
   if (Number.isNaN(usedUsec) || usedUsec < 0 || elapsedMs === 0 || isMoving) return;
   const rate = Math.min(usedUsec / elapsedMs, options.mostMillis);
   table.set(row, Field.recentCpuMillis, rate);
+  const share =
+    rate < IDLE_MILLIS ? 0 : rate / cpuWeightOf(state.containers[containerId]?.spec?.limits?.cpuWeight);
+  table.set(row, Field.recentShare, share);
   mix(table, row, Field.cpuMillis, rate, weight);
   table.set(row, Field.cpuWait, (pressure?.cpuSome?.avg10 ?? 0) / 100);
   table.set(row, Field.recentDiskWait, recentDiskWait);

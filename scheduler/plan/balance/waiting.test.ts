@@ -4,7 +4,7 @@ import type { ContainerLoad } from "./load.ts";
 import { type NodeLoad, shifted } from "./node-load.ts";
 import { reliefOf } from "./waiting.ts";
 
-const NOTHING = { growthBytesPerSecond: 0, comingBytes: 0, diskBytesPerSecond: 0 };
+const NOTHING = { growthBytesPerSecond: 0, comingBytes: 0, topShare: 0, diskBytesPerSecond: 0 };
 
 const nodeOf = (cpu: number, pressure: number): NodeLoad => ({
   ...NOTHING,

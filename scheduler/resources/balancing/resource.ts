@@ -7,7 +7,7 @@ import type { Migration, Node } from "../../../proto/gen/godwit/v1/log.ts";
 import type { BalanceSettings, BalanceAdvice, MigrationForecast } from "../../../proto/gen/godwit/v1/spec.ts";
 import { balanceFault, mergedSettings } from "../../model/balance-settings.ts";
 import { checkedForecast } from "../../model/forecast-check.ts";
-import { adviceOf, frozenBecause } from "../../plan/balance/balancer.ts";
+import { adviceOf, frozenBecause, questionsOf } from "../../plan/balance/balancer.ts";
 import type { ContainerLoad, NodeUsage } from "../../plan/balance/load.ts";
 import { missesInARow, settlingNodes } from "../../plan/balance/measure.ts";
 import { nodeLoadOf, strainOf } from "../../plan/balance/node-load.ts";
@@ -154,8 +154,8 @@ export class BalanceOperations extends Operations {
     const balancer = reports()?.balancer;
     // A forecast may change the plan.
     for (let pass = 0; balancer !== undefined && pass < FORECAST_PASSES; pass += 1) {
-      const moves = of === "plan" ? this.#choice().moves : balancer.takeQuestions();
-      const unknown = moves.filter((move) => balancer.lacksForecast(move, nowMs()));
+      const questions = of === "plan" ? this.#choice().moves.flatMap(questionsOf) : balancer.takeQuestions();
+      const unknown = questions.filter((question) => balancer.lacksForecast(question, nowMs()));
       if (unknown.length === 0) return;
       await Promise.all(
         unknown.map(async ({ blackoutBudgetMs, container: { id }, from, to }) => {
@@ -230,7 +230,12 @@ export class BalanceOperations extends Operations {
   #choice(): ReturnType<LeaderReports["balancer"]["plan"]> {
     const { cluster, nowMs } = this.context;
     const reports = this.#reports;
-    return reports.balancer.plan({ cluster, seen: reports, nowMs: nowMs() });
+    return reports.balancer.plan({
+      cluster,
+      seen: reports,
+      nowMs: nowMs(),
+      movesGroups: this.logVersion >= SINCE.v0_4,
+    });
   }
 
   /** Resource use of a container as its node last reported it; undefined when it has not been reported. */

@@ -128,8 +128,10 @@ export const migrationStarted = (
   const taken = migrationIds.slice(1).find((id) => id === start.id || state.migrations[id] !== undefined);
   if (taken !== undefined) return reject("exists", `there is a migration ${taken} already`);
   const isGroup = movesAsGroup(cluster, container);
-  if (isGroup && (start.balance !== undefined || forContainerId !== undefined))
-    return reject("refused", `${nameOf(container)} shares a volume, so only operators and drains move it`);
+  const isPlannedAlone =
+    (start.balance !== undefined && !start.balance.ofGroup) || forContainerId !== undefined;
+  if (isGroup && isPlannedAlone)
+    return reject("refused", `${nameOf(container)} shares a volume, and this move was planned for it alone`);
   const volumes = isGroup ? volumesWith(cluster, container).map(({ name }) => name) : undefined;
   for (const one of starts) begin(cluster, one, volumes && { migrationIds, volumes }, atMs);
   if (waiting !== undefined) waiting.nominatedNode = start.from;

@@ -66,7 +66,10 @@ export function gainWords({ balance, balanceOutcome, from, to }: MigrationInfo):
   if (balance === undefined) return undefined;
   if (balance.cause === "out-of-memory") return `${from} was about to run out of memory`;
   const loads = balance.cause === undefined ? "loads" : `${balance.cause} loads`;
-  const expected = `expected to bring the ${loads} of ${from} (${percent(balance.fromLoad)}) and ${to} (${percent(balance.toLoad)}) ${points(balance.predictedGain)} closer`;
+  const expected =
+    balance.cause === "cpu-share"
+      ? `${from} was full; expected to get ${points(balance.predictedGain)} more of the CPUs of ${to}`
+      : `expected to bring the ${loads} of ${from} (${percent(balance.fromLoad)}) and ${to} (${percent(balance.toLoad)}) ${points(balance.predictedGain)} closer`;
   if (balanceOutcome === undefined) return `${expected}; not measured yet`;
   if (balanceOutcome.remark !== "") return `${expected}; ${balanceOutcome.remark}`;
   return `${expected}; it gained ${points(balanceOutcome.actualGain)}${balanceOutcome.missed ? " (missed)" : ""}`;

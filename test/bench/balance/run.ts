@@ -34,6 +34,8 @@ export interface Result {
   readonly seconds: number;
   /** Live moves, or evictions. */
   readonly moves: number;
+  /** The number of containers on each host at the end. */
+  readonly placed: readonly number[];
   readonly kills: number;
   readonly failed: number;
 }
@@ -155,6 +157,7 @@ export async function runScenario(
     if (isWell && isAtRest && second >= scenario.leastSeconds) break;
   }
   await evictor.work;
+  const { containers } = await api.listContainers();
   return {
     quietMs,
     overallMs: p99Of(samples),
@@ -162,6 +165,7 @@ export async function runScenario(
     backSeconds,
     seconds: second,
     moves,
+    placed: cluster.dev.nodes.map(({ name }) => containers.filter(({ node }) => node === name).length),
     kills: killed.size,
     failed: failuresOf(samples),
   };

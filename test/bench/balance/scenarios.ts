@@ -33,6 +33,7 @@ export interface Scenario {
 /** Three servers on n1, where the trouble begins, and two on each of the other hosts, which it must not spread to. */
 const SERVERS = { a: "n1", b: "n1", c: "n1", d: "n2", e: "n2", f: "n3", g: "n3" };
 const CROWDED = { a: "n1", b: "n1", c: "n1", d: "n1" };
+const SIX = { ...CROWDED, e: "n1", f: "n1" };
 
 async function sendAll({ clients }: Stage, servers: object, work: Work, perSecond: number): Promise<void> {
   for (const name of Object.keys(servers)) await clients.send(name, work, perSecond);
@@ -101,6 +102,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       if (second !== 0) return;
       await sendAll(stage, CROWDED, "compute", 22);
       await stage.cluster.must("node", "uncordon", "n2");
+    },
+  },
+  full: {
+    ...LASTING,
+    what: "six busy containers start on one of three hosts",
+    leastSeconds: 180,
+    mostSeconds: 180,
+    prepare: (stage) => stage.start(SIX).then(() => sendAll(stage, SIX, "compute", PER_SECOND)),
+    async at(second, stage) {
+      if (second === 0) for (const name of Object.keys(SIX)) await setBusy(stage, name, true);
     },
   },
   swing: {

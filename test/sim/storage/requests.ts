@@ -259,7 +259,7 @@ const STORAGE_DRAWS: typeof DRAWS = {
 
 const SHARING_DRAWS: typeof DRAWS = {
   ...STORAGE_DRAWS,
-  ...inherited({ move: 10, drain: 1.5 }),
+  ...inherited({ move: 10, drain: 1.5, balance: 4 }),
   run: [
     8,
     (_, { random }) => {

@@ -1203,8 +1203,13 @@ export interface BalanceForecast {
   /**
    * What the source is short of: cpu, memory, disk, or out-of-memory if it would soon kill a process. The loads and the
    * gain are those of that resource. Absent: they are those of CPU or memory, whichever is used more.
+   * With cpu-share, the source is full, and the gain is the share of the target that the container gets in addition.
    */
-  cause?: string | undefined;
+  cause?:
+    | string
+    | undefined;
+  /** Present if the container shares volumes. Use, gain and cost are then those of its whole group. */
+  ofGroup?: boolean | undefined;
 }
 
 /** Comparison of the prediction with the result. */
@@ -7625,6 +7630,7 @@ function createBaseBalanceForecast(): BalanceForecast {
     benefitCoreSeconds: 0,
     costCoreSeconds: 0,
     cause: undefined,
+    ofGroup: undefined,
   };
 }
 
@@ -7662,6 +7668,9 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
     }
     if (message.cause !== undefined) {
       writer.uint32(90).string(message.cause);
+    }
+    if (message.ofGroup !== undefined) {
+      writer.uint32(96).bool(message.ofGroup);
     }
     return writer;
   },
@@ -7767,6 +7776,14 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
             message.cause = reader.string();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.ofGroup = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7832,6 +7849,11 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
         ? globalThis.Number(object.cost_core_seconds)
         : 0,
       cause: isSet(object.cause) ? globalThis.String(object.cause) : undefined,
+      ofGroup: isSet(object.ofGroup)
+        ? globalThis.Boolean(object.ofGroup)
+        : isSet(object.of_group)
+        ? globalThis.Boolean(object.of_group)
+        : undefined,
     };
   },
 
@@ -7870,6 +7892,9 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
     if (message.cause !== undefined) {
       obj.cause = message.cause;
     }
+    if (message.ofGroup !== undefined) {
+      obj.ofGroup = message.ofGroup;
+    }
     return obj;
   },
 
@@ -7889,6 +7914,7 @@ export const BalanceForecast: MessageFns<BalanceForecast> = {
     message.benefitCoreSeconds = object.benefitCoreSeconds ?? 0;
     message.costCoreSeconds = object.costCoreSeconds ?? 0;
     message.cause = object.cause ?? undefined;
+    message.ofGroup = object.ofGroup ?? undefined;
     return message;
   },
 };
