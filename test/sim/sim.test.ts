@@ -167,6 +167,10 @@ describe("simulation", () => {
     );
   });
 
+  test("the balancer moves containers that share a volume", () => {
+    expect(all.some(({ counts }) => "group balanced" in counts)).toBe(true);
+  });
+
   test.each(PLANTED)("the planted bug $name matches existing lines, and can be loaded", async (bug) => {
     expect(bug.rewrites.length).toBeGreaterThan(0);
     for (const { file } of bug.rewrites) {

@@ -39,6 +39,8 @@ const SOURCES_LOOKED_AT = 4;
 const RETURN_TIMES = 3;
 /** Minimum pause for a container after a move or a failed attempt, whatever the cool-down is. */
 const MIN_REST_MS = 5_000;
+/** A container that has not used a higher share gets no other move for one within this time. */
+const SATED_MS = 86_400_000;
 
 /** What a move is for: less waiting, memory that lasts, or a higher share of full CPUs. */
 type Aim = "relief" | "rescue" | "share";
@@ -247,8 +249,18 @@ class Chooser {
     const { from, to } = option.before;
     const isChanging = this.#underWay.has(from.node) || this.#underWay.has(to.node);
     if (isChanging || !option.hasMemoryAndDisk || to.topShare <= from.topShare * (1 + threshold)) return [];
+    if (this.#hasGainedNoShare(option.container)) return [];
     const relief = this.#shares.gainOf(option, threshold);
     return { ...option, relief, benefitCoreSeconds: (relief * option.stayMs) / 1_000 };
+  }
+
+  /** Whether a container wants more CPU shows for certain only after its move. If it took none, it might move for ever. */
+  #hasGainedNoShare({ id }: Container): boolean {
+    const { balance, balanceOutcome: outcome } = this.#history.of(id).at(-1) ?? {};
+    if (balance?.cause !== CPU_SHARE || outcome?.remark !== "") return false;
+    return (
+      outcome.actualGain < balance.predictedGain / 4 && this.#inputs.nowMs - outcome.measuredAtMs < SATED_MS
+    );
   }
 
   /** Returns the move whose benefit exceeds its cost most, among those that `weigh` returns, or why there is none. */

@@ -88,7 +88,7 @@ describe("full nodes", () => {
     const wanting = fc.tuple(placed, fc.constantFrom(100, 500, 1_000, 2_000, 4_000, 8_000));
     fc.assert(
       fc.property(fc.array(wanting, { minLength: 4, maxLength: 12 }), (all) => {
-        const world = cluster({ coolDownMs: 0, misses: 0 });
+        const world = cluster({ coolDownMs: 0, gainOverCost: 0, misses: 0 });
         for (const [at, [{ cpuWeight, node }, cpuMillis]] of all.entries())
           world.add(`c${at}`, node, { cpuMillis }, { limits: Resources.create({ cpuWeight }) });
         world.go(900);

@@ -91,9 +91,11 @@ export class Shares {
    * than it is now on the source, by `threshold` of it. So each move raises the lower of two shares, and none can be undone.
    */
   gainOf({ after, before, load, members }: Option, threshold: number): number {
-    const { claims, share } = this.#on(before.from);
+    const { claims, share: predicted } = this.#on(before.from);
     const moved = claims.filter(({ id }) => members.some(({ container }) => container.id === id));
     if (moved.every(({ usedMillis, wantedMillis }) => wantedMillis <= usedMillis)) return 0;
+    // The prediction is too low if a container that has enough was taken to want more.
+    const share = Math.max(predicted, ...moved.map(({ usedMillis, weight }) => usedMillis / weight));
     if (busyCoresOf(before) - busyCoresOf(after) > (LOSS * load.cpuMillis) / 1_000) return 0;
     const there = Math.min(
       before.to.topShare,

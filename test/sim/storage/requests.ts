@@ -7,6 +7,7 @@ import { ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.t
 import {
   ContainerSpec,
   FailoverPolicy,
+  MigrationPolicy,
   RestartPolicy,
   VolumeMount,
 } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -260,6 +261,17 @@ const STORAGE_DRAWS: typeof DRAWS = {
 const SHARING_DRAWS: typeof DRAWS = {
   ...STORAGE_DRAWS,
   ...inherited({ move: 10, drain: 1.5, balance: 4 }),
+  // A group that has its node to itself gives the balancer no reason to move it.
+  neighbour: [
+    4,
+    (asked, { random }) => {
+      const { node } = asked.state().volumes["common"] ?? {};
+      if (!node) return undefined;
+      const name = `neighbour${random.below(4)}`;
+      const wanted = { ...spec(name, [], random), node, migration: MigrationPolicy.COLD };
+      return silent((scheduler) => scheduler.containers.create(wanted));
+    },
+  ],
   run: [
     8,
     (_, { random }) => {
