@@ -4,10 +4,10 @@ import { lstatSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
 
 import { GodwitError } from "../../shared/error.ts";
-import { mustRun } from "../../shared/programs/command.ts";
 import { mountPointsBelow } from "../../shared/linux/mountinfo.ts";
 import { tryDetachMount } from "../../shared/linux/process.ts";
 import { isShutDown } from "../../shared/linux/read-only.ts";
+import { runTool } from "./run-tool.ts";
 
 const isMissing = (folder: string): boolean =>
   !isShutDown(folder) && lstatSync(folder, { throwIfNoEntry: false }) === undefined;
@@ -34,8 +34,8 @@ export async function unmountBelow(folder: string): Promise<void> {
 export async function unmountAndRemove(folder: string): Promise<void> {
   if (isMissing(folder)) return;
   await unmountBelow(folder);
-  // Many are empty once they are unmounted, and starting a program holds the agent up for several milliseconds.
+  // Many are empty once they are unmounted, and need no program.
   await rmdir(folder).catch(() =>
-    mustRun("rm", ["-rf", "--one-file-system", "--", folder], { timeoutMs: 300_000 }),
+    runTool("rm", ["-rf", "--one-file-system", "--", folder], { timeoutMs: 300_000 }),
   );
 }

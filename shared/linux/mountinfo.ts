@@ -37,7 +37,9 @@ const unescape = (path: string): string =>
 
 /** Returns the mount points at or below `folder` that this process sees, deepest first. */
 export async function mountPointsBelow(folder: string): Promise<string[]> {
-  return parseMountinfo(await readFile("/proc/self/mountinfo", "utf8"))
+  const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");
+  // Each container adds several lines, and parsing all of them would take longer than reading them.
+  return parseMountinfo(lines.filter((line) => line.includes(folder) || line.includes("\\")).join("\n"))
     .map(({ mountPoint }) => mountPoint)
     .filter((path) => path === folder || path.startsWith(`${folder}/`))
     .toReversed();

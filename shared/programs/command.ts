@@ -92,9 +92,11 @@ export async function mustRun(
   options: CommandOptions = {},
 ): Promise<CommandResult> {
   const result = await runCommand(path, args, options);
-  if (result.code !== 0) {
-    const said = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-3).join(" | ");
-    throw new GodwitError("internal", `${path} ${args.slice(0, 3).join(" ")}: exit ${result.code}: ${said}`);
-  }
+  if (result.code !== 0) throw failureOf(path, args, result.code, result.stderr.trim() || result.stdout);
   return result;
+}
+
+export function failureOf(path: string, args: readonly string[], code: number, output: string): GodwitError {
+  const said = output.trim().split("\n").slice(-3).join(" | ");
+  return new GodwitError("internal", `${path} ${args.slice(0, 3).join(" ")}: exit ${code}: ${said}`);
 }

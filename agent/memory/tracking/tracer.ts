@@ -1,6 +1,7 @@
 /** Client of the process that creates userfaultfds inside others (main.ts). */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
@@ -10,6 +11,8 @@ import type { SegmentMapping } from "../segments.ts";
 
 const PROGRAM = fileURLToPath(new URL("main.ts", import.meta.url));
 const ANSWER_DEADLINE_MS = 10_000;
+/** Starting the process takes as much CPU as the rest of a small move, so it waits this long for the next one of a drain. */
+const IDLE_MS = 2_000;
 
 export interface Tracked {
   readonly descriptor: number;
@@ -20,10 +23,11 @@ export interface Tracked {
 export type TracerAnswer = { readonly pid: number } & (Tracked | { readonly error: string });
 
 /** Starts the tracer process and passes requests to it. */
-export class Tracer implements Disposable {
+class TracerProcess implements Disposable {
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, (answer: TracerAnswer) => void>();
   #ended = false;
+  #hasFailed = false;
 
   constructor() {
     this.#child = spawn(process.execPath, [PROGRAM], {
@@ -32,6 +36,9 @@ export class Tracer implements Disposable {
       // Ctrl-C in a terminal is meant for the agent alone.
       detached: true,
     });
+    // An idle tracer must not hold up the end of the agent. A request has a timer, which does.
+    this.#child.unref();
+    (this.#child.stdout as Socket | null)?.unref();
     const end = (): void => {
       this.#ended = true;
       for (const [pid, answer] of this.#waiting) answer({ pid, error: "the tracer has ended" });
@@ -47,12 +54,12 @@ export class Tracer implements Disposable {
     }
   }
 
-  /**
-   * Returns a userfaultfd for the process's memory, which the caller has to close. Ask for one at a time.
-   * @param inodes segments of shared memory to register; see agent/c/segments/marks.c
-   * @throws GodwitError with the reason why there is none.
-   */
-  async userfaultfdOf(pid: number, inodes: readonly number[] = []): Promise<Tracked> {
+  /** After a failure it may still hold a thread, or answer late. */
+  get isReusable(): boolean {
+    return !this.#ended && !this.#hasFailed && this.#waiting.size === 0;
+  }
+
+  async userfaultfdOf(pid: number, inodes: readonly number[]): Promise<Tracked> {
     if (this.#ended) throw new GodwitError("unavailable", "the tracer has ended");
     let patience: NodeJS.Timeout | undefined;
     const answer = await new Promise<TracerAnswer>((resolve) => {
@@ -62,6 +69,7 @@ export class Tracer implements Disposable {
     });
     clearTimeout(patience);
     this.#waiting.delete(pid);
+    this.#hasFailed ||= "error" in answer;
     if ("error" in answer) throw new GodwitError("unavailable", answer.error);
     try {
       return {
@@ -76,5 +84,44 @@ export class Tracer implements Disposable {
   /** Ends the process. */
   [Symbol.dispose](): void {
     this.#child.stdin?.end();
+  }
+}
+
+/** Processes without a user, and the timers that end them. */
+const idle = new Map<TracerProcess, NodeJS.Timeout>();
+
+function takeProcess(): TracerProcess {
+  for (const [one, timer] of idle) {
+    if (!one.isReusable) continue;
+    idle.delete(one);
+    clearTimeout(timer);
+    return one;
+  }
+  return new TracerProcess();
+}
+
+/** Has a tracer process to itself until it is disposed. */
+export class Tracer implements Disposable {
+  #process: TracerProcess | undefined = takeProcess();
+
+  /**
+   * Returns a userfaultfd for the process's memory, which the caller has to close. Ask for one at a time.
+   * @param inodes segments of shared memory to register; see agent/c/segments/marks.c
+   * @throws GodwitError with the reason why there is none.
+   */
+  async userfaultfdOf(pid: number, inodes: readonly number[] = []): Promise<Tracked> {
+    if (this.#process === undefined) throw new GodwitError("unavailable", "the tracer has ended");
+    return await this.#process.userfaultfdOf(pid, inodes);
+  }
+
+  [Symbol.dispose](): void {
+    const own = this.#process;
+    this.#process = undefined;
+    if (own?.isReusable !== true) return own?.[Symbol.dispose]();
+    const end = (): void => {
+      idle.delete(own);
+      own[Symbol.dispose]();
+    };
+    idle.set(own, setTimeout(end, IDLE_MS).unref());
   }
 }

@@ -11,8 +11,8 @@ import {
   SERVICE_CIDR,
 } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
-import { LinkGroup } from "./container-links.ts";
+import { runTool } from "../../native/run-tool.ts";
+import { hostIndexOf, LinkGroup } from "./container-links.ts";
 import { HAS_IPV6, NO_LINK_LOCAL, routerOf } from "./ipv6.ts";
 
 /** A container's network namespace. eth0 in it is one end of a veth pair, and the host has the other. */
@@ -116,7 +116,7 @@ export const linkLocalOf = (address6: string): string => address6.replace(/^.*::
 export async function prepareAttachment(
   attachment: Attachment,
   address: AttachmentAddress,
-  makeNamespace = (name: string): Promise<unknown> => mustRun("ip", ["netns", "add", name]),
+  makeNamespace = (name: string): Promise<unknown> => runTool("ip", ["netns", "add", name]),
 ): Promise<void> {
   await removeAttachment(attachment);
   await makeNamespace(attachment.namespace);
@@ -132,7 +132,7 @@ export async function replaceLink(attachment: Attachment, address: AttachmentAdd
 async function makeLink(attachment: Attachment, address: AttachmentAddress, isAgain: boolean): Promise<void> {
   const links = address.addresses?.links ?? [];
   const group = isAgain ? LinkGroup.unfinished : 0;
-  await mustRun("ip", ["-batch", "-"], {
+  await runTool("ip", ["-batch", "-"], {
     input: [
       `link add ${attachment.hostInterface} group ${group} mtu ${address.mtu} type veth peer name eth0 netns ${attachment.namespace}`,
       // The host itself must not answer on this link. When it is unplugged from the bridge, what the
@@ -142,16 +142,16 @@ async function makeLink(attachment: Attachment, address: AttachmentAddress, isAg
       `link set ${attachment.hostInterface} up`,
     ].join("\n"),
   });
-  // `ip netns exec` would copy all mounts of the host, which takes longer with each container.
-  const inside = `--net=${attachment.namespacePath}`;
+  const network = attachment.namespacePath;
   const settings = [
     ...SETTINGS,
     ...(address.gateway === undefined ? [] : GATEWAY_SETTINGS),
     ...(address.addresses?.lan?.address6 === undefined ? [] : LAN6_SETTINGS),
     // When the link is recreated, set only eth0's sysctls: a running container may have changed the others.
   ].filter((setting) => !isAgain || setting.includes(".eth0."));
-  await mustRun("nsenter", [inside, "sysctl", "-q", "-w", ...settings]);
-  await mustRun("nsenter", [inside, "ip", "-batch", "-"], {
+  await runTool("sysctl", ["-q", "-w", ...settings], { network });
+  await runTool("ip", ["-batch", "-"], {
+    network,
     input: [
       "link set lo up",
       `link set eth0 address ${address.mac} mtu ${address.mtu}`,
@@ -174,12 +174,16 @@ export const hasHostInterface = ({ hostInterface }: Attachment): boolean =>
   existsSync(`${INTERFACES}/${hostInterface}`);
 
 async function removeLink(attachment: Attachment): Promise<void> {
-  if (hasHostInterface(attachment)) await runCommand("ip", ["link", "del", attachment.hostInterface]);
+  if (!hasHostInterface(attachment)) return;
+  await runTool("ip", ["link", "del", attachment.hostInterface]).catch((error: unknown) => {
+    // The kernel may have removed it meanwhile, together with its namespace.
+    if (hostIndexOf(attachment.hostInterface) !== 0) throw error;
+  });
 }
 
 export async function removeAttachment(attachment: Attachment): Promise<void> {
   await attemptAll([
     () => removeLink(attachment),
-    () => existsSync(attachment.namespacePath) && mustRun("ip", ["netns", "del", attachment.namespace]),
+    () => existsSync(attachment.namespacePath) && runTool("ip", ["netns", "del", attachment.namespace]),
   ]);
 }

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 
-import { mustRun } from "../../../shared/programs/command.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { deleteTable } from "../../native/nftables.ts";
 import type { Attachment } from "./attachment.ts";
 
@@ -35,7 +35,8 @@ const MUTING = [
  * host. TCP retransmits what was dropped.
  */
 export async function holdClosings({ namespacePath }: Attachment, asleep?: "asleep"): Promise<void> {
-  await mustRun("nsenter", [`--net=${namespacePath}`, "nft", "-f", "-"], {
+  await runTool("nft", ["-f", "-"], {
+    network: namespacePath,
     input: [
       `table inet ${TABLE} {`,
       "  chain out {",

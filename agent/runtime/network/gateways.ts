@@ -16,7 +16,7 @@ import {
   RESOLVER_ADDRESS,
 } from "../../../proto/contract/network.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { appendMacRules } from "../../native/mac-marks.ts";
 import type { Attachment } from "./attachment.ts";
 import { isPrivateSender, prefixOf, SENDER_PREFIX } from "./rules/frames.ts";
@@ -110,7 +110,8 @@ function linksTable({ links }: Addresses): Table {
 export async function trackGateways({ namespacePath }: Attachment, tracked: Tracked): Promise<void> {
   const { addresses } = tracked;
   const tables = [trackingTable(tracked), ...(addresses?.links.length ? [linksTable(addresses)] : [])];
-  await mustRun("nsenter", [`--net=${namespacePath}`, "nft", "-f", "-"], {
+  await runTool("nft", ["-f", "-"], {
+    network: namespacePath,
     input: tables.map(creationOf).join(""),
   });
   appendMacRules(namespacePath, TABLE, CHAINS);

@@ -56,7 +56,7 @@ async function serve(): Promise<Program> {
 
 test("new connections wait while they are held off, and existing ones continue", async () => {
   await serve();
-  await prepareNewcomersRule({ namespace: wire.inside });
+  await prepareNewcomersRule({ namespacePath: `/run/netns/${wire.inside}` });
   const containerIndex = await wire.indexOf(wire.host, "inner");
   const tunnelIndex = await wire.indexOf(wire.host, "tunnel");
   using stragglers = withinNetwork(wire.path(wire.host), () =>
@@ -84,7 +84,7 @@ test("new connections wait while they are held off, and existing ones continue",
 test("no segment passes a loopback interface that stands still, and none is lost", async () => {
   await wire.ip(wire.inside, ["link set lo up"]);
   await serve();
-  await prepareNewcomersRule({ namespace: wire.inside });
+  await prepareNewcomersRule({ namespacePath: `/run/netns/${wire.inside}` });
   const client = run(wire.inside, CONNECT, "127.0.0.1");
   expect(await client.next()).toBe("connect");
   await wire.ip(wire.inside, [`link set lo group ${STANDSTILL}`]);

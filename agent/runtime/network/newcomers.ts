@@ -1,6 +1,6 @@
 /** Temporarily keeps new TCP connections from reaching a running container, and all segments from a frozen one. */
 
-import { mustRun } from "../../../shared/programs/command.ts";
+import { runTool } from "../../native/run-tool.ts";
 import type { Attachment } from "./attachment.ts";
 import { addToSet } from "../../native/nftables.ts";
 
@@ -19,8 +19,11 @@ export const STANDSTILL = 0x6778;
  * the group NEWCOMERS_WAIT. Changing the group takes effect at once. Existing connections are not disturbed.
  * Also undoes `dropLoopbackTcp`. Idempotent.
  */
-export async function prepareNewcomersRule({ namespace }: Pick<Attachment, "namespace">): Promise<void> {
-  await mustRun("ip", ["netns", "exec", namespace, "nft", "-f", "-"], {
+export async function prepareNewcomersRule({
+  namespacePath,
+}: Pick<Attachment, "namespacePath">): Promise<void> {
+  await runTool("nft", ["-f", "-"], {
+    network: namespacePath,
     input: [
       `table inet ${TABLE}`,
       `delete table inet ${TABLE}`,

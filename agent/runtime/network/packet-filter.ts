@@ -2,7 +2,7 @@
 
 import { contains, numberOf } from "../../../shared/net/ipv4.ts";
 import { lastHostPortOf } from "../../../proto/contract/network.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { type Flow, flowsOf, removeFlows } from "../../native/conntrack.ts";
 import { IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
 import { type Forward, protocolOf } from "./rules/ports.ts";
@@ -41,9 +41,7 @@ export class PacketFilter {
   }
 
   async #run(input: string): Promise<void> {
-    if (input === "") return;
-    if (this.#namespacePath === undefined) await mustRun("nft", ["-f", "-"], { input });
-    else await mustRun("nsenter", [`--net=${this.#namespacePath}`, "nft", "-f", "-"], { input });
+    if (input !== "") await runTool("nft", ["-f", "-"], { input, network: this.#namespacePath });
   }
 
   /**

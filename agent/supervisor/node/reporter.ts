@@ -34,6 +34,14 @@ const REPORTS_PER_LEASE = 3;
 const ANSWER_WITHIN_MS = 3_000;
 /** A blackout delays a report for no longer than this. */
 const QUIET_MS = 200;
+/** Measuring the host's use reads the cgroup of each container, and a move causes a dozen reports within this time. */
+const USE_HOLDS_MS = 500;
+
+interface Use {
+  readonly atMs: number;
+  readonly cpuMillis: number;
+  readonly pressure: Pressure | undefined;
+}
 
 /** Summarises the phases that the leader needs to advance moves. It does not act on FROZEN, which counts as COPYING. */
 const stagesOf = (migrations: readonly MigrationReport[]): string =>
@@ -71,6 +79,7 @@ export class Reporter implements AsyncDisposable {
   /** Labels in the configuration that are ignored, and why. */
   readonly #labelFaults: readonly string[];
   #leaving: HostLeaving | undefined;
+  #lastUse: Use | undefined;
   #previousCpu: { atMs: number; usageUsec: number } | undefined;
 
   constructor(host: AgentContext, info: NodeInfo, incarnation: string, retired?: string) {
@@ -146,8 +155,7 @@ export class Reporter implements AsyncDisposable {
 
   async #report(node: Node): Promise<"anew" | "done"> {
     const fenceMs = this.#host.fence.armedMs;
-    // A host can have hundreds of sleepers, and reading their empty cgroups would delay every wake.
-    const awake = [...node.containers].filter(({ record }) => record?.status.kind !== "asleep");
+    const { cpuMillis, pressure } = this.#use(node);
     const report = Report.fromPartial({
       ...this.#book.next({
         info: { ...this.#info, leasePort: this.#host.fence.port, tunnelKey: this.#host.network.tunnelKey },
@@ -161,7 +169,7 @@ export class Reporter implements AsyncDisposable {
       migrations: node.migrationReports(),
       desiredRevision: node.revision,
       desiredEpoch: node.leaderEpoch,
-      load: measureLoad(this.#host, this.#cpuMillisUsed(awake), this.#pressure(awake)),
+      load: measureLoad(this.#host, cpuMillis, pressure),
       ...(fenceMs === undefined ? {} : { fenceMs }),
       fenceFault: this.#host.fence.fault,
       fenceClosed: this.#host.fence.isClosed,
@@ -231,6 +239,14 @@ export class Reporter implements AsyncDisposable {
     this.#answered = answered;
     if (answered) this.#logger.info("the scheduler accepts reports");
     else this.#logger.warn({ why }, "the scheduler does not accept reports");
+  }
+
+  #use(node: Node): Use {
+    const atMs = performance.now();
+    if (this.#lastUse !== undefined && atMs - this.#lastUse.atMs < USE_HOLDS_MS) return this.#lastUse;
+    // A host can have hundreds of sleepers, and reading their empty cgroups would delay every wake.
+    const awake = [...node.containers].filter(({ record }) => record?.status.kind !== "asleep");
+    return (this.#lastUse = { atMs, cpuMillis: this.#cpuMillisUsed(awake), pressure: this.#pressure(awake) });
   }
 
   #cpuMillisUsed(awake: readonly Allocation[]): number {
