@@ -21,6 +21,7 @@ import { Replication } from "./volumes/replication.ts";
 import { type Beginnings, openHost, warnOfLacks } from "./supervisor/node/open-host.ts";
 import { serveCommands, serveQuestions } from "./supervisor/node/requests.ts";
 import { removeEmptyFolders } from "./runtime/container/record-store.ts";
+import { hearComingImages } from "./runtime/image/coming.ts";
 import { prefetchImages } from "./runtime/image/prefetch.ts";
 
 export async function runAgent(beginnings: Beginnings): Promise<void> {
@@ -72,8 +73,10 @@ export async function runAgent(beginnings: Beginnings): Promise<void> {
   stack.use(node);
   const ofReplicas = () => host.volumes.all.flatMap(({ order }) => order.images);
   const ofContainers = () => [...node.containers].flatMap(({ record }) => record?.image ?? []);
-  stack.use(prefetchImages(host.images, ofReplicas, logger));
-  stack.use(pruneImages(host.images, () => [...ofContainers(), ...ofReplicas()], logger));
+  const coming = stack.use(hearComingImages(connection, config.node, logger));
+  const ahead = () => [...coming.list(), ...ofReplicas()];
+  stack.use(prefetchImages(host.images, ahead, logger));
+  stack.use(pruneImages(host.images, () => [...ofContainers(), ...ahead()], logger));
   const containers = new GoingDown(host, node);
   const memo = memoFile(config.stateDir, logger);
   const leaving = stack.use(

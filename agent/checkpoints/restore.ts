@@ -33,7 +33,7 @@ export async function restoreFromCheckpoint(
   await beginReceiving(inputs);
   await using place = await RestorePlace.prepare(host, runtime, record, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
-  using segments = segmentsOf(inputs, place);
+  using segments = segmentsOf(inputs, () => place);
   const taken = await receiveStream(
     { record, runtime, lazyPages, cached: undefined, isPostcopy: false, segments },
     readChain(files),

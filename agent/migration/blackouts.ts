@@ -1,5 +1,10 @@
 /** Knows whether clients are waiting for a container that leaves this host or arrives here. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
+/** The preparation of another move waits no longer than the blackout of a small container lasts. */
+const GIVE_WAY_MS = 150;
+const LOOK_MS = 5;
 /** Periodic tasks are delayed by at most this, however long blackouts last and however they overlap. */
 const LONGEST_MS = 2_000;
 /** After a blackout the container answers the requests that have piled up, and needs the cores for that. */
@@ -37,6 +42,12 @@ export class Blackouts {
 
   get #areClientsWaiting(): boolean {
     return this.isAnyUnderWay || this.#nowMs() - this.#endedAtMs < AFTERMATH_MS;
+  }
+
+  /** Resolves when no blackout is under way, or after GIVE_WAY_MS. */
+  async giveWay(): Promise<void> {
+    for (let waitedMs = 0; this.isAnyUnderWay && waitedMs < GIVE_WAY_MS; waitedMs += LOOK_MS)
+      await delay(LOOK_MS);
   }
 
   shouldChoresWait(): boolean {

@@ -25,6 +25,8 @@ export interface ReceiverOptions {
   readonly clock?: Clock;
   /** Threads that decrypt and decompress besides this one. */
   readonly threads?: BulkThreads;
+  /** Tells the sender to wait for `prepared` before it stops the container. */
+  readonly isPreparing?: boolean;
   /** Tells the sender that this host already holds pages of the container. */
   readonly offersPages?: boolean;
   /** Tells the sender that shared memory may come ahead of the dump. */
@@ -44,6 +46,8 @@ export interface ImageReceiver extends AsyncDisposable {
   chunks(): AsyncIterable<Uint8Array>;
   /** Bytes received on the wire, including duplicates. */
   readonly receivedBytes: number;
+  /** Ends `isPreparing`. */
+  prepared(): void;
   /** Ends an incomplete stream, and tells the sender why. */
   abort(reason: string): void;
 }
@@ -91,6 +95,7 @@ class StreamReceiver implements ImageReceiver {
     this.#giveUp(GodwitError.from(this.#signal.reason, "cancelled"), "the target was told to stop");
   };
   #blackout: Disposable | undefined;
+  #isPreparing: boolean;
   #isUrgent = false;
   #failure: GodwitError | undefined;
   #closed = false;
@@ -99,6 +104,7 @@ class StreamReceiver implements ImageReceiver {
 
   constructor(options: ReceiverOptions, checksums: Checksums) {
     this.#host = options.streams;
+    this.#isPreparing = options.isPreparing === true;
     this.#checksums = checksums;
     this.#window = new ReceiverWindow(
       Math.max(2, Math.floor((options.windowBytes ?? DEFAULT_WINDOW_BYTES) / CHUNK_BYTES)),
@@ -151,6 +157,12 @@ class StreamReceiver implements ImageReceiver {
       if (this.#closed) throw new GodwitError("internal", "the migration stream is closed");
       await this.#arrival.promise;
     }
+  }
+
+  prepared(): void {
+    if (!this.#isPreparing || this.#closed) return;
+    this.#isPreparing = false;
+    this.#publishCredit();
   }
 
   abort(reason: string): void {
@@ -275,7 +287,8 @@ class StreamReceiver implements ImageReceiver {
   #publishCredit(): void {
     const giveWay = this.#host.hasBlackout && !this.#isUrgent;
     const figures = { ...this.#window.credit(), ...this.#offers, needsNoChecksums: true, giveWay };
-    this.#link.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());
+    const credit = Credit.fromPartial({ ...figures, isPreparing: this.#isPreparing || undefined });
+    this.#link.publishSmall(SealedKind.credit, Credit.encode(credit).finish());
   }
 
   #tick(): void {

@@ -57,6 +57,8 @@ export interface ImageSender extends AsyncDisposable {
    * delays what is written next.
    */
   drain(): Promise<void>;
+  /** Resolves when the target of a move has its image, and can take more than files. Returns whether it had to wait. */
+  untilPrepared?(): Promise<boolean>;
   /** Sends the digest, and resolves when the receiver has taken everything in and confirmed the digest. */
   finish(): Promise<void>;
   /**
@@ -266,6 +268,12 @@ class StreamSender implements LinkedSender {
     } finally {
       this.#draining = false;
     }
+  }
+
+  async untilPrepared(): Promise<boolean> {
+    const waits = this.#said?.isPreparing === true;
+    await this.#until(() => this.#said?.isPreparing !== true);
+    return waits;
   }
 
   async finish(): Promise<void> {

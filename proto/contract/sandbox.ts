@@ -43,6 +43,8 @@ export const Feature = {
   loopbackPorts: "loopback-ports",
   /** The agent restores containers that have their own boot id. */
   bootId: "boot-id",
+  /** As a source, it sends only files until its target is prepared. */
+  filesFirst: "files-first",
   /** The agent restores dumps that an older release of CRIU than its own has made. */
   olderDumps: "older-dumps",
   /** The agent follows MigrationOrder.stoppedWith. */

@@ -42,6 +42,8 @@ export const logsStopSubject = (node: string, session: string): string =>
 export const sessionOutputSubject = (session: string): string => `godwit.session.${session}`;
 /** Takes requests for forecasts of moves away from the node. */
 export const forecastSubject = (node: string): string => `godwit.node.${node}.forecast`;
+/** Takes each Image that a drain will soon need on the node. */
+export const comingImageSubject = (node: string): string => `godwit.node.${node}.coming-image`;
 /** Takes requests about the files that the node keeps of replaced copies of containers. */
 export const keptSubject = (node: string): string => `godwit.node.${node}.kept`;
 /** Takes requests for the files of containers that are committed; see LayerQuestion. */

@@ -65,6 +65,8 @@ const orderOf = (
     bandwidthBytesPerSecond: migration.bandwidthBytesPerSecond,
     pageSession: role === Role.SOURCE ? pageSession : 0,
     verify: migration.verify === true,
+    ...(role === Role.TARGET &&
+      state.nodes[peerNode]?.info?.features.includes(Feature.filesFirst) && { sourceWaits: true }),
     ...(migration.direct === true && peerAddress !== "" && { peerAddress }),
     ...(migration.stoppedWith === undefined ? {} : { stoppedWith: migration.stoppedWith }),
     ...(migration.group && {

@@ -12,7 +12,7 @@ import {
   type Container,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec, UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
-import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { MigrationForecast, MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { plannedDrain, plannedReturn } from "../resources/maintenance/progress.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { Drive, idOf } from "../testing/drive.ts";
@@ -21,6 +21,9 @@ import { digestOf, memoryLimit, MIB, sampleNode, sampleSpec } from "../testing/s
 import { command } from "./command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
 import { OVERTIME_MS, planDrains, viewDrain, WORK_OVERTIME_MS } from "./drain.ts";
+import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
+import { expectedDrainMs } from "./drain-forecast.ts";
+import { comingImages } from "./drain-images.ts";
 import { MOVES_PER_TARGET, MoveLimits } from "./move-limits.ts";
 import { planReturns } from "./return.ts";
 import { planServices } from "./services.ts";
@@ -71,7 +74,7 @@ class Rounds {
       newId: () => idOf((this.#next += 1)),
       nowMs: this.nowMs,
       disruptions: new PlannedDisruptions(this.cluster),
-      limits: new MoveLimits(this.cluster),
+      limits: new MoveLimits(this.cluster, this.seen),
     };
     return [...planReturns(this.cluster, this.seen, round), ...planDrains(this.cluster, this.seen, round)];
   }
@@ -589,3 +592,79 @@ const start = (rounds: Rounds, number: number): void => {
   if (container?.allocation?.state === AllocationState.PENDING)
     rounds.drive.observe(number, AllocationState.RUNNING);
 };
+
+describe("the pace of a drain", () => {
+  function draining(count: number, parallel: number): Rounds {
+    const rounds = new Rounds();
+    for (const node of ["n3", "n4"])
+      rounds.drive.must(command("nodeSchedulableSet", { node, schedulable: false }));
+    for (let number = 1; number <= count; number += 1) rounds.drive.run(number, `c${number}`, "n1");
+    rounds.drain({ parallel, perLink: parallel });
+    return rounds;
+  }
+
+  test("the next move begins when one has sent everything, and no third while both are unfinished", () => {
+    const rounds = draining(4, 1);
+    const begunAt = (phase: MigrationPhase): number => {
+      for (const id of rounds.cluster.index.moving) rounds.seen.migration(id, "source", phase);
+      return rounds.step().length;
+    };
+    expect(rounds.step()).toHaveLength(1);
+    expect([MigrationPhase.FROZEN, MigrationPhase.DUMPED, MigrationPhase.DUMPED].map(begunAt)).toEqual([
+      0, 1, 0,
+    ]);
+    expect(rounds.finish()).toBe("drained");
+  });
+
+  test("a target is told of an image once for all containers, until it has it", () => {
+    const { cluster, nowMs, seen } = draining(3, 1);
+    expect([...comingImages(cluster, seen, nowMs)]).toMatchObject([["n2", [{ digest: digestOf("a") }]]]);
+    seen.report("n2", [], true, { images: [digestOf("a")] });
+    expect(comingImages(cluster, seen, nowMs).size).toBe(0);
+  });
+
+  const moveOf = (sendingMs: number) => ({
+    to: "n2",
+    forecast: MigrationForecast.create({
+      totalMs: 600 + sendingMs,
+      blackoutMs: 100,
+      memoryBytes: sendingMs,
+      copyBytesPerSecond: 1_000,
+    }),
+  });
+
+  test("its forecast lies between the time of its bytes and that of one move after the other", () => {
+    const { cluster } = new Rounds();
+    fc.assert(
+      fc.property(
+        fc.array(fc.nat(60_000), { minLength: 1 }),
+        fc.integer({ min: 1, max: 8 }),
+        (times, parallel) => {
+          const beyondMs =
+            expectedDrainMs(cluster, times.map(moveOf), { parallel }) - times.reduce((a, b) => a + b);
+          expect(Math.round(beyondMs)).toBeGreaterThanOrEqual(600);
+          expect(Math.round(beyondMs)).toBeLessThanOrEqual(600 * times.length);
+        },
+      ),
+    );
+  });
+
+  test.each([600, 1_200])("its forecast follows an earlier drain in which two moves took %i ms", (pairMs) => {
+    const rounds = draining(10, 2);
+    const { cluster, drive } = rounds;
+    for (let pair = 0; pair < 5; pair += 1) {
+      rounds.step();
+      drive.atMs = rounds.nowMs += pairMs;
+      for (const id of Array.from(cluster.index.moving)) {
+        drive.must(command("migrationSwitched", { id }));
+        drive.must(command("migrationFinished", { id, figures: undefined, predicted: moveOf(0).forecast }));
+      }
+    }
+    const expectedMs = expectedDrainMs(
+      cluster,
+      Array.from({ length: 30 }, () => moveOf(0)),
+      { parallel: 2 },
+    );
+    expect(Math.abs(expectedMs / (15 * pairMs) - 1)).toBeLessThan(0.1);
+  });
+});

@@ -377,7 +377,7 @@ export const planDepartures = (
   const commands = view.stops.map(({ id, restartGeneration }) =>
     command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
   );
-  let free = drain.parallel - view.moving.length;
+  let free = round.limits.free(drain.parallel, view.moving);
   for (const { container, to, mode, stopped } of view.departures.filter(({ goesAlong }) => !goesAlong)) {
     if (free <= 0) break;
     if (!round.limits.allows(node, to, drain.perLink ?? 0)) continue;
@@ -407,11 +407,23 @@ export const planDepartures = (
   return commands;
 };
 
+/** Whether a drain can only wait for its moves. Each report begins a round, and a view places all containers again. */
+const isOccupied = ({ index, state }: Cluster, drain: Drain, { limits, nowMs }: DrainRound): boolean => {
+  if (drain.deadlineMs > 0 && nowMs >= drain.deadlineMs) return false;
+  const own = [...index.moving].filter((id) => state.migrations[id]?.drainId === drain.id);
+  return (
+    limits.free(
+      drain.parallel,
+      own.map((migrationId) => ({ migrationId })),
+    ) <= 0
+  );
+};
+
 /** The next step of every running drain, except those of leaving nodes. */
 export const planDrains = (cluster: Cluster, seen: ObservedMoves, round: DrainRound): Command[] =>
   [...cluster.index.draining].flatMap((node) => {
     const { drain, leaving } = cluster.state.nodes[node] ?? {};
-    if (drain === undefined || leaving !== undefined) return [];
+    if (drain === undefined || leaving !== undefined || isOccupied(cluster, drain, round)) return [];
     const view = viewDrain(cluster, seen, node, { drain, ...round });
     const outcome = ending(view, drain, round.nowMs);
     if (outcome === "drained" && lingers(cluster, seen, node, view, drain, round.nowMs)) return [];

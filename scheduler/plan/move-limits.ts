@@ -1,22 +1,43 @@
-/** Limits the number of concurrent moves between two nodes and into one node. Does no I/O. */
+/** Limits the number of concurrent moves of a drain, between two nodes and into one node. Does no I/O. */
 
+import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
+import { type Migration, MigrationState } from "../../proto/gen/godwit/v1/log.ts";
+import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../state/cluster.ts";
+import type { ObservedMoves } from "./observed-cluster.ts";
 
 /** Concurrent moves into one node, from any source: each one copies memory in and restores there. */
 export const MOVES_PER_TARGET = 4;
 /** Concurrent moves between any two nodes, unless a drain sets another limit: they share one link. */
 export const MOVES_PER_LINK = 2;
 
+/** Whether only the restore, the switch or the clean-up is left of the move. A post-copy sends until its end. */
+const hasSentAll = ({ id, mode, state }: Migration, seen: ObservedMoves): boolean =>
+  mode !== MigrationMode.POSTCOPY &&
+  (state === MigrationState.SWITCHED || seen.migrations.get(id)?.source?.phase === MigrationPhase.DUMPED);
+
 /** Counts all running moves, whoever started them, and those planned in this round. */
 export class MoveLimits {
   readonly #toTarget = new Map<string, number>();
   readonly #onLink = new Map<string, number>();
+  readonly #sent = new Set<string>();
 
-  constructor({ index, state }: Cluster) {
+  /** @param seen with it, a move that has sent everything makes room for the next one, which is prepared meanwhile */
+  constructor({ index, state }: Cluster, seen?: ObservedMoves) {
     for (const id of index.moving) {
       const migration = state.migrations[id];
-      if (migration !== undefined) this.add(migration.from, migration.to);
+      if (migration === undefined) continue;
+      if (seen !== undefined && hasSentAll(migration, seen)) {
+        this.#sent.add(id);
+        count(this.#toTarget, migration.to);
+      } else this.add(migration.from, migration.to);
     }
+  }
+
+  /** Returns how many moves may begin beside these. Each slot is only one move ahead, in case that moves do not end. */
+  free(parallel: number, moving: readonly { readonly migrationId: string }[]): number {
+    const sent = moving.filter(({ migrationId }) => this.#sent.has(migrationId)).length;
+    return parallel - moving.length + Math.min(parallel, sent);
   }
 
   allows(from: string, to: string, perLink: number): boolean {
@@ -27,10 +48,11 @@ export class MoveLimits {
   }
 
   add(from: string, to: string): void {
-    this.#toTarget.set(to, (this.#toTarget.get(to) ?? 0) + 1);
-    const link = linkOf(from, to);
-    this.#onLink.set(link, (this.#onLink.get(link) ?? 0) + 1);
+    count(this.#toTarget, to);
+    count(this.#onLink, linkOf(from, to));
   }
 }
 
+const count = (counts: Map<string, number>, key: string): void =>
+  void counts.set(key, (counts.get(key) ?? 0) + 1);
 const linkOf = (from: string, to: string): string => `${from} ${to}`;

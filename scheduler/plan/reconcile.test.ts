@@ -294,8 +294,6 @@ describe("drain", () => {
     for (const one of first) drive.must({ command: one });
     expect(round()).toEqual([]);
     drive.must(command("migrationSwitched", { id: idOf(901) }));
-    expect(round()).toEqual([]);
-    drive.must(command("migrationFinished", { id: idOf(901), figures: undefined }));
     expect(round()).toMatchObject([{ value: { containerId: idOf(3) } }]);
   });
 

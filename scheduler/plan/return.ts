@@ -150,7 +150,7 @@ export const planReturns = (cluster: Cluster, seen: ObservedMoves, round: DrainR
     const outcome = ending(view);
     if (outcome !== undefined) return command("returnEnded", { node, returnId: back.id, outcome });
     const commands: Command[] = [];
-    let free = back.parallel - view.moving.length;
+    let free = round.limits.free(back.parallel, view.moving);
     for (const { container, mode } of view.arrivals.filter(({ goesAlong }) => !goesAlong)) {
       const { node: from = "", epoch = 0 } = container.allocation ?? {};
       if (free <= 0) break;

@@ -1,5 +1,7 @@
 /** Follows the scheduler's changes, for streams and for calls that wait for something. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import { GodwitError } from "../../shared/error.ts";
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { inTurn, metered } from "./access/call-meter.ts";
@@ -15,7 +17,12 @@ export async function* follow<T>(
   scheduler: Changing,
   signal: AbortSignal,
   read: () => T | undefined,
-  options: { readonly key: (value: T) => string; readonly last?: (value: T) => boolean },
+  options: {
+    readonly key: (value: T) => string;
+    readonly last?: (value: T) => boolean;
+    /** The least time between two reads, if they are costly. */
+    readonly pauseMs?: number;
+  },
 ): AsyncGenerator<T> {
   // Watching begins before the first read, so that a change in between is not missed.
   const own = new AbortController();
@@ -30,6 +37,7 @@ export async function* follow<T>(
         yield value;
       }
       if (options.last?.(value) === true) return;
+      if (options.pauseMs !== undefined) await delay(options.pauseMs);
       if ((await changes.next()).done === true) return;
     }
   } finally {

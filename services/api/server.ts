@@ -173,6 +173,8 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       .catch((err: unknown) => logger.warn({ err }, "could not fetch forecasts for the balancer"));
   stack.use(setInterval(fetchForecasts, FORECASTS_MS));
   stack.use(serveSecrets(connection, scheduler, sealKey, logger));
+  const maintenance = new MaintenanceService(scheduler, connection);
+  stack.use(maintenance.announceImages(logger));
   const leaving = new LeavingService(scheduler, connection);
   stack.use(leaving.serveHosts(logger));
   const copying = { connection, scheduler, settings, imports, volumes, layers: options.layers };
@@ -227,7 +229,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...keptHandlers(calls, kept),
     ...leavingHandlers(calls, leaving, scheduler),
     ...limitsHandlers(calls, scheduler),
-    ...maintenanceHandlers(calls, new MaintenanceService(scheduler, connection)),
+    ...maintenanceHandlers(calls, maintenance),
     ...migrationHandlers(calls, new MigrationService(scheduler, connection)),
     ...networkHandlers(calls, new NetworkService(scheduler)),
     ...nodeHandlers(calls, nodes),

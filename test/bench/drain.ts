@@ -19,7 +19,15 @@ for (const name of names) await cluster.must("run", "--memory", "64m", name, "re
 
 async function drain(node: string, atOnce: number) {
   const beganMs = performance.now();
-  await cluster.must("node", "drain", node, "--parallel", String(atOnce), "--per-link", String(atOnce));
+  const { expectedMs } = await cluster.json<{ expectedMs: number }>(
+    "node",
+    "drain",
+    node,
+    "--parallel",
+    String(atOnce),
+    "--per-link",
+    String(atOnce),
+  );
   const totalMs = performance.now() - beganMs;
   await cluster.must("node", "uncordon", node);
   const moves = await cluster.json<{ blackoutMs: number }[]>("migrations", "--limit", String(names.length));
@@ -27,6 +35,7 @@ async function drain(node: string, atOnce: number) {
   return {
     "at once": atOnce,
     "total s": Math.round(totalMs / 100) / 10,
+    "forecast s": Math.round(expectedMs / 100) / 10,
     "sum of blackouts, ms": Math.round(blackouts.reduce((sum, one) => sum + one, 0)),
     "median, ms": Math.round(median(blackouts)),
     "longest, ms": Math.round(Math.max(...blackouts)),

@@ -28,7 +28,7 @@ afterAll(async () => {
 
 test("a drain moves all containers of a host live at the same time", async () => {
   const drain = await cluster.json<Drain>("node", "drain", "n1", "--parallel", String(MANY));
-  expect(drain).toMatchObject({ state: "drained", failed: [] });
+  expect(drain).toMatchObject({ state: "drained", failed: [], expectedMs: expect.any(Number) });
   expect(drain.moved.map(({ container }) => container).sort()).toEqual([...names].sort());
   expect(drain.moved.every(({ mode }) => mode === "precopy")).toBe(true);
   for (const name of names) {

@@ -72,6 +72,8 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     layerBytes = await files.sendAll(await findWriters(runtime.cgroup.processes()), signal);
     const { endOffset: logSent } = await sendLog(writer, runtime.paths.log, 0);
     if (sleep !== undefined) await sendSleepFiles(writer, runtime.paths.sleep, signal);
+    if (await sender.untilPrepared?.())
+      layerBytes += await files.catchUp(await findWriters(runtime.cgroup.processes()), signal);
     await volumes.meet("copied");
     await volumes.catchUp();
     await sender.drain();

@@ -9,8 +9,8 @@ import { UnsyncedFiles } from "../../runtime/layer/unsynced.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { LogImport } from "../../shim/log-store.ts";
 import { openReceiver } from "../../stream/receiver.ts";
-import { readRecords, type StreamRecord } from "../../stream/records.ts";
-import { tellOfImages } from "../target/preparation.ts";
+import type { StreamRecord } from "../../stream/records.ts";
+import { Preparation } from "../target/preparation.ts";
 import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
@@ -34,10 +34,11 @@ export async function receiveStopped(
   await runtime.makeFolders();
   inputs.setStatus({ kind: "restoring", migrationId, stage: "receiving" });
   await runtime.prepareLayer(record, signal);
-  {
-    using _telling = tellOfImages(progress, host.images);
-    await host.images.ensure(record.image, signal);
-  }
+  await using preparation = new Preparation(inputs, (untilOver, needsImage) => {
+    needsImage();
+    return host.images.ensure(record.image, untilOver);
+  });
+  await preparation.untilFilesMayCome(order);
   using unswitched = new DisposableStack();
   const hold = order.asleep === true ? unswitched.use(holdAtTunnel(record)) : undefined;
   const sleeper = hold && new IncomingSleep(inputs, hold);
@@ -47,10 +48,13 @@ export async function receiveStopped(
     ends: streamEnds(host, "target", order),
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,
+    isPreparing: !preparation.isDone,
   });
   progress.enter(MigrationPhase.READY);
-  await takeInFiles({ ...inputs, volumes, sleeper }, readRecords(receiver.chunks()), signal, () =>
-    progress.enter(MigrationPhase.RECEIVING),
+  await preparation.receive(receiver, (records) =>
+    takeInFiles({ ...inputs, volumes, sleeper }, records, signal, () =>
+      progress.enter(MigrationPhase.RECEIVING),
+    ),
   );
   await volumes.complete();
   volumes[Symbol.dispose]();

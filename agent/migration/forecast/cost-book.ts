@@ -18,6 +18,8 @@ import {
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 const PROBE_HOLDS_MS = 600_000;
+/** A probe sends more bytes than a small container has, so the forecasts and moves of this time share one. */
+const PROBE_EVERY_MS = 10_000;
 /** A probe is short and runs cold code, so a stream may be this many times as fast. */
 const PROBE_SHORTFALL = 3;
 /**
@@ -30,6 +32,10 @@ export class CostBook {
   readonly #path: string;
   readonly #logger: Logger;
   readonly #probes = new Map<string, { readonly bytesPerSecond: number; readonly atMs: number }>();
+  readonly #probing = new Map<
+    string,
+    { readonly rate: Promise<number | undefined>; readonly atMs: number }
+  >();
   #costs: MoveCosts;
   /** When this agent last measured a blackout, by performance.now(). */
   #measuredAtMs = -Infinity;
@@ -65,6 +71,16 @@ export class CostBook {
       return before.bytesPerSecond;
     this.#probes.set(peer, { bytesPerSecond, atMs: nowMs });
     return bytesPerSecond;
+  }
+
+  /** Returns what `probed` makes of a recent probe, or else of a new one. Undefined means that the peer did not answer. */
+  async probe(peer: string, measure: () => Promise<number | undefined>): Promise<number | undefined> {
+    const atMs = performance.now();
+    let last = this.#probing.get(peer);
+    if (last === undefined || atMs - last.atMs >= PROBE_EVERY_MS)
+      this.#probing.set(peer, (last = { rate: measure(), atMs }));
+    const rate = await last.rate;
+    return rate === undefined ? undefined : this.probed(peer, rate);
   }
 
   /** Returns the rate of the link to a peer: from earlier moves, or else the highest that the probe makes plausible. */

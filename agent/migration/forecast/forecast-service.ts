@@ -24,6 +24,8 @@ import { SubjectSampler } from "./subject-sampler.ts";
 
 /** Limits concurrent forecasts: each one measures a container for about a second. */
 const MAX_AT_A_TIME = 8;
+/** A round over this many pages (16 MiB) takes no longer than the first look at them, so later looks add little. */
+const BRIEF_PAGES = 4_096;
 
 export interface RunningContainer {
   readonly initPid: number;
@@ -113,7 +115,8 @@ async function forecast(
   if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
   const rehearsal = request.rehearse ? toldOf(await container.rehearse(request.blackoutBudgetMs)) : undefined;
   using sampler = new SubjectSampler({ host, runtime, spec, to: request.to }, signal);
-  await sampler.done;
+  await sampler.first;
+  if (!request.brief || (sampler.subject()?.memoryPages ?? 0) > BRIEF_PAGES) await sampler.done;
   const subject = sampler.subject();
   if (subject === undefined || subject.processes === 0)
     throw new GodwitError("refused", "the container has ended");

@@ -53,8 +53,9 @@ export async function moveToForecast(
   const subject = mode === "precopy" ? question.subject : { ...question.subject, comparedBytes: 0 };
   const size = sizeOf(subject);
   const measured = bytesPerSecondTo(book.costs, to);
-  const peer = await askPeer(connection, to, size, measured === undefined);
-  const probed = peer?.bytesPerSecond === undefined ? undefined : book.probed(to, peer.bytesPerSecond);
+  const peer = await askPeer(connection, to, size, false);
+  const probe = async () => (await askPeer(connection, to, size, true))?.bytesPerSecond;
+  const probed = peer !== undefined && measured === undefined ? await book.probe(to, probe) : undefined;
   const uncapped = measured ?? unmeasuredRate(probed, subject.compressedShare);
   return {
     subject,

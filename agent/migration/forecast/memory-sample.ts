@@ -23,6 +23,8 @@ const SAMPLE_PAGES = 4_096;
 const PAGES_PER_TURN = 256;
 /** Pages compressed to estimate the compressed size, 1 MiB in all. */
 const COMPRESSED_PAGES = 256;
+/** Of a small container, only one page in this many is compressed: more would cost as much as sending them all. */
+const COMPRESSED_EVERY = 13;
 
 interface SampledPage {
   /** A pid, or a segment of shared memory. */
@@ -119,7 +121,7 @@ export class MemorySample {
   async #read(signal: AbortSignal): Promise<void> {
     this.#takenAtMs = performance.now();
     const kept: Buffer[] = [];
-    const every = Math.max(1, Math.floor(this.#pages.length / COMPRESSED_PAGES));
+    const every = Math.max(COMPRESSED_EVERY, Math.floor(this.#pages.length / COMPRESSED_PAGES));
     let index = 0;
     await this.#eachPage(signal, (page, isRead) => {
       page.hash = isRead ? this.#hasher.hash(0) : 0n;

@@ -42,6 +42,8 @@ export class RunningCopy {
     if (this.#filesCopiedAt !== undefined) this.#fileBytesPerMs = bytes / (nowMs - this.#filesCopiedAt);
     this.#filesCopiedAt = nowMs;
     this.#copy.progress.figures(this.figures());
+    // Memory that is copied while the target fetches its image would be out of date by the end of that.
+    await this.#copy.sender.untilPrepared?.();
   }
 
   /** Copies rounds of memory until another one would gain little. */

@@ -1,17 +1,95 @@
-/** Reports progress to the leader while this host fetches an OCI image. */
+/** Prepares the target of a move. If it lacks the OCI image, it takes files and volumes while it fetches that. */
 
-import type { MigrationProgress } from "../progress.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
+import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { messageForPeer } from "../../stream/peer-message.ts";
+import type { ImageReceiver } from "../../stream/receiver.ts";
+import { readRecords, type StreamRecord } from "../../stream/records.ts";
+import type { TargetInputs } from "./target.ts";
 
 const TELL_EVERY_MS = 1_000;
 
-/**
- * Reports the bytes of images that this host has received, until disposed. A container's first move to a host
- * may have to wait minutes for its image. The leader waits as long as bytes arrive.
- */
-export function tellOfImages(
-  progress: MigrationProgress,
-  images: { readonly bytesRead: number },
-): Disposable {
-  const timer = setInterval(() => progress.sent(images.bytesRead), TELL_EVERY_MS);
-  return { [Symbol.dispose]: () => clearInterval(timer) };
+/** It calls `needsImage` when all that it can do without the image is done, and puts what it acquires on `owned`. */
+type Work<T> = (signal: AbortSignal, needsImage: () => void, owned: AsyncDisposableStack) => Promise<T>;
+
+/** The files of tmpfs mounts wait, because runc makes mount points among them. */
+const needsNoImage = ({ header: { kind, name } }: StreamRecord): boolean =>
+  kind === RecordKind.LAYER || kind === RecordKind.LAYER_DELETIONS ? name === "" : EARLY_KINDS.has(kind);
+const EARLY_KINDS: ReadonlySet<RecordKind> = new Set([
+  RecordKind.VOLUME_SNAPSHOT,
+  RecordKind.VOLUME_ROUND,
+  RecordKind.LOG,
+  RecordKind.SLEEP,
+  RecordKind.SLEEP_FILE,
+]);
+
+export class Preparation<T> implements AsyncDisposable {
+  readonly #inputs: TargetInputs;
+  readonly #over = new AbortController();
+  readonly #owned = new AsyncDisposableStack();
+  readonly #needsImage = Promise.withResolvers<void>();
+  readonly #done: Promise<void>;
+  #made: { readonly value: T } | undefined;
+  #failure: unknown;
+
+  constructor(inputs: TargetInputs, work: Work<T>) {
+    this.#inputs = inputs;
+    this.#done = this.#run(work);
+    this.#done.catch((error: unknown) => (this.#failure = error));
+  }
+
+  async #run(work: Work<T>): Promise<void> {
+    const { host, progress, signal } = this.#inputs;
+    // An image may take minutes. The leader waits as long as bytes arrive.
+    using _telling = setInterval(() => progress.sent(host.images.bytesRead), TELL_EVERY_MS);
+    const either = AbortSignal.any([signal, this.#over.signal]);
+    this.#made = { value: await work(either, this.#needsImage.resolve, this.#owned) };
+  }
+
+  get isDone(): boolean {
+    return this.#made !== undefined;
+  }
+
+  get result(): T {
+    if (this.#made === undefined) throw new GodwitError("internal", "the target is not prepared yet");
+    return this.#made.value;
+  }
+
+  /** Resolves when the stream may be opened. A source of an earlier version would freeze its container too soon. */
+  async untilFilesMayCome({ sourceWaits }: MigrationOrder): Promise<void> {
+    const { host, record } = this.#inputs;
+    const isEarly = sourceWaits === true && !(await host.images.has(record.image.digest));
+    await (isEarly ? Promise.race([this.#needsImage.promise, this.#done]) : this.#done);
+  }
+
+  /** Gives `take` the stream's records, each when this host is ready for it, and tells the source when it is prepared. */
+  async receive<R>(
+    receiver: ImageReceiver,
+    take: (records: AsyncIterable<StreamRecord>) => Promise<R>,
+  ): Promise<R> {
+    void this.#done
+      .then(() => receiver.prepared())
+      .catch((error: unknown) => receiver.abort(messageForPeer(error)));
+    const records = readRecords(receiver.chunks());
+    try {
+      return await take(this.isDone ? records : this.#heldBack(records));
+    } catch (error) {
+      throw this.#failure ?? error;
+    }
+  }
+
+  async *#heldBack(records: AsyncIterable<StreamRecord>): AsyncGenerator<StreamRecord> {
+    for await (const record of records) {
+      if (!needsNoImage(record)) await this.#done;
+      yield record;
+    }
+  }
+
+  /** Resolves when the work has ended, so that a clean-up does not meet it. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (!this.isDone) this.#over.abort(new GodwitError("cancelled", "the move has failed"));
+    await Promise.allSettled([this.#done]);
+    await this.#owned.disposeAsync();
+  }
 }

@@ -45,10 +45,20 @@ export class RestorePlace implements AsyncDisposable {
     runtime: ContainerRuntime,
     record: ContainerRecord,
     signal: AbortSignal,
+    needsImage?: () => void,
   ): Promise<RestorePlace> {
     using opened = new DisposableStack();
     const pipes = opened.use(new OutputPipes());
-    const { admission, placeholderPid } = await makeSurroundings(host, runtime, record, pipes, signal);
+    const { admission, placeholderPid } = await makeSurroundings(
+      host,
+      runtime,
+      record,
+      pipes,
+      signal,
+      needsImage,
+    );
+    // The start of CRIU blocks this thread while the kernel moves it into the cgroups.
+    await host.blackouts.giveWay();
     const session = await RestorePlace.#startCriu(host, runtime, record, pipes);
     opened.move();
     const place = new RestorePlace(host, runtime, session, pipes, placeholderPid, admission);
@@ -125,8 +135,9 @@ export async function makeSurroundings(
   record: ContainerRecord,
   pipes: OutputPipes,
   signal: AbortSignal,
+  needsImage?: () => void,
 ): Promise<{ readonly placeholderPid: number; readonly admission: Admission }> {
-  const placeholderPid = await runtime.createPlaceholder(record, pipes, signal);
+  const placeholderPid = await runtime.createPlaceholder(record, pipes, signal, needsImage);
   const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
   // A sleeper has these rules already, and should not hold the plug's descriptors while it sleeps.
   if (!runtime.sleeper.isListening) {

@@ -26,11 +26,10 @@ import { releaseClosings } from "../../runtime/network/closings.ts";
 import { resetCutOff } from "../../runtime/network/cut-off.ts";
 import { holdAtTunnel } from "../../runtime/network/plug.ts";
 import { openReceiver } from "../../stream/receiver.ts";
-import { readRecords } from "../../stream/records.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
-import { tellOfImages } from "./preparation.ts";
+import { Preparation } from "./preparation.ts";
 import { linkRateOf, Offer } from "../offer.ts";
 import { makeWhole } from "./criu-lists.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
@@ -84,21 +83,30 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   const { host, runtime, record, migrationId, signal, progress } = inputs;
   const isPostcopy = order.mode === MigrationMode.POSTCOPY;
   progress.enter(MigrationPhase.PREPARING);
-  using preparation = tellOfImages(progress, host.images);
   await beginReceiving(inputs);
-  await using place = await RestorePlace.prepare(host, runtime, record, signal);
-  await warmUpOnce();
+  await using preparation = new Preparation(inputs, async (untilOver, needsImage, owned) => {
+    await host.blackouts.giveWay();
+    const place = owned.use(await RestorePlace.prepare(host, runtime, record, untilOver, needsImage));
+    await warmUpOnce();
+    // A root volume cannot be mounted early: its files are in place only when the stream has ended.
+    const mountRootfs = hasRootVolume(record.spec)
+      ? undefined
+      : await runtime.prepareRootfs(record, untilOver);
+    return { place, mountRootfs };
+  });
+  await preparation.untilFilesMayCome(order);
   using hold = holdAtTunnel(record);
   using volumes = await receiveVolumes({ host, record, order }, signal);
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
-  using segments = segmentsOf(inputs, place);
+  using segments = segmentsOf(inputs, () => preparation.result.place);
   await using loan = host.pageCache.lend(runtime.id, linkRateOf(host, order));
   await using receiver = await openReceiver({
     streams: host.streams,
     ends: streamEnds(host, "target", order),
     signal,
     idleTimeoutMs: STREAM_IDLE_MS,
+    isPreparing: !preparation.isDone,
     offersPages: loan !== undefined && !isPostcopy,
     takesInherited: host.config.withoutShortcuts?.includes("inherited") !== true,
     takesSegments: segments !== undefined,
@@ -106,30 +114,30 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
     takesCrowd: !CROWD_KINDS.every((kind) => host.config.withoutShortcuts?.includes(kind)),
   });
   using offer = loan === undefined || isPostcopy ? undefined : new Offer(host, order, loan.memory, signal);
-  // A root volume cannot be mounted early: its files are in place only when the stream has ended.
-  const mountRootfs = hasRootVolume(record.spec) ? undefined : await runtime.prepareRootfs(record, signal);
   let isMounted = false;
   using blackout = new DisposableStack();
-  preparation[Symbol.dispose]();
   progress.stepDone("prepare the place");
   progress.enter(MigrationPhase.READY);
 
-  const taken = await receiveStream(
-    { record, runtime, lazyPages, cached: loan?.memory, isPostcopy, volumes, segments },
-    readRecords(receiver.chunks()),
-    signal,
-    {
-      begun: () => progress.enter(MigrationPhase.RECEIVING),
-      frozen: () => {
-        hold.begin();
-        blackout.use(host.blackouts.begin());
+  const taken = await preparation.receive(receiver, (records) =>
+    receiveStream(
+      { record, runtime, lazyPages, cached: loan?.memory, isPostcopy, volumes, segments },
+      records,
+      signal,
+      {
+        begun: () => progress.enter(MigrationPhase.RECEIVING),
+        frozen: () => {
+          hold.begin();
+          blackout.use(host.blackouts.begin());
+        },
+        packet: (packet) => hold.take(packet),
+        filesComplete: () => {
+          const { mountRootfs } = preparation.result;
+          mountRootfs?.();
+          isMounted = mountRootfs !== undefined;
+        },
       },
-      packet: (packet) => hold.take(packet),
-      filesComplete: () => {
-        mountRootfs?.();
-        isMounted = mountRootfs !== undefined;
-      },
-    },
+    ),
   );
   progress.stepDone("receive");
   if (order.verify && taken.digests === undefined)
@@ -138,7 +146,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   volumes[Symbol.dispose]();
   offer?.[Symbol.dispose]();
   loan?.settle();
-  return await restoreReceived(inputs, place, lazyPages, taken, {
+  return await restoreReceived(inputs, preparation.result.place, lazyPages, taken, {
     ...(isPostcopy ? { following: { migrationId, from: order.peerNode } } : {}),
     hold,
     isMounted,
@@ -150,7 +158,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
 /** Returns undefined if this host cannot take shared memory ahead of a dump. */
 export function segmentsOf(
   { host, record, runtime, signal }: TargetInputs,
-  place: RestorePlace,
+  place: () => RestorePlace,
 ): IncomingSegments | undefined {
   const { segmentsProgram: path } = host;
   if (path === undefined) return undefined;
@@ -158,7 +166,9 @@ export function segmentsOf(
     path,
     cgroupProcs: runtime.cgroup.procsFiles,
     rootId: rootIdOf(record.spec),
-    ipcNamespace: `/proc/${place.placeholderPid}/ns/ipc`,
+    get ipcNamespace() {
+      return `/proc/${place().placeholderPid}/ns/ipc`;
+    },
     signal,
   });
 }

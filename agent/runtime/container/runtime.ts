@@ -176,8 +176,15 @@ export class ContainerRuntime {
    * Makes the cgroups, the network namespace and runc's state for a container that will be restored. runc
    * creates a placeholder with the same configuration, whose init waits and is never started. Everything that
    * runc sets up (device rules, limits, namespaces) is thereby right for this host.
+   *
+   * @param needsImage is called when all is done that needs no image
    */
-  async createPlaceholder(record: ContainerRecord, pipes: OutputPipes, signal: AbortSignal): Promise<number> {
+  async createPlaceholder(
+    record: ContainerRecord,
+    pipes: OutputPipes,
+    signal: AbortSignal,
+    needsImage?: () => void,
+  ): Promise<number> {
     this.#isAbandoned = false;
     await this.storage.unmount();
     await keepMemoryMounts(record.spec, this.paths);
@@ -188,6 +195,7 @@ export class ContainerRuntime {
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
     const spec = placeholderOf(record.spec, upper);
+    needsImage?.();
     const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
     mountIt();
     await this.writeBundle({ ...record, spec }, this.paths.placeholderRootfs);

@@ -1,4 +1,4 @@
-/** Fetches the images of containers that would fail over to this host, so that a failover waits for no download. */
+/** Fetches the images of containers that a failover or a drain would bring to this host, so that they wait for no download. */
 
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -25,7 +25,10 @@ export function prefetchImages(
       if (performance.now() < (dueMs.get(image.digest) ?? 0)) continue;
       await store.ensure(image, stop.signal).catch((err: unknown) => {
         if (!stop.signal.aborted)
-          logger.warn({ err, image: image.name }, "cannot fetch the image that a failover would need");
+          logger.warn(
+            { err, image: image.name },
+            "cannot fetch the image that a failover or a drain would need",
+          );
       });
       dueMs.set(image.digest, performance.now() + AGAIN_MS);
     }

@@ -28,6 +28,9 @@ interface Service {
   readonly ended: Promise<void>;
 }
 
+/** The moves that are ordered on each host, and whether each has had the host to itself. */
+const ordered = new WeakMap<object, Map<OutgoingMigration, { isAlone: boolean }>>();
+
 /**
  * Measures a container when its move is ordered, copies it, and keeps its memory pages for a while after it
  * has left.
@@ -39,6 +42,8 @@ export class OutgoingMigration implements Disposable {
   /** The outcome of the completed copy to the target, and when the move was ordered. */
   #copied: (CopyOutcome & { readonly migrationId: string; readonly orderedAtMs: number }) | undefined;
 
+  /** A forecast is that of a move alone, so only such moves teach their overhead. */
+  #company = { isAlone: true };
   #service: Service | undefined;
   #crowd: CrowdHistory | undefined;
 
@@ -114,6 +119,10 @@ export class OutgoingMigration implements Disposable {
     if (order === undefined || this.#container.status?.kind !== "running") return;
     // A cold move sends no memory.
     if (order.mode === MigrationMode.COLD) return;
+    const all = ordered.get(this.#container.host) ?? new Map<OutgoingMigration, { isAlone: boolean }>();
+    for (const other of all.values()) other.isAlone = false;
+    this.#company = { isAlone: all.size === 0 };
+    ordered.set(this.#container.host, all.set(this, this.#company));
     this.#measured = {
       migrationId: order.id,
       sampler: this.#sample(order),
@@ -191,7 +200,7 @@ export class OutgoingMigration implements Disposable {
     const { host } = this.#container;
     const overheadMs = performance.now() - copied.orderedAtMs - copied.forecastMs;
     attemptAllSync([
-      () => host.costs.learn((costs) => learnOverhead(costs, overheadMs)),
+      () => this.#company.isAlone && host.costs.learn((costs) => learnOverhead(costs, overheadMs)),
       () => copied.recording && host.pageCache.keep(copied.recording),
       () => copied.tracking[Symbol.dispose](),
     ]);
@@ -211,5 +220,6 @@ export class OutgoingMigration implements Disposable {
   [Symbol.dispose](): void {
     this.#measured?.sampler[Symbol.dispose]();
     this.#measured = undefined;
+    ordered.get(this.#container.host)?.delete(this);
   }
 }

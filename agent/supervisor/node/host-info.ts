@@ -76,6 +76,7 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
     [Feature.keepUnhealthy]: true,
     [Feature.loopbackPorts]: true,
     [Feature.bootId]: true,
+    [Feature.filesFirst]: true,
     [Feature.olderDumps]: true,
     [Feature.segments]: segmentsProgram !== undefined,
     [Feature.stoppedMoves]: true,

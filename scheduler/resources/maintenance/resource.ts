@@ -2,6 +2,11 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { NodeState, type PlannedMove } from "../../../proto/gen/godwit/v1/log.ts";
+import type { DrainPlanItem } from "../../../proto/gen/godwit/v1/api.ts";
+import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
+import { checkedForecast } from "../../model/forecast-check.ts";
+import { expectedDrainMs } from "../../plan/drain-forecast.ts";
+import { comingImages } from "../../plan/drain-images.ts";
 import { command } from "../../plan/command.ts";
 import { MOVES_PER_LINK } from "../../plan/move-limits.ts";
 import { describeLeaving } from "../../state/leaving.ts";
@@ -81,6 +86,26 @@ export class MaintenanceOperations extends Operations {
       force,
       nowMs: this.context.nowMs(),
     });
+  }
+
+  /** Returns how long the moves of a plan will take together, if each of them has a forecast. */
+  expectedMs(
+    plan: readonly DrainPlanItem[],
+    { parallel, perLink }: Omit<ReturnOptions, "node">,
+  ): number | undefined {
+    const items = plan.filter(({ to }) => to !== "");
+    const moves = items.flatMap(({ forecast, to }) =>
+      forecast ? { to, forecast: checkedForecast(forecast) } : [],
+    );
+    if (moves.length === 0 || moves.length < items.length) return undefined;
+    return expectedDrainMs(this.cluster, moves, {
+      parallel: atATime(parallel, DEFAULT_PARALLEL),
+      perLink: atATime(perLink, MOVES_PER_LINK),
+    });
+  }
+
+  comingImages(): ReadonlyMap<string, readonly Image[]> {
+    return comingImages(this.cluster, this.seen, this.context.nowMs());
   }
 
   async startDrain(options: DrainOptions): Promise<void> {

@@ -99,6 +99,7 @@ export class LeavingService {
     const ask = (mode: MigrationMode) =>
       askForecast(this.#connection, containerId, {
         ...{ from, to, mode, blackoutBudgetMs: spec?.blackoutBudgetMs ?? 0, bandwidthBytesPerSecond: 0 },
+        brief: true,
         ...verificationOf(state, spec, { nodes: [from, to], mode }),
       }).then(
         ({ forecast }) => forecast && timesOf(containerId, forecast, stopGraceMs(spec)),

@@ -4,6 +4,7 @@
  */
 
 import type { NatsConnection } from "@nats-io/transport-node";
+import type { Logger } from "pino";
 import type {
   DrainPlanItem,
   DrainRequest,
@@ -11,7 +12,8 @@ import type {
   NodeRef,
   ReturnRequest,
 } from "../../../proto/gen/godwit/v1/api.ts";
-import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { comingImageSubject } from "../../../proto/contract/subjects.ts";
+import { Image, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { type DrainProgress, type Scheduler, verificationOf } from "../../../scheduler/mod.ts";
 import { findNode } from "../find.ts";
@@ -27,6 +29,9 @@ const FORECASTS_AT_A_TIME = 6;
  * are missing.
  */
 const FORECASTS_MS = 15_000;
+/** Each look at the progress places all remaining containers, and every report would cause one. */
+const PROGRESS_MS = 100;
+const ANNOUNCE_MS = 1_000;
 
 export class MaintenanceService {
   readonly #scheduler: Scheduler;
@@ -47,7 +52,7 @@ export class MaintenanceService {
         this.#scheduler.maintenance.planDrain(name, { all, deadlineMs, force, waitConnectionsMs }),
         signal,
       );
-      yield plan;
+      yield { ...plan, expectedMs: this.#scheduler.maintenance.expectedMs(plan.plan, { parallel, perLink }) };
       if (dryRun) return;
       signal.throwIfAborted();
       await this.#scheduler.maintenance.startDrain({
@@ -59,6 +64,20 @@ export class MaintenanceService {
       });
     }
     yield* this.#follow(name, "drainProgress", signal);
+  }
+
+  /** Tells the targets of all drains which images to fetch ahead of their moves, until it is disposed. */
+  announceImages(logger: Pick<Logger, "warn">): Disposable {
+    return setInterval(() => {
+      if (!this.#scheduler.leads) return;
+      try {
+        for (const [node, images] of this.#scheduler.maintenance.comingImages())
+          for (const image of images)
+            this.#connection.publish(comingImageSubject(node), Image.encode(image).finish());
+      } catch (error) {
+        logger.warn({ err: error }, "could not announce the images that a drain needs");
+      }
+    }, ANNOUNCE_MS);
   }
 
   async cancelDrain(request: NodeRef): Promise<DrainStatus> {
@@ -99,6 +118,7 @@ export class MaintenanceService {
     return follow(this.#scheduler, signal, read, {
       // A change of the elapsed time alone is not reported.
       key: (status) => JSON.stringify({ ...status, totalMs: 0 }),
+      pauseMs: PROGRESS_MS,
       last: ({ state }) => state !== "draining" && state !== "returning",
     });
   }
@@ -143,6 +163,7 @@ export class MaintenanceService {
         mode,
         blackoutBudgetMs: container?.spec?.blackoutBudgetMs ?? 0,
         bandwidthBytesPerSecond: 0,
+        brief: true,
         ...verificationOf(state, container?.spec, { nodes: [from, item.to], mode }),
       });
       item.forecast = forecast;

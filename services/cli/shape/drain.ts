@@ -48,6 +48,7 @@ export function drainDocument(
     failed: status.failed.map(drainItem),
     remaining: status.remaining.map(drainItem),
     totalMs: Math.round(status.totalMs),
+    expectedMs: status.expectedMs === undefined ? null : Math.round(status.expectedMs),
     state: status.state,
     error: textOrNull(status.error),
     plan: plan.map(planItem),

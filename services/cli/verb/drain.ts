@@ -128,6 +128,7 @@ async function follow(
   const { detach, showPlan, signal } = options;
   let plan: readonly DrainPlanItem[] = [];
   let last: DrainStatus | undefined;
+  let expectedMs: number | undefined;
   let isBegun = false;
   const said = new Set<string>();
   const metadata = requestMetadata();
@@ -135,8 +136,10 @@ async function follow(
   for await (const status of stream) {
     last = status;
     if (status.state === "planned") {
-      ({ plan } = status);
+      ({ expectedMs, plan } = status);
       await showPlan?.(plan);
+      if (isWatched() && expectedMs !== undefined)
+        remark(`these moves take about ${formatDuration(expectedMs)}`);
       tell(status);
       continue;
     }
@@ -153,7 +156,7 @@ async function follow(
   if (last === undefined)
     throw new ExitWith(EXIT.failed, "the API sent no status; check the node with 'godwit node ls'");
   if (last.state === "drained") tell(last);
-  return { plan, status: last };
+  return { plan, status: { ...last, expectedMs } };
 }
 
 export async function moveMany(node: string, moving: MovingMany, options: MoveManyOptions): Promise<void> {

@@ -784,7 +784,11 @@ export interface MigrationOrder {
    * The container sleeps, and its sealed memory is copied with its files. `mode` is COLD, because nothing is dumped or
    * restored. The move fails if the container is awake. After the switch the target reports it as ASLEEP.
    */
-  asleep?: boolean | undefined;
+  asleep?:
+    | boolean
+    | undefined;
+  /** For the target: the source heeds Credit.is_preparing, so the stream may begin while the image is fetched. */
+  sourceWaits?: boolean | undefined;
 }
 
 export interface MigrationReport {
@@ -830,6 +834,8 @@ export interface ForecastRequest {
   rehearse: boolean;
   /** The move will be verified, which lengthens its blackout. */
   verify: boolean;
+  /** A drain waits for many forecasts, so a small container is measured only briefly. */
+  brief?: boolean | undefined;
 }
 
 export interface ForecastReply {
@@ -4897,6 +4903,7 @@ function createBaseMigrationOrder(): MigrationOrder {
     group: undefined,
     groupHasRun: undefined,
     asleep: undefined,
+    sourceWaits: undefined,
   };
 }
 
@@ -4946,6 +4953,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.asleep !== undefined) {
       writer.uint32(21600).bool(message.asleep);
+    }
+    if (message.sourceWaits !== undefined) {
+      writer.uint32(22000).bool(message.sourceWaits);
     }
     return writer;
   },
@@ -5083,6 +5093,14 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.asleep = reader.bool();
             continue;
           }
+          case 2750: {
+            if (tag !== 22000) {
+              break;
+            }
+
+            message.sourceWaits = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5144,6 +5162,11 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         ? globalThis.Boolean(object.group_has_run)
         : undefined,
       asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
+      sourceWaits: isSet(object.sourceWaits)
+        ? globalThis.Boolean(object.sourceWaits)
+        : isSet(object.source_waits)
+        ? globalThis.Boolean(object.source_waits)
+        : undefined,
     };
   },
 
@@ -5194,6 +5217,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.asleep !== undefined) {
       obj.asleep = message.asleep;
     }
+    if (message.sourceWaits !== undefined) {
+      obj.sourceWaits = message.sourceWaits;
+    }
     return obj;
   },
 
@@ -5219,6 +5245,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
       : undefined;
     message.groupHasRun = object.groupHasRun ?? undefined;
     message.asleep = object.asleep ?? undefined;
+    message.sourceWaits = object.sourceWaits ?? undefined;
     return message;
   },
 };
@@ -5535,6 +5562,7 @@ function createBaseForecastRequest(): ForecastRequest {
     bandwidthBytesPerSecond: 0,
     rehearse: false,
     verify: false,
+    brief: undefined,
   };
 }
 
@@ -5560,6 +5588,9 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     }
     if (message.verify !== false) {
       writer.uint32(3840).bool(message.verify);
+    }
+    if (message.brief !== undefined) {
+      writer.uint32(3848).bool(message.brief);
     }
     return writer;
   },
@@ -5633,6 +5664,14 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
             message.verify = reader.bool();
             continue;
           }
+          case 481: {
+            if (tag !== 3848) {
+              break;
+            }
+
+            message.brief = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5666,6 +5705,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
         : 0,
       rehearse: isSet(object.rehearse) ? globalThis.Boolean(object.rehearse) : false,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
+      brief: isSet(object.brief) ? globalThis.Boolean(object.brief) : undefined,
     };
   },
 
@@ -5692,6 +5732,9 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     if (message.verify !== false) {
       obj.verify = message.verify;
     }
+    if (message.brief !== undefined) {
+      obj.brief = message.brief;
+    }
     return obj;
   },
 
@@ -5707,6 +5750,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     message.bandwidthBytesPerSecond = object.bandwidthBytesPerSecond ?? 0;
     message.rehearse = object.rehearse ?? false;
     message.verify = object.verify ?? false;
+    message.brief = object.brief ?? undefined;
     return message;
   },
 };

@@ -909,6 +909,8 @@ export interface DrainStatus {
   plan: DrainPlanItem[];
   /** Each notice names traffic that would be cut off if the node were switched off now. */
   notices: string[];
+  /** Sent with the plan of a drain: how long its moves will take together. Absent if one of them has no forecast. */
+  expectedMs?: number | undefined;
 }
 
 export interface DrainPlanItem {
@@ -10142,7 +10144,18 @@ export const ReturnRequest: MessageFns<ReturnRequest> = {
 };
 
 function createBaseDrainStatus(): DrainStatus {
-  return { node: "", state: "", moved: [], failed: [], remaining: [], totalMs: 0, error: "", plan: [], notices: [] };
+  return {
+    node: "",
+    state: "",
+    moved: [],
+    failed: [],
+    remaining: [],
+    totalMs: 0,
+    error: "",
+    plan: [],
+    notices: [],
+    expectedMs: undefined,
+  };
 }
 
 export const DrainStatus: MessageFns<DrainStatus> = {
@@ -10173,6 +10186,9 @@ export const DrainStatus: MessageFns<DrainStatus> = {
     }
     for (const v of message.notices) {
       writer.uint32(3202).string(v!);
+    }
+    if (message.expectedMs !== undefined) {
+      writer.uint32(3209).double(message.expectedMs);
     }
     return writer;
   },
@@ -10262,6 +10278,14 @@ export const DrainStatus: MessageFns<DrainStatus> = {
             message.notices.push(reader.string());
             continue;
           }
+          case 401: {
+            if (tag !== 3209) {
+              break;
+            }
+
+            message.expectedMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10291,6 +10315,11 @@ export const DrainStatus: MessageFns<DrainStatus> = {
       error: isSet(object.error) ? globalThis.String(object.error) : "",
       plan: globalThis.Array.isArray(object?.plan) ? object.plan.map((e: any) => DrainPlanItem.fromJSON(e)) : [],
       notices: globalThis.Array.isArray(object?.notices) ? object.notices.map((e: any) => globalThis.String(e)) : [],
+      expectedMs: isSet(object.expectedMs)
+        ? globalThis.Number(object.expectedMs)
+        : isSet(object.expected_ms)
+        ? globalThis.Number(object.expected_ms)
+        : undefined,
     };
   },
 
@@ -10323,6 +10352,9 @@ export const DrainStatus: MessageFns<DrainStatus> = {
     if (message.notices?.length) {
       obj.notices = message.notices;
     }
+    if (message.expectedMs !== undefined) {
+      obj.expectedMs = floatToJson(message.expectedMs);
+    }
     return obj;
   },
 
@@ -10340,6 +10372,7 @@ export const DrainStatus: MessageFns<DrainStatus> = {
     message.error = object.error ?? "";
     message.plan = object.plan?.map((e) => DrainPlanItem.fromPartial(e)) || [];
     message.notices = object.notices?.map((e) => e) || [];
+    message.expectedMs = object.expectedMs ?? undefined;
     return message;
   },
 };

@@ -403,7 +403,11 @@ export interface Credit {
     | boolean
     | undefined;
   /** Another stream of the target's host carries a blackout's bytes, so the sender is to send little for now. */
-  giveWay?: boolean | undefined;
+  giveWay?:
+    | boolean
+    | undefined;
+  /** The target still fetches the image. It takes files and volumes, and the container must keep running. */
+  isPreparing?: boolean | undefined;
 }
 
 /**
@@ -853,6 +857,7 @@ function createBaseCredit(): Credit {
     takesEarlyFiles: undefined,
     needsNoChecksums: undefined,
     giveWay: undefined,
+    isPreparing: undefined,
   };
 }
 
@@ -899,6 +904,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.giveWay !== undefined) {
       writer.uint32(4968).bool(message.giveWay);
+    }
+    if (message.isPreparing !== undefined) {
+      writer.uint32(5200).bool(message.isPreparing);
     }
     return writer;
   },
@@ -1028,6 +1036,14 @@ export const Credit: MessageFns<Credit> = {
             message.giveWay = reader.bool();
             continue;
           }
+          case 650: {
+            if (tag !== 5200) {
+              break;
+            }
+
+            message.isPreparing = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1088,6 +1104,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.give_way)
         ? globalThis.Boolean(object.give_way)
         : undefined,
+      isPreparing: isSet(object.isPreparing)
+        ? globalThis.Boolean(object.isPreparing)
+        : isSet(object.is_preparing)
+        ? globalThis.Boolean(object.is_preparing)
+        : undefined,
     };
   },
 
@@ -1135,6 +1156,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.giveWay !== undefined) {
       obj.giveWay = message.giveWay;
     }
+    if (message.isPreparing !== undefined) {
+      obj.isPreparing = message.isPreparing;
+    }
     return obj;
   },
 
@@ -1157,6 +1181,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesEarlyFiles = object.takesEarlyFiles ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
+    message.isPreparing = object.isPreparing ?? undefined;
     return message;
   },
 };
