@@ -27,6 +27,8 @@ const WORDS: ReadonlyMap<MigrationMode, MoveToForecast["mode"]> = new Map([
   [MigrationMode.POSTCOPY, "postcopy"],
 ]);
 
+const WORTH_A_PROBE_BYTES = 64 * 2 ** 20;
+
 export interface MoveQuestion {
   readonly subject: MoveSubject;
   readonly to: string;
@@ -53,8 +55,11 @@ export async function moveToForecast(
   const subject = mode === "precopy" ? question.subject : { ...question.subject, comparedBytes: 0 };
   const size = sizeOf(subject);
   const measured = bytesPerSecondTo(book.costs, to);
-  const peer = await askPeer(connection, to, size, measured === undefined);
-  const probed = peer?.bytesPerSecond === undefined ? undefined : book.probed(to, peer.bytesPerSecond);
+  const peer = await askPeer(connection, to, size, false);
+  const probe = async () => (await askPeer(connection, to, size, true))?.bytesPerSecond;
+  // The measured rate is that of memory before compression, so it says little about files.
+  const needsProbe = measured === undefined || subject.filesystemBytes >= WORTH_A_PROBE_BYTES;
+  const probed = peer !== undefined && needsProbe ? await book.probe(to, probe) : undefined;
   const uncapped = measured ?? unmeasuredRate(probed, subject.compressedShare);
   return {
     subject,
@@ -62,6 +67,7 @@ export async function moveToForecast(
     arrivalMs: peer?.arrivalMs ?? arrivalMs(book.costs, size),
     bytesPerSecond: cappedRate(uncapped, bandwidthBytesPerSecond, subject.compressedShare),
     frozenBytesPerSecond: uncapped,
+    linkBytesPerSecond: cappedRate(probed ?? uncapped, bandwidthBytesPerSecond, 1),
     mode,
     verifyMs: question.verify ? verificationMs(size, subject.filesystemBytes) : 0,
     budgetMs,

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
@@ -198,8 +198,15 @@ export class ContainerRuntime {
    * Makes the cgroups, the network namespace and runc's state for a container that will be restored. runc
    * creates a placeholder with the same configuration, whose init waits and is never started. Everything that
    * runc sets up (device rules, limits, namespaces) is thereby right for this host.
+   *
+   * @param needsImage is called when all is done that needs no image
    */
-  async createPlaceholder(record: ContainerRecord, pipes: OutputPipes, signal: AbortSignal): Promise<number> {
+  async createPlaceholder(
+    record: ContainerRecord,
+    pipes: OutputPipes,
+    signal: AbortSignal,
+    needsImage?: () => void,
+  ): Promise<number> {
     this.#isAbandoned = false;
     await this.storage.unmount();
     await keepMemoryMounts(record.spec, this.paths);
@@ -210,6 +217,7 @@ export class ContainerRuntime {
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderUpper: upper, placeholderWork: work } = this.paths;
     const spec = placeholderOf(record.spec, upper);
+    needsImage?.();
     const mountIt = await this.#prepareOverlay(record, { upper, work, target }, signal);
     mountIt();
     await this.writeBundle({ ...record, spec }, this.paths.placeholderRootfs);
@@ -318,7 +326,7 @@ export class ContainerRuntime {
     await this.#host.network.attach(record, async (name) => {
       await (isGuest(record.spec)
         ? makeGuestNamespaces(this.paths, name)
-        : mustRun("ip", ["netns", "add", name]));
+        : runTool("ip", ["netns", "add", name]));
       onNamespace?.();
     });
   }

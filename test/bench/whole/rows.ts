@@ -143,8 +143,12 @@ const drain: Row = async function* (stage, times) {
     for (const name of names)
       await stage.godwit(`run --node n1 --memory 64m ${name} redis --`, ...REDIS_COMMAND);
     await stage.settle();
-    const drainMs = await timed(() => stage.godwit("node drain n1"));
+    const draining = stage.cluster.json<{ expectedMs: number }>("node", "drain", "n1");
+    const drainMs = await timed(() => draining);
     yield ["ms for each, U", drainMs / DRAINED, pauseMs];
+    yield ["ms, forecast", drainMs, (await draining).expectedMs];
+    const moves = await stage.cluster.json<Move[]>("migrations", "--limit", `${DRAINED}`);
+    yield ["ms of blackout, U", median(moves.map(({ blackoutMs }) => blackoutMs)), pauseMs];
     await stage.godwit("rm -f", ...names);
     await stage.godwit("node uncordon n1");
   }

@@ -421,7 +421,11 @@ export interface Credit {
     | boolean
     | undefined;
   /** The target takes LAYER records with batches of small files, as agent/runtime/layer/small-files.ts describes them. */
-  takesBatches?: boolean | undefined;
+  takesBatches?:
+    | boolean
+    | undefined;
+  /** The target still fetches the image. It takes files and volumes, and the container must keep running. */
+  isPreparing?: boolean | undefined;
 }
 
 /**
@@ -873,6 +877,7 @@ function createBaseCredit(): Credit {
     needsNoChecksums: undefined,
     giveWay: undefined,
     takesBatches: undefined,
+    isPreparing: undefined,
   };
 }
 
@@ -925,6 +930,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesBatches !== undefined) {
       writer.uint32(4976).bool(message.takesBatches);
+    }
+    if (message.isPreparing !== undefined) {
+      writer.uint32(5200).bool(message.isPreparing);
     }
     return writer;
   },
@@ -1070,6 +1078,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesBatches = reader.bool();
             continue;
           }
+          case 650: {
+            if (tag !== 5200) {
+              break;
+            }
+
+            message.isPreparing = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1140,6 +1156,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_batches)
         ? globalThis.Boolean(object.takes_batches)
         : undefined,
+      isPreparing: isSet(object.isPreparing)
+        ? globalThis.Boolean(object.isPreparing)
+        : isSet(object.is_preparing)
+        ? globalThis.Boolean(object.is_preparing)
+        : undefined,
     };
   },
 
@@ -1193,6 +1214,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesBatches !== undefined) {
       obj.takesBatches = message.takesBatches;
     }
+    if (message.isPreparing !== undefined) {
+      obj.isPreparing = message.isPreparing;
+    }
     return obj;
   },
 
@@ -1217,6 +1241,7 @@ export const Credit: MessageFns<Credit> = {
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
     message.giveWay = object.giveWay ?? undefined;
     message.takesBatches = object.takesBatches ?? undefined;
+    message.isPreparing = object.isPreparing ?? undefined;
     return message;
   },
 };
