@@ -12,6 +12,7 @@ import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import { convertCopy } from "./conversion.ts";
+import { ExtraRoom } from "./extra-room.ts";
 import { ReplicaLink } from "./replica-link.ts";
 import { commonMoment, snapshotAt } from "./snapshot-names.ts";
 import { type Lane, type Transfer, Transfers } from "./transfers.ts";
@@ -42,6 +43,7 @@ export interface VolumeHost {
 
 export class LocalVolume {
   readonly files: VolumeFiles;
+  readonly room: ExtraRoom;
   readonly folder: string;
   readonly logger: Logger;
   readonly transfers = new Transfers();
@@ -78,6 +80,7 @@ export class LocalVolume {
     this.logger = host.logger.child({ volume: order.name });
     this.#disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
     this.files = new VolumeFiles(this.#disk.mountPoint, folder);
+    this.room = new ExtraRoom(this, this.#disk);
   }
 
   get order(): VolumeOrder {
@@ -90,6 +93,7 @@ export class LocalVolume {
     if (sideOf(order) !== sideOf(before) || order.generation !== before.generation) {
       this.transfers.end(`${order.name} has other orders on this host now`);
       this.link = new ReplicaLink();
+      this.room.stop();
     }
     if (order.migrationId !== before.migrationId) this.link.goOn();
     if (order.moveId !== before.moveId) this.moveReport = undefined;
@@ -99,6 +103,10 @@ export class LocalVolume {
 
   get isReady(): boolean {
     return this.#readyFor !== undefined && stateOf(this.#readyFor) === stateOf(this.#order);
+  }
+
+  get isHome(): boolean {
+    return this.#order.role === VolumeRole.HOME;
   }
 
   /** Whether this host has the volume's replica, whatever its role in a move. */
@@ -149,7 +157,8 @@ export class LocalVolume {
   }
 
   usedBytes(): number | undefined {
-    return this.#disk.usedBytes();
+    const bytes = this.#disk.usedBytes();
+    return bytes === undefined ? undefined : Math.max(0, bytes - this.room.pinnedBytes);
   }
 
   freeBytes(): number {
@@ -259,8 +268,13 @@ export class LocalVolume {
     const { files, folder } = this;
     const { name, sizeBytes } = this.#order;
     try {
+      this.room.stop();
       await this.makeRoom();
-      await convertCopy({ disk: this.#disk, files, folder, sizeBytes }, fileSystem, signal);
+      await convertCopy(
+        { disk: this.#disk, files, folder, sizeBytes: sizeBytes + this.room.bytes },
+        fileSystem,
+        signal,
+      );
       this.logger.info({ fileSystem }, "the volume has been converted");
     } catch (error) {
       const { code, message } = GodwitError.from(error);
@@ -279,11 +293,12 @@ export class LocalVolume {
     const { sizeBytes } = this.#order;
     if (this.#mountedBytes === undefined) {
       const { hasLostWrites } = this.files;
+      this.room.stop();
       this.files.close();
       if (hasLostWrites) await unmountBelow(this.folder);
-      await this.#disk.prepare(sizeBytes, NEVER, fileSystemOf(this.#order));
+      await this.#disk.prepare(sizeBytes + this.room.bytes, NEVER, fileSystemOf(this.#order));
       await this.files.recover();
-    } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes);
+    } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes + this.room.bytes);
     this.#mountedBytes = sizeBytes;
   }
 
@@ -380,7 +395,7 @@ export class LocalVolume {
   }
 
   async enforce(): Promise<void> {
-    if (!this.#isEnforced) await this.#disk.enforce(this.#order.sizeBytes);
+    if (!this.#isEnforced) await this.#disk.enforce(this.#order.sizeBytes + this.room.bytes);
     this.#isEnforced = true;
   }
 

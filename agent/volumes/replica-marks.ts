@@ -47,6 +47,7 @@ export class ReplicaMarks {
     const [first] = changed;
     if (first === undefined) return;
     [this.changedAtMs, this.frozenMs] = [performance.now(), 0];
+    for (const { room } of changed) await room.prepareMark();
     const areAtomic = this.#volumes.every(({ files }) => files.isAtomic);
     if (areAtomic && changed.length === 1 && (await this.#takeRunning(first))) return;
     await using stack = new AsyncDisposableStack();

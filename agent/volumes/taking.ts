@@ -22,6 +22,7 @@ export interface PreparedSnapshot extends AsyncDisposable {
 export async function prepareSnapshot(volume: LocalVolume): Promise<PreparedSnapshot> {
   const { files, order } = volume;
   await volume.change(() => files.prepareChange());
+  await volume.room.prepareMark();
   // This may take long, so it runs outside `change`: a freeze for another snapshot would have to wait for it.
   const copy = await files.prepareCopy();
   return {

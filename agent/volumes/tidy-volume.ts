@@ -7,6 +7,8 @@ import type { LocalVolume } from "./local-volume.ts";
 import { ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
 
 const NEARLY_FULL_SHARE = 0.1;
+/** No program writes this much before its volume has been measured again. */
+const AMPLE_BYTES = 4 * 2 ** 30;
 /** If a replica lags by more than this, its marks may use up the last free space of a nearly full volume. */
 const BEHIND_MS = 60_000;
 /** A dropped mark's space is freed only after this long, since the next replication round may reuse its tree. */
@@ -17,8 +19,10 @@ const REUSED_WITHIN_MS = 5_000;
  * @param keepMs how long replaced files are kept; 0 means that no leader has said so yet
  */
 export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<void> {
+  if (!volume.isReady) await volume.change(() => undefined);
+  await volume.room.look();
   await volume.change(async () => {
-    const { files, link, order, transfers } = volume;
+    const { files, link, order, room, transfers } = volume;
     const { copies, moveId, name, project, role, sizeBytes } = order;
     await files.prepareChange();
     if (!isFull(volume.folder)) volume.note({ sizeBytes, copies, project });
@@ -26,7 +30,7 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     if (role !== VolumeRole.HOME) return;
     const freeBytes = volume.freeBytes();
     const isNearlyFull = freeBytes < NEARLY_FULL_SHARE * sizeBytes;
-    if (isNearlyFull)
+    if (isNearlyFull && room.isSpent)
       transfers.endGreedy(
         freeBytes,
         `the volume ${name} ran short of room for what is overwritten while it is copied; resize it`,
@@ -45,17 +49,21 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
       .slice(-2);
     const isInTheWay =
       isNearlyFull &&
+      room.isSpent &&
       link.silentMs > BEHIND_MS &&
       (await holdData([...ofKind(snapshots, "replica"), ...ofLastMove]));
     const expired = replacedAmong(snapshots)
       .filter(({ followedAtMs = Infinity }) => keepMs > 0 && nowMs - followedAtMs > keepMs)
       .map((one) => one.name);
-    const terms = { isNearlyFull, forReplica: copies > 1 && !isInTheWay, nowMs };
+    // A volume that is not being copied has no advance, so it keeps the marks of moves only while a rewrite fits.
+    const usedBytes = volume.usedBytes() ?? 0;
+    const isTight = isNearlyFull || sizeBytes - usedBytes < Math.min(usedBytes, AMPLE_BYTES);
+    const terms = { isNearlyFull: isTight, forReplica: copies > 1 && !isInTheWay, nowMs };
     const needed = terms.forReplica ? ofLastMove : [];
     const outdated = outdatedMarks(snapshots, terms).filter((mark) => !needed.includes(mark));
     await attemptAll([
       ...[...outdated, ...expired].map((snapshot) => () => files.drop(snapshot)),
-      () => isNearlyFull && files.freeRoom(),
+      () => (terms.forReplica ? isNearlyFull && room.isSpent : isTight) && files.freeRoom(),
       () => volume.enforce(),
     ]);
   });

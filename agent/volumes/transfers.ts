@@ -27,6 +27,11 @@ export class Transfers {
     return this.#entries.size === 0;
   }
 
+  /** Whether a move or a round of the replication is under way. */
+  get isSending(): boolean {
+    return this.#entries.values().some(({ lanes }) => lanes.length === 1);
+  }
+
   /** @param room returns the volume's free bytes; 0 means that the transfer may use up all of them */
   async begin(given: AbortSignal, lane: Lane | undefined, room: () => Promise<number>): Promise<Transfer> {
     const entry: Entry = { lanes: lane === undefined ? LANES : [lane], end: new AbortController() };

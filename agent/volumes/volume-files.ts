@@ -46,6 +46,10 @@ export class VolumeFiles {
     return existsSync(this.live);
   }
 
+  get hasLent(): boolean {
+    return readdirSync(this.#top).some((name) => name.startsWith(LENT));
+  }
+
   /** Whether `take` and `lend` give a consistent copy even while the container writes. */
   get isAtomic(): boolean {
     return this.#trees.isAtomic;

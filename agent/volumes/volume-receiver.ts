@@ -33,6 +33,8 @@ export class VolumeReceiver implements Disposable {
   readonly #rounds = new Map<LocalVolume, VolumeRound>();
   /** Replicas whose current state the sender has said it cannot use as a base. */
   readonly #unrelated = new Set<LocalVolume>();
+  /** The snapshot from which each volume is ready to receive differences. */
+  readonly #prepared = new Map<LocalVolume, string>();
   /** The snapshot that each volume's live files were made of. */
   readonly #live = new Map<LocalVolume, string>();
   /**
@@ -102,7 +104,10 @@ export class VolumeReceiver implements Disposable {
     this.signal.throwIfAborted();
     if (header.kind === RecordKind.VOLUME_ROUND) {
       const round = VolumeRound.decode(await collect(body));
-      if (!this.isFrozen) return await this.#endRound(volume, round);
+      if (!this.isFrozen) {
+        await this.#endRound(volume, round);
+        return await this.#prepareFreeze(volume);
+      }
       return this.#later(async () => {
         await this.#endRound(volume, round);
         if (this.#rounds.has(volume)) await this.#makeLive(volume);
@@ -112,17 +117,21 @@ export class VolumeReceiver implements Disposable {
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
     const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
-    if (!this.isFrozen) {
-      await this.#receive(volume, snapshot, stream);
-      // The next snapshot may be the final one, which is taken during the freeze.
-      if (this.#kind === "move") this.#transfers.use(await volume.files.prepareReceive(snapshot));
-      return;
-    }
+    if (!this.isFrozen) return await this.#receive(volume, snapshot, stream);
     const { isWhole, pieces } = await readAhead(stream);
     this.#later(() => this.#receive(volume, snapshot, pieces));
     if (isWhole) return;
     await this.#behind;
     this.signal.throwIfAborted();
+  }
+
+  /** The next round of a move may be the final one, which is taken during the freeze. */
+  async #prepareFreeze(volume: LocalVolume): Promise<void> {
+    const state = this.#rounds.get(volume)?.snapshots.at(-1);
+    if (this.#kind !== "move" || state === undefined || this.#prepared.get(volume) === state) return;
+    this.#prepared.set(volume, state);
+    await volume.room.prepareArrival();
+    this.#transfers.use(await volume.files.prepareReceive(state));
   }
 
   /** Runs a step after the earlier ones. If it fails, `signal` aborts with its error, and no further step runs. */
@@ -135,11 +144,14 @@ export class VolumeReceiver implements Disposable {
   }
 
   async #receive(volume: LocalVolume, snapshot: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
-    await volume.files.receive(snapshot, stream, this.signal).catch((error: unknown) => {
-      const { code, message } = GodwitError.from(error);
-      if (code === "exhausted" && message !== NO_ROOM && this.#unrelated.has(volume)) this.#beginAnew(volume);
-      throw error;
-    });
+    await volume.files
+      .receive(snapshot, volume.room.receiving(stream), this.signal)
+      .catch((error: unknown) => {
+        const { code, message } = GodwitError.from(error);
+        if (code === "exhausted" && message !== NO_ROOM && this.#unrelated.has(volume))
+          this.#beginAnew(volume);
+        throw error;
+      });
   }
 
   /** Starts the replica over when its old state and the new one do not both fit. The old one becomes a kept copy. */

@@ -38,6 +38,7 @@ const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
   "agent/volumes/hidden-copies.ts": here("hidden-copies"),
   "agent/volumes/volume-files.ts": here("volume-files"),
   "agent/volumes/volume-folders.ts": here("volume-host"),
+  "agent/volumes/extra-room.ts": here("volume-host"),
   "agent/runtime/limits/quota-disk.ts": here("volume-host"),
   "agent/native/disk-room.ts": here("volume-host"),
   "shared/linux/mountinfo.ts": here("volume-host"),

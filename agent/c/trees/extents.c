@@ -22,17 +22,16 @@ static void append(struct extents *extents, struct extent extent)
 	extents->list[extents->count++] = extent;
 }
 
-struct extents extents_of(int file, uint64_t size)
+static void add_extents(struct extents *extents, int file, uint64_t size, bool is_for_data)
 {
 	static struct fiemap *map;
 	if (map == NULL)
 		map = checked(calloc(1, sizeof *map + EXTENTS_AT_A_TIME * sizeof(struct fiemap_extent)));
-	struct extents extents = { 0 };
 	for (uint64_t from = 0; from < size;) {
 		*map = (struct fiemap){
 			.fm_start = from,
 			.fm_length = size - from,
-			.fm_flags = from == 0 ? FIEMAP_FLAG_SYNC : 0,
+			.fm_flags = from == 0 && is_for_data ? FIEMAP_FLAG_SYNC : 0,
 			.fm_extent_count = EXTENTS_AT_A_TIME,
 		};
 		if (ioctl(file, FS_IOC_FIEMAP, map) != 0)
@@ -42,16 +41,27 @@ struct extents extents_of(int file, uint64_t size)
 			uint64_t start = MAX(from, found->fe_logical);
 			from = MIN(size, found->fe_logical + found->fe_length);
 			/* Unwritten (preallocated) extents read as zeros, and are sent as holes, as btrfs does. */
-			if (found->fe_flags & FIEMAP_EXTENT_UNWRITTEN || start >= from)
+			if ((is_for_data && found->fe_flags & FIEMAP_EXTENT_UNWRITTEN) || start >= from)
 				continue;
 			bool is_placed = !(found->fe_flags & FIEMAP_EXTENT_UNKNOWN);
 			uint64_t address = is_placed ? found->fe_physical + start - found->fe_logical : NOT_PLACED;
-			append(&extents, (struct extent){ start, from - start, address });
+			append(extents, (struct extent){ start, from - start, address });
 		}
 		if (map->fm_mapped_extents < EXTENTS_AT_A_TIME)
 			break;
 	}
+}
+
+struct extents extents_of(int file, uint64_t size)
+{
+	struct extents extents = { 0 };
+	add_extents(&extents, file, size, true);
 	return extents;
+}
+
+void add_allocated(struct extents *extents, int file, uint64_t size)
+{
+	add_extents(extents, file, size, false);
 }
 
 /* Returns the data or the hole that begins at `offset`. `next` is where the search begins, and moves on with it. */

@@ -7,6 +7,7 @@
  *   godwit-trees send NOTES TREE NAME UUID TRANSACTION [the same four of its parent]
  *                                                  Writes the stream that `btrfs send` would.
  *   godwit-trees receive TREE [PARENT]             Applies such a stream to a mirror of its parent, or to an empty folder.
+ *   godwit-trees usage TREE...                     Prints how many bytes these trees take together.
  *
  * Because the streams are the same, two copies of one volume may have different file systems.
  */
@@ -54,8 +55,10 @@ int main(int count, char **words)
 		send_tree(words[2], words + 3, count == 11 ? words + 7 : NULL);
 	else if (strcmp(job, "receive") == 0 && (count == 3 || count == 4))
 		receive_tree(words[2], words[3]);
+	else if (strcmp(job, "usage") == 0 && count > 2)
+		print_usage(words + 2, count - 2);
 	else
-		errx(2, "usage: godwit-trees mirror|version|send|receive ...");
+		errx(2, "usage: godwit-trees mirror|version|send|receive|usage ...");
 	if (fflush(stdout) != 0)
 		err(1, "cannot write");
 	return 0;

@@ -166,6 +166,8 @@ struct extents {
 
 /* Flushes the file, and lists its data extents below `size`. The caller frees the list. */
 struct extents extents_of(int file, uint64_t size);
+/* Adds all extents below `size` that take room, without flushing the file. */
+void add_allocated(struct extents *extents, int file, uint64_t size);
 /* Lists the parts of `new`, holes included, whose blocks are not those of `old`. */
 struct extents differences(const struct extents *old, const struct extents *new);
 
@@ -187,10 +189,11 @@ bool compare(const struct tree *old, const struct tree *new, const struct change
 /* Calls `each` for every entry of a tree, with a descriptor of its parent folder. */
 void visit(const struct tree *tree, void (*each)(int folder, const char *name, const char *path, const struct stat *status));
 
-/* ---- the four jobs ---- */
+/* ---- the jobs ---- */
 
 void mirror(const char *notes, const char *from, const char *to, bool is_live);
 void print_version(const char *notes, const char *path);
 /* The arguments are a tree's path, name, UUID and transaction, and the same four of its parent, if it has one. */
 void send_tree(const char *notes, char **tree, char **parent);
+void print_usage(char **paths, int count);
 void receive_tree(const char *path, const char *parent);

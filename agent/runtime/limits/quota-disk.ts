@@ -25,6 +25,8 @@ const MIB = 2 ** 20;
 const LONG = { timeoutMs: 3_600_000 };
 const MIN_BALLAST_BYTES = 4 * MIB;
 const BALLAST_STEP = Buffer.alloc(MIB / 16);
+/** `allow` grows a file system by this much more than it must, since that takes three programs. */
+const GROWTH_BYTES = 32 * MIB;
 const XFS_MAGIC = "XFSB";
 const Discard = { atOnce: "discard=sync", byTrim: "nodiscard" } as const;
 
@@ -102,6 +104,12 @@ export class QuotaDisk {
     );
   }
 
+  /** Changes when files take or free room, and when anything is written back. */
+  get activity(): string {
+    const { bfree, ffree } = statfsSync(this.#mounted);
+    return [bfree, ffree, statSync(`${this.#folder}/image`).mtimeMs].join();
+  }
+
   get #ballastBytes(): number {
     return statSync(`${this.#mounted}/ballast`, { throwIfNoEntry: false })?.size ?? 0;
   }
@@ -142,6 +150,15 @@ export class QuotaDisk {
     await this.#commit();
     await this.enforce(quotaBytes);
     await this.#commit();
+  }
+
+  /** Lets the files take this much at least. Unlike `change`, it never shrinks anything, and waits for no commit. */
+  async allow(quotaBytes: number): Promise<void> {
+    if (!this.isMounted) return;
+    if (roomIn(this.#mounted).sizeBytes < sizeFor(this.#format, quotaBytes))
+      await this.#resize(quotaBytes + GROWTH_BYTES).then(() => this.enforce(quotaBytes));
+    else if (this.#roomBeyond(quotaBytes) < this.#ballastBytes) await this.enforce(quotaBytes);
+    this.#quotaBytes = quotaBytes;
   }
 
   async enforce(quotaBytes: number): Promise<void> {

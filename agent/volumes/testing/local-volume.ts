@@ -21,6 +21,7 @@ export async function mountedVolume(given: Partial<VolumeOrder>): Promise<LocalV
     whileStill: (_name, work) => work(),
   });
   onTestFinished(async () => {
+    volume.room.stop();
     volume.files.close();
     await unmountAndRemove(folder);
   });

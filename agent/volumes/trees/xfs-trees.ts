@@ -17,26 +17,22 @@ import {
 } from "node:fs";
 import { mkdir, open } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import { text } from "node:stream/consumers";
 
 import { GodwitError } from "../../../shared/error.ts";
 import {
   type InputRun,
   type Output,
-  outputOf,
   type OutputRun,
   runWithInput,
   type Standby,
   standbyForInput,
   standbyForOutput,
 } from "../../../shared/programs/piped-command.ts";
-import { findOwnProgram } from "../../config.ts";
 import { syncFileSystem } from "../../native/files.ts";
+import { answerTo, program, start } from "./program.ts";
 import { readHead } from "./send-stream.ts";
 import { isOutOfRoom, liveIn, type PreparedCopy, snapshotsIn, type Trees } from "./trees.ts";
 import { Drafts } from "./xfs-drafts.ts";
-
-const LONGEST_RUN_MS = 3_600_000;
 
 /** A stream identifies a snapshot by `uuid` and `transaction`, which are the same in all copies of it. */
 interface Identity {
@@ -53,21 +49,6 @@ interface Ahead {
 }
 
 const randomWord = (): string => randomBytes(16).toString("hex");
-
-function program(): string {
-  const path = findOwnProgram("trees");
-  if (path === undefined)
-    throw new GodwitError("unavailable", "godwit-trees is missing: run deploy/setup.sh");
-  return path;
-}
-
-const start = (args: readonly string[], signal: AbortSignal, standby?: Standby<OutputRun>): Output =>
-  standby?.take()?.(args, signal) ?? outputOf(program(), args, signal);
-
-async function answerTo(args: readonly string[], standby?: Standby<OutputRun>): Promise<string> {
-  await using output = start(args, AbortSignal.timeout(LONGEST_RUN_MS), standby);
-  return (await text(output)).trim();
-}
 
 export class XfsTrees implements Trees {
   readonly isAtomic = false;

@@ -75,6 +75,18 @@ export async function unmountAndRemove(path: string): Promise<void> {
   if (folder !== undefined) dataReferee().folderDeleted(machine, name, folder);
 }
 
+/** Simulated hosts have no room to spare for marks, which is the harder case. */
+export class ExtraRoom {
+  readonly bytes = 0;
+  readonly pinnedBytes = 0;
+  readonly isSpent = true;
+  readonly stop = (): void => undefined;
+  readonly look = (): Promise<void> => Promise.resolve();
+  readonly prepareMark = this.look;
+  readonly prepareArrival = this.look;
+  readonly receiving = <T>(stream: T): T => stream;
+}
+
 export class QuotaDisk {
   readonly mountPoint: string;
   readonly isReadOnly = false;

@@ -1,0 +1,197 @@
+/**
+ * Gives a volume room beyond its size for Godwit's own snapshots, so that they take none of the user's.
+ *
+ * Neither file system can limit one tree alone on every kernel. So the user's trees are measured, and whatever else is
+ * in use is added to the size. A program does not wait for that. While the volume is being copied, it therefore gets an
+ * advance for what it may overwrite or replace until the next measurement.
+ */
+
+import { statfsSync } from "node:fs";
+
+import { roomIn } from "../native/disk-room.ts";
+import type { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import type { LocalVolume } from "./local-volume.ts";
+import { ofKind } from "./snapshot-names.ts";
+import { answerTo } from "./trees/program.ts";
+
+const MIB = 2 ** 20;
+/** The advance keeps up to this much free. */
+const ADVANCE_BYTES = 512 * MIB;
+/** The ballast holds a volume's size only this exactly. */
+const TOLERANCE_BYTES = 4 * MIB;
+/** A receiving copy keeps this much free for what its program has not applied yet. */
+const IN_FLIGHT_BYTES = 32 * MIB;
+/** Two more trees take this much of XFS for each inode, with their notes. btrfs reports no inodes. */
+const TREES_BYTES_PER_INODE = 1_400;
+const WATCH_MS = 50;
+/** Unless room runs short, the pause after a measurement is this many times as long as that took. */
+const PAUSE_FACTOR = 30;
+/** A snapshot waits for a measurement that takes no longer than this. */
+const QUICK_MS = 100;
+
+/** The marks of a move and of a replica can each hold a whole volume. */
+const mostFor = (sizeBytes: number): number => 2 * sizeBytes + Math.min(sizeBytes, ADVANCE_BYTES);
+
+function advanceFor(sizeBytes: number, ownBytes: number): number {
+  if (ownBytes > sizeBytes + TOLERANCE_BYTES) return 0;
+  return Math.max(0, Math.min(ownBytes, ADVANCE_BYTES - (sizeBytes - ownBytes)));
+}
+
+export class ExtraRoom {
+  /** The room that the file system has beyond the volume's size. */
+  bytes = 0;
+  /** The room that only Godwit's own snapshots use. */
+  pinnedBytes = 0;
+  /** Whether the snapshots need more than they can get, and so take the user's room after all. */
+  isSpent = false;
+  readonly #volume: LocalVolume;
+  readonly #disk: QuotaDisk;
+  #last: { terms: string; activity: string; endedMs: number; tookMs: number } | undefined;
+  #looking: Promise<void> | undefined;
+  #watch: NodeJS.Timeout | undefined;
+  #ended = new AbortController();
+
+  constructor(volume: LocalVolume, disk: QuotaDisk) {
+    this.#volume = volume;
+    this.#disk = disk;
+  }
+
+  /** Call this before an unmount, and when the volume has left. */
+  stop(): void {
+    clearInterval(this.#watch);
+    this.#ended.abort();
+    this.#ended = new AbortController();
+    this.#last = undefined;
+  }
+
+  /** Brings the room of a volume on its own node up to date. Call it often, outside `change`. It never rejects. */
+  look(isUrgent = false): Promise<void> {
+    const { signal } = this.#ended;
+    return (this.#looking ??= this.#look(isUrgent, signal)
+      .catch((err: unknown) => {
+        if (signal.aborted || this.isSpent) return;
+        this.isSpent = true;
+        this.#volume.logger.warn({ err }, "could not make room for snapshots beside the volume's size");
+      })
+      .finally(() => (this.#looking = undefined)));
+  }
+
+  /** A new mark pins what was written since the last one, so the advance has to cover that first. */
+  async prepareMark(): Promise<void> {
+    const { sizeBytes } = this.#volume.order;
+    if (this.#volume.freeBytes() + TOLERANCE_BYTES >= Math.min(sizeBytes, ADVANCE_BYTES)) return;
+    if (this.#last?.terms === this.#terms && this.#last.tookMs > QUICK_MS) return;
+    await this.#looking;
+    await this.look(true);
+  }
+
+  get #isCopied(): boolean {
+    const { files, transfers } = this.#volume;
+    return transfers.isSending || files.hasLent || ofKind(files.snapshots(), "replica").length > 0;
+  }
+
+  get #hasMarks(): boolean {
+    return this.#isCopied || ofKind(this.#volume.files.snapshots(), "move").length > 0;
+  }
+
+  get #terms(): string {
+    return [this.#isCopied, this.#hasMarks, this.#volume.order.sizeBytes].join();
+  }
+
+  async #look(isUrgent: boolean, signal: AbortSignal): Promise<void> {
+    const [volume, last] = [this.#volume, this.#last];
+    if (!volume.isReady || !volume.isHome || volume.isReadOnly) return clearInterval(this.#watch);
+    const [isCopied, hasMarks, terms] = [this.#isCopied, this.#hasMarks, this.#terms];
+    if (!hasMarks && this.bytes === 0 && volume.notes?.hasExtraRoom !== true)
+      return clearInterval(this.#watch);
+    const isPausing = last !== undefined && performance.now() - last.endedMs < PAUSE_FACTOR * last.tookMs;
+    if (last?.terms === terms && isPausing && !isUrgent) return;
+    // btrfs counts what is overwritten only when it has been written back.
+    if (isCopied && volume.files.isAtomic && volume.freeBytes() < 8 * ADVANCE_BYTES)
+      await volume.files.sync();
+    const { activity } = this.#disk;
+    if (last?.terms === terms && last.activity === activity) return;
+
+    const beganMs = performance.now();
+    const { otherBytes, ownBytes } = await this.#measure(signal).finally(() => {
+      this.#last = { terms, activity, endedMs: performance.now(), tookMs: performance.now() - beganMs };
+    });
+    // What marks have left behind is freed by and by: btrfs keeps an extent until all of it has been overwritten.
+    this.pinnedBytes = hasMarks || last === undefined ? otherBytes : Math.min(otherBytes, this.bytes);
+    const { sizeBytes } = volume.order;
+    const wanted = this.pinnedBytes + (isCopied ? advanceFor(sizeBytes, ownBytes) : 0);
+    const most = Math.min(mostFor(sizeBytes), this.pinnedBytes + roomIn(volume.folder).freeBytes / 2);
+    await volume.change(async () => {
+      signal.throwIfAborted();
+      await this.#set(Math.floor(Math.min(wanted, most) / MIB) * MIB, ownBytes > sizeBytes + TOLERANCE_BYTES);
+      this.isSpent = wanted > most;
+      clearInterval(this.#watch);
+      if (hasMarks && !signal.aborted) this.#watchFor(sizeBytes - ownBytes, isCopied);
+    });
+  }
+
+  async #measure(signal: AbortSignal): Promise<{ ownBytes: number; otherBytes: number }> {
+    const { files } = this.#volume;
+    const trees = [files.live, ...ofKind(files.snapshots(), "user").map((name) => files.pathOf(name))];
+    const before = this.#disk.usedBytes() ?? 0;
+    const found = Number(await answerTo(["usage", ...trees], undefined, signal));
+    const after = this.#disk.usedBytes() ?? 0;
+    return { ownBytes: Math.min(found, after), otherBytes: Math.max(0, Math.min(before, after) - found) };
+  }
+
+  async #set(wanted: number, isOver: boolean): Promise<void> {
+    const [volume, before] = [this.#volume, this.bytes];
+    const bytes = wanted > 0 && Math.abs(wanted - before) < TOLERANCE_BYTES / 2 ? before : wanted;
+    if (!this.#hasMarks || isOver) volume.note({ hasExtraRoom: bytes > 0 || isOver || undefined });
+    // Freed blocks that the ballast takes could not be given back to the host any more.
+    if (before - bytes > 2 * ADVANCE_BYTES) await this.#disk.trimAll();
+    await this.#disk.allow(volume.order.sizeBytes + bytes);
+    this.bytes = bytes;
+    await this.#disk.enforce(volume.order.sizeBytes + bytes);
+  }
+
+  /** Measures again as soon as the user's files may have reached the size, or half of the free room is gone. */
+  #watchFor(leftBytes: number, isCopied: boolean): void {
+    const freeBytes = this.#volume.freeBytes();
+    const dueBytes = freeBytes - Math.max(TOLERANCE_BYTES, Math.min(leftBytes, freeBytes / 2));
+    const check = (): void => {
+      try {
+        if (this.#volume.freeBytes() < dueBytes) void this.look(true);
+      } catch {
+        // The file system has failed, which the volume reports.
+        clearInterval(this.#watch);
+      }
+    };
+    const isClose = isCopied && freeBytes < 8 * ADVANCE_BYTES;
+    this.#watch = setInterval(check, isClose ? WATCH_MS : 10 * WATCH_MS).unref();
+  }
+
+  /** Passes on the stream of a snapshot, and makes room for it beside those that this copy has already. */
+  async *receiving(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    // The bytes are counted, because btrfs reports its use late.
+    let [bytes, dueBytes] = [this.#disk.usedBytes() ?? 0, 0];
+    for await (const piece of stream) {
+      if ((bytes += piece.byteLength) >= dueBytes) {
+        await this.#hold(Math.max(bytes, this.#disk.usedBytes() ?? 0));
+        dueBytes = bytes + MIB;
+      }
+      yield piece;
+    }
+  }
+
+  /** An arriving container runs before this host hears that the volume is its own, so it gets its advance now. */
+  async prepareArrival(): Promise<void> {
+    const usedBytes = this.#disk.usedBytes() ?? 0;
+    await this.#hold(usedBytes + Math.min(usedBytes, ADVANCE_BYTES));
+  }
+
+  async #hold(usedBytes: number): Promise<void> {
+    const { sizeBytes } = this.#volume.order;
+    const { ffree, files } = statfsSync(this.#disk.mountPoint);
+    const needed = usedBytes + IN_FLIGHT_BYTES + (files - ffree) * TREES_BYTES_PER_INODE - sizeBytes;
+    if (needed <= this.bytes || this.bytes >= mostFor(sizeBytes)) return;
+    const bytes = Math.min(mostFor(sizeBytes), Math.ceil((1.25 * needed + IN_FLIGHT_BYTES) / MIB) * MIB);
+    await this.#disk.allow(sizeBytes + bytes);
+    this.bytes = bytes;
+  }
+}
