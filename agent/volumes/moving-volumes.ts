@@ -169,7 +169,11 @@ export class OutgoingVolumes implements Disposable {
   async #lastMarkOf(volume: LocalVolume): Promise<PreparedSnapshot> {
     const known = this.#lastMarks.get(volume);
     if (known !== undefined) return known;
-    const prepared = await prepareSnapshot(volume);
+    const theirs = this.#senders.get(volume)?.theirs;
+    const prepared = await prepareSnapshot(
+      volume,
+      volume.files.snapshots().findLast((name) => theirs?.has(name)),
+    );
     this.#transfers.defer(() => void giveUp(volume, prepared));
     this.#lastMarks.set(volume, prepared);
     return prepared;

@@ -19,12 +19,13 @@ export interface PreparedSnapshot extends AsyncDisposable {
   take(kind: SnapshotKind, label?: string, atMs?: number): Promise<string>;
 }
 
-export async function prepareSnapshot(volume: LocalVolume): Promise<PreparedSnapshot> {
+/** @param parent the snapshot from which this one will be sent as differences during the freeze */
+export async function prepareSnapshot(volume: LocalVolume, parent?: string): Promise<PreparedSnapshot> {
   const { files, order } = volume;
   await volume.change(() => files.prepareChange());
   await volume.room.prepareMark();
   // This may take long, so it runs outside `change`: a freeze for another snapshot would have to wait for it.
-  const copy = await files.prepareCopy();
+  const copy = await files.prepareCopy(files.live, parent);
   return {
     take: (kind, label, atMs) =>
       volume.change(async () => {

@@ -157,8 +157,8 @@ export class VolumeFiles {
   }
 
   /** Does the part of `take` or `lend` that needs no freeze. */
-  async prepareCopy(source = this.live): Promise<PreparedCopy> {
-    return await this.#namingFullDisk(this.#trees.prepareCopy(source));
+  async prepareCopy(source = this.live, parent?: string): Promise<PreparedCopy> {
+    return await this.#namingFullDisk(this.#trees.prepareCopy(source, parent && this.pathOf(parent)));
   }
 
   /** Returns the name of a new snapshot of the live files. */

@@ -41,13 +41,27 @@ enum { FIRST_PATH, KEPT_INODE };
 static const struct tree *old_tree, *new_tree;
 static const struct changes *changes;
 static struct table linked, kept;
-static bool is_steady;
+static bool is_steady, is_partial, needs_all;
+static size_t command_count;
 /* The entry at hand, relative to the top of both trees. */
 static char path[PATH_MAX];
 
-#define SAY(what, ...) changes->command(what, ARGUMENTS(TEXT(PATH, path), ##__VA_ARGS__))
+#define SAY(what, ...) say(what, ARGUMENTS(TEXT(PATH, path), ##__VA_ARGS__))
 #define TIME(key, value) {key, sizeof(struct time), &(struct time){(value).tv_sec, (value).tv_nsec}}
 #define KIND(entry) ((entry)->status.st_mode & S_IFMT)
+
+static void say(enum command command, const struct argument *arguments)
+{
+	command_count++;
+	note_edit(path);
+	changes->command(command, arguments);
+}
+
+static void lose(void)
+{
+	if (changes != NULL && changes->loses != NULL)
+		changes->loses(path);
+}
 
 /* Call this after a failure. It returns only if a running container may have caused it. */
 static void note_change(const char *step)
@@ -57,6 +71,7 @@ static void note_change(const char *step)
 	if (!is_race || !new_tree->is_live)
 		err(1, "cannot %s /%s", step, path);
 	is_steady = false;
+	lose();
 }
 
 /* Appends a name to the path, and returns the length that it had. */
@@ -76,6 +91,17 @@ static struct entry look_at(int folder, const char *name)
 		entry.status.st_mode = 0;
 	}
 	return entry;
+}
+
+/* A scope also has names that only one of the trees has, or neither. */
+static struct entry look_for(int folder, const char *name)
+{
+	struct entry entry = { .folder = folder, .name = name };
+	if (fstatat(folder, name, &entry.status, AT_SYMLINK_NOFOLLOW) == 0)
+		return entry;
+	if (errno != ENOENT)
+		err(1, "cannot look at /%s", path);
+	return (struct entry){ 0 };
 }
 
 /* Opens a regular file or a folder. Returns -1 if it is no longer the same. */
@@ -99,7 +125,7 @@ struct listing {
 	struct dirent **names;
 };
 
-static int is_child(const struct dirent *name)
+int is_child(const struct dirent *name)
 {
 	return strcmp(name->d_name, ".") != 0 && strcmp(name->d_name, "..") != 0;
 }
@@ -145,7 +171,21 @@ static void visit_entry(const struct entry *entry, visitor *each)
 		each(entry->folder, entry->name, path, &entry->status);
 }
 
-void visit(const struct tree *tree, visitor *each)
+static void visit_scope(const struct entry *entry, const struct scope *scope, visitor *each)
+{
+	if (scope == NULL || KIND(entry) != S_IFDIR)
+		return visit_entry(entry, each);
+	int folder = open_entry(entry);
+	for (const struct scope *one = scope->first; one != NULL; one = one->next) {
+		size_t length = enter(one->name);
+		struct entry child = look_for(folder, one->name);
+		visit_scope(&child, one, each);
+		path[length] = '\0';
+	}
+	close(folder);
+}
+
+void visit(const struct tree *tree, const struct scope *scope, visitor *each)
 {
 	/* Save the globals, because a comparison may be in progress. */
 	char outer_path[PATH_MAX];
@@ -154,7 +194,7 @@ void visit(const struct tree *tree, visitor *each)
 	path[0] = '\0';
 	new_tree = tree;
 	struct entry top = look_at(tree->folder, ".");
-	visit_entry(&top, each);
+	visit_scope(&top, scope, each);
 	new_tree = outer_tree;
 	strcpy(path, outer_path);
 }
@@ -163,6 +203,9 @@ static void delete_one(int folder, const char *name, const char *own_path, const
 {
 	(void)folder, (void)name, (void)own_path;
 	SAY(S_ISDIR(status->st_mode) ? RMDIR : UNLINK);
+	lose();
+	if (IS_LINKED(status))
+		note_unknown_edits();
 }
 
 /* ---- extended attributes ---- */
@@ -343,7 +386,28 @@ static bool compare_content(const struct entry *old, const struct entry *new)
 	return is_touched || parts.count > 0 || old_size != size;
 }
 
-static void compare_names(struct entry *old, const struct entry *new, struct parent *parent, size_t parent_length);
+static void compare_names(struct entry *old, const struct entry *new, const struct scope *scope, struct parent *parent,
+                          size_t parent_length);
+
+/* Like `compare_children`, for those in the scope only. */
+static bool compare_scope(const struct entry *old, const struct entry *new, const struct scope *scope, bool has_default_acl)
+{
+	struct parent self = { .has_default_acl = has_default_acl };
+	int after = open_entry(new);
+	if (after < 0)
+		return false;
+	int before = open_entry(old);
+	for (const struct scope *one = scope->first; one != NULL; one = one->next) {
+		size_t length = enter(one->name);
+		struct entry old_child = look_for(before, one->name), new_child = look_for(after, one->name);
+		if (KIND(&old_child) != 0 || KIND(&new_child) != 0)
+			compare_names(&old_child, &new_child, one, &self, length);
+		path[length] = '\0';
+	}
+	close(before);
+	close(after);
+	return self.is_touched;
+}
 
 /* Returns whether it has made or deleted an entry. */
 static bool compare_children(const struct entry *old, const struct entry *new, bool has_default_acl)
@@ -358,7 +422,7 @@ static bool compare_children(const struct entry *old, const struct entry *new, b
 		size_t length = enter(name);
 		struct entry old_child = order <= 0 ? look_at(before.folder, name) : (struct entry){ 0 };
 		struct entry new_child = order >= 0 ? look_at(after.folder, name) : (struct entry){ 0 };
-		compare_names(&old_child, &new_child, &self, length);
+		compare_names(&old_child, &new_child, NULL, &self, length);
 		path[length] = '\0';
 		at_old += order <= 0;
 		at_new += order >= 0;
@@ -368,9 +432,16 @@ static bool compare_children(const struct entry *old, const struct entry *new, b
 	return self.is_touched;
 }
 
-/* The old entry is of the same kind as the new one, or has just been made and counts as missing. */
-static void compare_inodes(const struct entry *old, const struct entry *new)
+static bool meet(const struct entry *new)
 {
+	return changes->meets == NULL || changes->meets(path, &new->status);
+}
+
+/* The old entry is of the same kind as the new one, or has just been made and counts as missing. */
+static void compare_inodes(const struct entry *old, const struct entry *new, const struct scope *scope)
+{
+	if (!meet(new) || KIND(old) == 0)
+		scope = NULL;
 	struct origin origin = origin_of(new_tree, &new->status);
 	struct origin old_origin = { 0 };
 	if (KIND(old) != 0)
@@ -380,8 +451,9 @@ static void compare_inodes(const struct entry *old, const struct entry *new)
 		struct attributes before = attributes_of(old), after = attributes_of(new);
 		is_touched = remove_attributes(&before, &after) || KIND(old) == 0 || !has_same_status(&old->status, &new->status);
 		struct attribute acl = { .name = DEFAULT_ACL };
+		bool has_acl = has_attribute(&before, acl) && has_attribute(&after, acl);
 		if (KIND(new) == S_IFDIR)
-			is_touched |= compare_children(old, new, has_attribute(&before, acl) && has_attribute(&after, acl));
+			is_touched |= scope == NULL ? compare_children(old, new, has_acl) : compare_scope(old, new, scope, has_acl);
 		else if (KIND(new) == S_IFREG)
 			is_touched |= compare_content(old, new);
 		if (is_touched)
@@ -396,12 +468,13 @@ static void compare_inodes(const struct entry *old, const struct entry *new)
 		changes->done(path, &new->status, origin, is_touched ? NULL : &old->status);
 }
 
-static void compare_names(struct entry *old, const struct entry *new, struct parent *parent, size_t parent_length)
+static void replace_or_keep(struct entry *old, const struct entry *new, const struct scope *scope, struct parent *parent,
+                            size_t parent_length)
 {
-	bool has_links = KIND(new) != 0 && KIND(new) != S_IFDIR && new->status.st_nlink > 1;
+	bool has_links = IS_LINKED(&new->status);
 	const struct row *first = has_links ? find_row(&linked, new->status.st_ino) : NULL;
 	if (first != NULL && KIND(old) != 0 && first->values[KEPT_INODE] == old->status.st_ino)
-		return;
+		return (void)meet(new);
 	bool is_kept = first == NULL && KIND(new) != 0 && can_become(old, new);
 	if (!is_kept) {
 		touch(parent, parent_length);
@@ -413,6 +486,7 @@ static void compare_names(struct entry *old, const struct entry *new, struct par
 	if (first != NULL) {
 		const char *first_path = (const char *)(uintptr_t)first->values[FIRST_PATH];
 		SAY(LINK, TEXT(PATH_LINK, first_path));
+		meet(new);
 		return;
 	}
 	if (!is_kept)
@@ -423,12 +497,27 @@ static void compare_names(struct entry *old, const struct entry *new, struct par
 		put_row(&linked, (struct row){ new->status.st_ino, { (uintptr_t)checked(strdup(path)), old->status.st_ino } });
 	bool was_steady = is_steady;
 	is_steady = true;
-	compare_inodes(old, new);
+	compare_inodes(old, new, scope);
 	is_steady &= was_steady;
 }
 
-bool compare(const struct tree *old, const struct tree *new, const struct changes *given)
+/* Only a walk of the whole tree finds the other names of a file. */
+static void compare_names(struct entry *old, const struct entry *new, const struct scope *scope, struct parent *parent,
+                          size_t parent_length)
 {
+	bool has_links = IS_LINKED(&old->status) || IS_LINKED(&new->status);
+	if ((needs_all |= has_links && is_partial))
+		return;
+	size_t before = command_count;
+	replace_or_keep(old, new, scope, parent, parent_length);
+	if (has_links && command_count > before)
+		note_unknown_edits();
+}
+
+enum outcome compare(const struct tree *old, const struct tree *new, const struct scope *scope, const struct changes *given)
+{
+	is_partial = scope != NULL;
+	needs_all = false;
 	old_tree = old;
 	new_tree = new;
 	changes = given;
@@ -436,6 +525,6 @@ bool compare(const struct tree *old, const struct tree *new, const struct change
 	struct entry old_top = { 0 }, new_top = look_at(new->folder, ".");
 	if (old->folder >= 0)
 		old_top = look_at(old->folder, ".");
-	compare_inodes(&old_top, &new_top);
-	return is_steady;
+	compare_inodes(&old_top, &new_top, scope);
+	return needs_all ? NEEDS_ALL : is_steady ? STEADY : UNSTEADY;
 }

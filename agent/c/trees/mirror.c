@@ -1,6 +1,7 @@
 /*
  * Makes a tree equal to another one of the same file system, with shared blocks. Only what differs is touched, so a second
- * run is short: the agent mirrors a running container's files once, freezes it, and mirrors them again.
+ * run is short: the agent mirrors a running container's files once, freezes it, and mirrors them again. The second run
+ * looks only at what the log names, if it can.
  */
 #include "trees.h"
 
@@ -76,18 +77,68 @@ static void note_copy(const char *path, const struct stat *status, struct origin
 	note_origin(&origins, untouched != NULL ? untouched : &copy, origin);
 }
 
-/* Prints "changing" if the copy is not consistent, and "unknown" if a later change might not alter the version. */
-void mirror(const char *notes, const char *from, const char *to, bool from_live)
+static bool meet_live(const char *path, const struct stat *status)
 {
-	is_live = from_live;
-	struct tree new = open_tree(notes, from, is_live), old = open_tree(notes, to, false);
-	forget_origins(notes, &old);
-	if (fchdir(old.folder) != 0)
-		err(1, "cannot enter %s", to);
-	bool is_steady = compare(&old, &new, &(struct changes){ apply, share_parts, wait_for_io, note_copy });
-	save_origins(notes, &old, &origins);
-	if (!is_steady || has_resized)
+	note_met(status->st_ino);
+	if (is_source(path, status->st_ino))
+		return true;
+	note_source(path, status);
+	return false;
+}
+
+/* Sets the scope to NULL if it had to walk the whole tree. */
+static enum outcome update(const char *notes, struct tree *old, struct tree *new, const struct scope **scope)
+{
+	struct changes changes = { apply, share_parts, wait_for_io, note_copy, is_live ? meet_live : NULL, forget_source };
+	if (fchdir(old->folder) != 0)
+		err(1, "cannot enter the mirror");
+	if (*scope != NULL) {
+		outlast_origins(notes, old);
+		enum outcome outcome = compare(old, new, *scope, &changes);
+		if (outcome != NEEDS_ALL)
+			return outcome;
+	}
+	*scope = NULL;
+	version = 0;
+	clear_table(&origins);
+	clear_sources();
+	load_origins(notes, old);
+	load_origins(notes, new);
+	forget_origins(notes, old);
+	enum outcome outcome = compare(old, new, NULL, &changes);
+	save_origins(notes, old, &origins);
+	return outcome;
+}
+
+void mirror_still(const char *notes, const struct scope *scope, const char *from, const char *to)
+{
+	struct tree new = open_tree(from, false), old = open_tree(to, false);
+	update(notes, &old, &new, &scope);
+}
+
+/*
+ * Prints the position for the next run, and a word: "changing" if the copy is not consistent, "logged" if the log has told
+ * what to look at, "unknown" if a later change might not alter the version, or else the version.
+ */
+void mirror_live(const char *notes, const char *from, const char *to, uint64_t position)
+{
+	static struct paths paths;
+	is_live = true;
+	struct tree new = open_tree(from, true), old = open_tree(to, false);
+	struct stat witness;
+	uint64_t head = log_head(new.folder), reached = 0;
+	add_path(&paths, "");
+	if (position != 0 && stat(notes, &witness) == 0 && load_sources(note_of(notes, &old, "sources")))
+		reached = find_changes(new.folder, old.folder, position, head, witness.st_ino, &paths);
+	const struct scope *scope = reached == 0 ? NULL : scope_of(paths);
+	enum outcome outcome = update(notes, &old, &new, &scope);
+	save_sources(note_of(notes, &old, "sources"));
+	bool has_missed = scope != NULL && !has_met_all();
+	printf("%" PRIu64 " ", scope == NULL ? head : has_missed ? position : reached);
+	if (outcome != STEADY || has_resized || has_missed)
 		puts("changing");
+	else if (scope != NULL)
+		puts("logged");
 	else if (!has_version)
 		puts("unknown");
 	else
@@ -98,7 +149,7 @@ static void count_entry(int folder, const char *name, const char *path, const st
 {
 	static struct table linked;
 	(void)folder, (void)name, (void)path;
-	if (!S_ISDIR(status->st_mode) && status->st_nlink > 1) {
+	if (IS_LINKED(status)) {
 		if (find_row(&linked, status->st_ino) != NULL)
 			return;
 		put_row(&linked, (struct row){ .inode = status->st_ino });
@@ -106,9 +157,17 @@ static void count_entry(int folder, const char *name, const char *path, const st
 	add_to_version(status);
 }
 
-void print_version(const char *notes, const char *path)
+void print_unchanged(const char *path, uint64_t position)
 {
-	struct tree tree = open_tree(notes, path, true);
-	visit(&tree, count_entry);
+	static struct paths paths;
+	int tree = open_folder(path);
+	uint64_t reached = find_changes(tree, -1, position, log_head(tree), 0, &paths);
+	printf("%" PRIu64 "\n", paths.count == 0 ? reached : 0);
+}
+
+void print_version(const char *path)
+{
+	struct tree tree = open_tree(path, true);
+	visit(&tree, NULL, count_entry);
 	printf("%016" PRIx64 "\n", version);
 }

@@ -10,6 +10,7 @@
 #include <err.h>
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -40,28 +41,43 @@ void wait_for_tick(void)
 }
 
 /* Trees are renamed, so a table is named after the inode of the top folder. */
-static const char *table_path(const char *notes, const struct tree *tree)
+const char *note_of(const char *notes, const struct tree *tree, const char *kind)
 {
 	static char path[PATH_MAX];
 	struct stat top;
 	if (fstat(tree->folder, &top) != 0)
 		err(1, "cannot look at a tree");
-	age_ms(&top);
-	snprintf(path, sizeof path, "%s/%ju.origins", notes, (uintmax_t)top.st_ino);
+	snprintf(path, sizeof path, "%s/%ju.%s", notes, (uintmax_t)top.st_ino, kind);
 	return path;
 }
 
-struct tree open_tree(const char *notes, const char *path, bool is_live)
+struct tree open_tree(const char *path, bool is_live)
 {
-	struct tree tree = { .folder = open_folder(path), .is_live = is_live };
-	const char *table = table_path(notes, &tree);
-	FILE *file = is_live ? NULL : fopen(table, "r");
+	age_ms(&(struct stat){ 0 });
+	return (struct tree){ .folder = open_folder(path), .is_live = is_live };
+}
+
+void load_origins(const char *notes, struct tree *tree)
+{
+	FILE *file = tree->is_live || tree->folder < 0 ? NULL : fopen(note_of(notes, tree, "origins"), "r");
 	if (file == NULL)
-		return tree;
+		return;
+	struct stat status;
+	/* The rows are in the order of their hashes, in which they would pile up in a table that is still small. */
+	if (fstat(fileno(file), &status) == 0) {
+		tree->origins.room = 2 * (status.st_size / sizeof(struct row)) + 1;
+		tree->origins.rows = checked(calloc(tree->origins.room, sizeof(struct row)));
+	}
 	for (struct row row; fread(&row, sizeof row, 1, file) == 1;)
-		put_row(&tree.origins, row);
+		put_row(&tree->origins, row);
 	fclose(file);
-	return tree;
+}
+
+void outlast_origins(const char *notes, const struct tree *tree)
+{
+	struct stat table;
+	if (stat(note_of(notes, tree, "origins"), &table) == 0 && age_ms(&table) < TICKS_MS)
+		wait_for_tick();
 }
 
 struct origin origin_of(const struct tree *tree, const struct stat *file)
@@ -81,13 +97,13 @@ void note_origin(struct table *origins, const struct stat *copy, struct origin o
 
 void forget_origins(const char *notes, const struct tree *tree)
 {
-	if (unlink(table_path(notes, tree)) != 0 && errno != ENOENT)
+	if (unlink(note_of(notes, tree, "origins")) != 0 && errno != ENOENT)
 		err(1, "cannot delete a table of origins");
 }
 
 void save_origins(const char *notes, const struct tree *tree, const struct table *origins)
 {
-	FILE *file = fopen(table_path(notes, tree), "w");
+	FILE *file = fopen(note_of(notes, tree, "origins"), "w");
 	bool is_written = file != NULL;
 	for (size_t at = 0; is_written && at < origins->room; at++)
 		is_written = origins->rows[at].inode == 0 || fwrite(&origins->rows[at], sizeof(struct row), 1, file) == 1;

@@ -32,6 +32,15 @@ static void share(int tree, const struct argument *arguments)
 	close(source);
 }
 
+static void note_command(enum command command, const struct argument *arguments)
+{
+	static char path[PATH_MAX];
+	struct stat status;
+	bool is_new = note_edit(path_argument(arguments, PATH, path));
+	if (command == RENAME || command == LINK || (is_new && lstat(path, &status) == 0 && IS_LINKED(&status)))
+		note_unknown_edits();
+}
+
 void receive_tree(const char *path, const char *parent_path)
 {
 	int tree = open_folder(path), parent = parent_path == NULL ? -1 : open_folder(parent_path);
@@ -46,11 +55,13 @@ void receive_tree(const char *path, const char *parent_path)
 	if (read_command(&arguments) != (parent < 0 ? SUBVOL : SNAPSHOT))
 		errx(1, "the stream does not begin with its snapshot");
 	memcpy(uuid, argument(arguments, UUID, UUID_BYTES)->data, UUID_BYTES);
-	for (enum command command; (command = read_command(&arguments)) != END;)
+	for (enum command command; (command = read_command(&arguments)) != END;) {
+		note_command(command, arguments);
 		if (command == CLONE)
 			share(memcmp(uuid, argument(arguments, CLONE_UUID, UUID_BYTES)->data, UUID_BYTES) == 0 ? tree : parent, arguments);
 		else
 			apply(command, arguments);
+	}
 	if (getchar() != EOF)
 		errx(1, "the stream goes on after its end");
 	if (syncfs(tree) != 0)

@@ -12,12 +12,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 /* A command of the stream's first version must stay below 64 KiB. */
 #define WRITE_BYTES (48 << 10)
-/* Listing all blocks of the parent takes longer than sending this much. */
+/* Listing the parent's blocks takes longer than sending this much, and this much more for each inode if all are listed. */
 #define WORTH_A_SEARCH_BYTES (16 << 20)
+#define SEARCH_BYTES_PER_INODE 1024
 #define READ_AHEAD_BYTES (16 << 20)
 
 struct identity {
@@ -34,6 +36,8 @@ struct known {
 
 static struct identity own, parents;
 static struct tree parent = { .folder = -1 };
+static const struct scope *scope;
+static uint64_t inode_count;
 /* A tsearch(3) tree of extents that do not overlap. */
 static void *known_blocks;
 
@@ -110,7 +114,6 @@ static void send_data(const char *path, int source, struct extent part)
 static void send_parts(const char *path, int source, const struct stat *status, const struct extents *parts)
 {
 	static uint64_t total_bytes;
-	static bool knows_parent;
 	uint64_t bytes = 0;
 	(void)status;
 	for (const struct extent *part = parts->list; part < parts->list + parts->count; part++) {
@@ -120,10 +123,13 @@ static void send_parts(const char *path, int source, const struct stat *status, 
 		if (part->address != HOLE && (bytes += part->bytes) < READ_AHEAD_BYTES)
 			posix_fadvise(source, part->offset, part->bytes, POSIX_FADV_WILLNEED);
 	}
-	if ((total_bytes += bytes) >= WORTH_A_SEARCH_BYTES && parent.folder >= 0 && !knows_parent) {
-		visit(&parent, remember_file);
-		knows_parent = true;
-	}
+	/* The scope has the old names of renamed files. Only the originals of copies lie outside. */
+	uint64_t before = total_bytes, worth_all = WORTH_A_SEARCH_BYTES + inode_count * SEARCH_BYTES_PER_INODE;
+	total_bytes += bytes;
+	if (parent.folder >= 0 && before < WORTH_A_SEARCH_BYTES && total_bytes >= WORTH_A_SEARCH_BYTES)
+		visit(&parent, scope, remember_file);
+	if (scope != NULL && before < worth_all && total_bytes >= worth_all)
+		visit(&parent, NULL, remember_file);
 	for (const struct extent *part = parts->list; part < parts->list + parts->count; part++) {
 		uint32_t punch = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
 		if (part->address != HOLE)
@@ -145,19 +151,61 @@ static struct identity identity_in(char **words)
 	return identity;
 }
 
-void send_tree(const char *notes, char **words, char **parents_words)
+static void check_links(int folder, const char *name, const char *path, const struct stat *status)
 {
-	struct tree tree = open_tree(notes, words[0], false);
+	(void)folder, (void)name, (void)path;
+	if (IS_LINKED(status))
+		scope = NULL;
+}
+
+/* A stream cannot begin again, so hard links in the scope are looked for first. */
+static void compare_with_parent(const char *notes, struct tree *tree, const struct scope *given, const struct changes *changes)
+{
+	if ((scope = given) != NULL) {
+		visit(tree, given, check_links);
+		visit(&parent, given, check_links);
+	}
+	if (scope == NULL) {
+		load_origins(notes, tree);
+		load_origins(notes, &parent);
+	}
+	if (compare(&parent, tree, scope, changes) != STEADY)
+		errx(1, "the list of differences is incomplete");
+}
+
+static void skip_command(enum command command, const struct argument *arguments)
+{
+	(void)command, (void)arguments;
+}
+
+static void skip_parts(const char *path, int source, const struct stat *status, const struct extents *parts)
+{
+	(void)path, (void)source, (void)status, (void)parts;
+}
+
+void list_differences(const char *notes, const struct scope *given, const char *path, const char *parent_path)
+{
+	struct tree tree = open_tree(path, false);
+	parent = open_tree(parent_path, false);
+	compare_with_parent(notes, &tree, given, &(struct changes){ .command = skip_command, .content = skip_parts });
+}
+
+void send_tree(const char *notes, const struct scope *given, char **words, char **parents_words)
+{
+	struct tree tree = open_tree(words[0], false);
+	struct statfs system;
+	if (fstatfs(tree.folder, &system) == 0)
+		inode_count = system.f_files - system.f_ffree;
 	own = identity_in(words);
 	struct argument first[6] = { TEXT(PATH, words[1]), { UUID, UUID_BYTES, own.uuid }, NUMBER(CTRANSID, own.transaction) };
 	if (parents_words != NULL) {
-		parent = open_tree(notes, parents_words[0], false);
+		parent = open_tree(parents_words[0], false);
 		parents = identity_in(parents_words);
 		first[3] = (struct argument){ CLONE_UUID, UUID_BYTES, parents.uuid };
 		first[4] = (struct argument){ CLONE_CTRANSID, sizeof parents.transaction, &parents.transaction };
 	}
 	write_head();
 	write_command(parents_words == NULL ? SUBVOL : SNAPSHOT, first);
-	compare(&parent, &tree, &(struct changes){ .command = write_command, .content = send_parts });
+	compare_with_parent(notes, &tree, given, &(struct changes){ .command = write_command, .content = send_parts });
 	write_command(END, &(struct argument){ 0 });
 }

@@ -24,16 +24,38 @@ struct row *find_row(const struct table *table, uint64_t inode)
 	return row != NULL && row->inode != 0 ? row : NULL;
 }
 
+void clear_table(struct table *table)
+{
+	if (!table->is_mapped)
+		free(table->rows);
+	*table = (struct table){ 0 };
+}
+
+void remove_row(struct table *table, uint64_t inode)
+{
+	struct row *row = find_row(table, inode);
+	if (row == NULL)
+		return;
+	row->inode = 0;
+	table->count--;
+	/* A search would stop at the gap, so the rows behind it are placed again. */
+	for (size_t at = (row - table->rows + 1) % table->room; table->rows[at].inode != 0; at = (at + 1) % table->room) {
+		struct row moved = table->rows[at];
+		table->rows[at].inode = 0;
+		*place_of(table, moved.inode) = moved;
+	}
+}
+
 void put_row(struct table *table, struct row row)
 {
 	if (row.inode == 0)
 		return;
 	if (2 * table->count >= table->room) {
-		struct table larger = { .room = table->room == 0 ? 1024 : 4 * table->room };
+		struct table larger = { .room = table->room == 0 ? 1024 : 2 * table->room };
 		larger.rows = checked(calloc(larger.room, sizeof row));
 		for (size_t at = 0; at < table->room; at++)
 			put_row(&larger, table->rows[at]);
-		free(table->rows);
+		clear_table(table);
 		*table = larger;
 	}
 	struct row *place = place_of(table, row.inode);

@@ -1,5 +1,6 @@
 #pragma once
 #define _GNU_SOURCE
+#include <dirent.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -10,6 +11,7 @@
 #define BLOCK_BYTES 4096
 #define WHOLE_BLOCKS(bytes) ((uint64_t)(bytes) / BLOCK_BYTES * BLOCK_BYTES)
 #define UUID_BYTES 16
+#define IS_LINKED(status) ((status)->st_mode != 0 && !S_ISDIR((status)->st_mode) && (status)->st_nlink > 1)
 
 /* ---- main.c ---- */
 
@@ -118,11 +120,69 @@ struct row {
 struct table {
 	struct row *rows;
 	size_t room, count;
+	bool is_mapped;
 };
 
 struct row *find_row(const struct table *table, uint64_t inode);
 void put_row(struct table *table, struct row row);
+void remove_row(struct table *table, uint64_t inode);
+void clear_table(struct table *table);
 uint64_t scrambled(uint64_t number);
+
+/* ---- scope.c ---- */
+
+/* With more changes than this, a walk of the whole tree is about as fast. */
+#define MOST_PATHS 20000
+
+struct paths {
+	char **list;
+	size_t count;
+};
+
+/* An entry to look at, with those below it in the order of their names. A null pointer stands for all entries. */
+struct scope {
+	const char *name;
+	struct scope *first, *last, *next;
+};
+
+void add_path(struct paths *paths, const char *path);
+const struct scope *scope_of(struct paths paths);
+const struct scope *open_sheet(const char *path);
+/* Returns whether it has added the path to the sheet. */
+bool note_edit(const char *path);
+/* Call this for a change that also shows at other paths, as that of a file with hard links does. */
+void note_unknown_edits(void);
+void close_sheet(void);
+
+/* ---- log.c ---- */
+
+/* Returns the position at which the log of this folder's file system goes on. Call it first. */
+uint64_t log_head(int folder);
+/* Adds a row with the number and generation of each inode. Returns the position for the next reading, or 0 if it has failed. */
+uint64_t read_log(uint64_t from, uint64_t to, struct table *inodes);
+
+/* ---- changed.c ---- */
+
+/*
+ * Adds the paths at which the live tree has changed between two positions, and returns what `read_log` does. Names that have
+ * gone are found only with a `mirror`, which may be -1. `witness` is 0, or an inode that is known to have changed: a log in
+ * which it is not found has a format that we do not understand.
+ */
+uint64_t find_changes(int tree, int mirror, uint64_t from, uint64_t to, uint64_t witness, struct paths *paths);
+void note_met(uint64_t inode);
+/* Returns false if a changed inode was renamed before the comparison came to it. */
+bool has_met_all(void);
+
+/* ---- sources.c ---- */
+
+/* Returns a hash of a path, which is no inode's number. */
+uint64_t key_of(const char *path);
+bool is_source(const char *path, uint64_t inode);
+void note_source(const char *path, const struct stat *status);
+void forget_source(const char *path);
+bool load_sources(const char *path);
+void clear_sources(void);
+void save_sources(const char *path);
 
 /* ---- origins.c ---- */
 
@@ -138,7 +198,13 @@ struct tree {
 	struct table origins;
 };
 
-struct tree open_tree(const char *notes, const char *path, bool is_live);
+struct tree open_tree(const char *path, bool is_live);
+/* Returns the path of one of a tree's tables, which is valid until the next call. */
+const char *note_of(const char *notes, const struct tree *tree, const char *kind);
+/* Only a walk of the whole tree is worth this. */
+void load_origins(const char *notes, struct tree *tree);
+/* Call this before a tree is changed without a new table. */
+void outlast_origins(const char *notes, const struct tree *tree);
 struct origin origin_of(const struct tree *tree, const struct stat *file);
 void note_origin(struct table *origins, const struct stat *copy, struct origin origin);
 void forget_origins(const char *notes, const struct tree *tree);
@@ -182,18 +248,30 @@ struct changes {
 	bool (*before_content)(const char *path, int source, const struct stat *status);
 	/* If this is set, it is called when an entry is complete. `untouched` is the old one, if nothing was done to it. */
 	void (*done)(const char *path, const struct stat *status, struct origin origin, const struct stat *untouched);
+	/* If this is set, it is called for each entry of the new tree. It returns false if the scope does not hold below it. */
+	bool (*meets)(const char *path, const struct stat *status);
+	/* If this is set, it is called for an entry that is deleted, or changes while it is read. */
+	void (*loses)(const char *path);
 };
 
-/* Returns false if the new tree was seen to change meanwhile. The result is then not a consistent snapshot. */
-bool compare(const struct tree *old, const struct tree *new, const struct changes *changes);
+/* UNSTEADY means that the new tree was seen to change meanwhile. NEEDS_ALL means that hard links in the scope were left out. */
+enum outcome { STEADY, UNSTEADY, NEEDS_ALL };
+
+/* Notes the paths that differ in the sheet. */
+enum outcome compare(const struct tree *old, const struct tree *new, const struct scope *scope, const struct changes *changes);
+int is_child(const struct dirent *name);
 /* Calls `each` for every entry of a tree, with a descriptor of its parent folder. */
-void visit(const struct tree *tree, void (*each)(int folder, const char *name, const char *path, const struct stat *status));
+void visit(const struct tree *tree, const struct scope *scope,
+           void (*each)(int folder, const char *name, const char *path, const struct stat *status));
 
 /* ---- the jobs ---- */
 
-void mirror(const char *notes, const char *from, const char *to, bool is_live);
-void print_version(const char *notes, const char *path);
+void mirror_still(const char *notes, const struct scope *scope, const char *from, const char *to);
+void mirror_live(const char *notes, const char *from, const char *to, uint64_t position);
+void print_version(const char *path);
+void print_unchanged(const char *path, uint64_t position);
+void list_differences(const char *notes, const struct scope *scope, const char *path, const char *parent);
 /* The arguments are a tree's path, name, UUID and transaction, and the same four of its parent, if it has one. */
-void send_tree(const char *notes, char **tree, char **parent);
+void send_tree(const char *notes, const struct scope *scope, char **tree, char **parent);
 void print_usage(char **paths, int count);
 void receive_tree(const char *path, const char *parent);

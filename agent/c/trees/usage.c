@@ -38,7 +38,7 @@ static bool add_extents(int folder, const char *name)
 static void add_entry(int folder, const char *name, const char *path, const struct stat *status)
 {
 	(void)path;
-	if (!S_ISDIR(status->st_mode) && status->st_nlink > 1) {
+	if (IS_LINKED(status)) {
 		if (find_row(&linked, status->st_ino) != NULL)
 			return;
 		put_row(&linked, (struct row){ .inode = status->st_ino });
@@ -84,11 +84,10 @@ void print_usage(char **paths, int count)
 		struct statfs system;
 		is_btrfs = fstatfs(tree.folder, &system) == 0 && system.f_type == BTRFS_SUPER_MAGIC;
 		shares_metadata = is_btrfs && at > 0;
-		visit(&tree, add_entry);
+		visit(&tree, NULL, add_entry);
 		join_extents();
 		close(tree.folder);
-		free(linked.rows);
-		linked = (struct table){ 0 };
+		clear_table(&linked);
 	}
 	for (size_t at = 0; at < placed.count; at++)
 		total_bytes += placed.list[at].bytes;

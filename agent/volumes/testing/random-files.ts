@@ -3,6 +3,8 @@
 import * as fs from "node:fs";
 import { crc32 } from "node:zlib";
 
+import koffi from "koffi";
+
 import {
   deviceNumber,
   getAttribute,
@@ -12,6 +14,9 @@ import {
   removeAttribute,
   setAttribute,
 } from "../../native/files.ts";
+
+const renameat2 = koffi.load("libc.so.6").func("int renameat2(int, const char *, int, const char *, int)");
+const RENAME_EXCHANGE = 2;
 
 /** With so few names, changes often hit files that earlier changes have made. */
 const NAMES = ["a", "b", "c", "d", "with space", "\xff\n"];
@@ -38,7 +43,7 @@ const MISFITS = new Set(
 );
 
 /** Returns a function that makes one change. The same seed gives the same changes. */
-export function randomChanger(top: string, seed: number): () => void {
+export function randomChanger(top: string, seed: number, { hardLinks = true } = {}): () => void {
   let count = 0;
   const below = (end: number): number => crc32(`${seed}.${(count += 1)}`, crc32(String(count))) % end;
   const oneOf = <T>(list: readonly T[]): T => list[below(list.length)] as T;
@@ -57,7 +62,7 @@ export function randomChanger(top: string, seed: number): () => void {
   };
   const write = (file: number): number =>
     fs.writeSync(file, Buffer.alloc(oneOf(SIZES), `${count} `), 0, undefined, oneOf(SIZES));
-  const changes: (() => void)[] = [
+  const changes: (() => unknown)[] = [
     () => opened(place(), write),
     () => opened(place(), write),
     () => opened(regular(), write),
@@ -78,8 +83,20 @@ export function randomChanger(top: string, seed: number): () => void {
     () => fs.mkdirSync(place()),
     () => fs.renameSync(inner(), place()),
     () => fs.renameSync(regular(), place()),
-    () => fs.linkSync(existing(), place()),
-    () => fs.linkSync(regular(), place()),
+    () => {
+      // Within one folder, this changes neither of the two inodes. It fails if one is missing.
+      using files = new DisposableStack();
+      const folder = files.adopt(
+        fs.openSync(
+          existing((found) => found.isDirectory()),
+          "r",
+        ),
+        fs.closeSync,
+      );
+      renameat2(folder, oneOf(NAMES), folder, oneOf(NAMES), RENAME_EXCHANGE);
+    },
+    () => hardLinks && fs.linkSync(existing(), place()),
+    () => hardLinks && fs.linkSync(regular(), place()),
     () => fs.symlinkSync(oneOf(["nowhere", "../nowhere"]), place()),
     () => makeNode(place(), oneOf([0o10_644, 0o140_644, 0o20_600]), deviceNumber(0, below(2) * 300)),
     () => fs.unlinkSync(inner()),

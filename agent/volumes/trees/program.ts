@@ -1,5 +1,6 @@
 /** Runs godwit-trees (agent/c/trees). */
 
+import { closeSync, readFileSync, writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -10,8 +11,31 @@ import {
   type Standby,
 } from "../../../shared/programs/piped-command.ts";
 import { findOwnProgram } from "../../config.ts";
+import { makeMemfd } from "../../native/memfd.ts";
+import type { Paths } from "./differences.ts";
 
 const LONGEST_RUN_MS = 3_600_000;
+
+/** Tells a run which paths to look at, and gets those that it has changed; see agent/c/trees/scope.c. */
+export class Sheet implements Disposable {
+  readonly path: string;
+  readonly #opened = new DisposableStack();
+
+  constructor(scope?: Paths) {
+    this.path = `/proc/${process.pid}/fd/${this.#opened.adopt(makeMemfd(Buffer.from("godwit-paths"), false), closeSync)}`;
+    if (scope !== undefined) writeFileSync(this.path, ["", ...scope, ""].join("\0"), "latin1");
+  }
+
+  /** This is valid once the run has succeeded. */
+  get edits(): Paths {
+    const all = readFileSync(this.path, "latin1");
+    return all === "" ? undefined : new Set(all.split("\0"));
+  }
+
+  [Symbol.dispose](): void {
+    this.#opened.dispose();
+  }
+}
 
 export function program(): string {
   const path = findOwnProgram("trees");

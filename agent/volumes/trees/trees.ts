@@ -24,7 +24,8 @@ export interface Trees {
   /** Whether the container may read data from the cache that never reached the disk. No copy can be made then. */
   readonly hasLostWrites: boolean;
   makeEmpty(path: string): Promise<void>;
-  prepareCopy(source: string): Promise<PreparedCopy>;
+  /** @param parent the snapshot from which the copy will be sent as differences during a freeze */
+  prepareCopy(source: string, parent?: string): Promise<PreparedCopy>;
   /** Makes a copy of a snapshot that can be written to, and resolves when it is on the disk. */
   copyWritable(snapshot: string, path: string): Promise<void>;
   /** @param mayLinger allows the tree's blocks to stay allocated until `deleteLingering` */

@@ -2,6 +2,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
+import { dirname } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
@@ -64,6 +65,51 @@ test.for(SEEDS)("random changes reach snapshots and other volumes of both kinds 
     for (const files of [source, xfs, btrfs, back]) await files.keepOnly([name]);
     parent = name;
   }
+});
+
+test.for(SEEDS)("rounds look only at what has changed, and miss nothing (seed %i)", async (seed) => {
+  const [{ files: source }, { files: target }] = [await newVolume("xfs"), await newVolume("xfs")];
+  for (const name of ["busy", "idle"]) fs.mkdirSync(`${source.live}/${name}`);
+  const hardLinks = seed % 2 === 0;
+  const change = randomChanger(`${source.live}/busy`, seed, { hardLinks });
+  for (let step = 0; step < 150; step += 1) change();
+  let parent: string | undefined;
+  let walks = 0;
+  for (let round = 0; round < 12; round += 1) {
+    const state = { isPreparing: true };
+    const preparing = source.prepareCopy(source.live, parent).finally(() => (state.isPreparing = false));
+    for (let step = 0; state.isPreparing && step < (hardLinks ? 5 : 100); step += 1)
+      await nextTurn().then(change);
+    await using prepared = await preparing;
+    await target.dropLive();
+    using _ = parent === undefined ? undefined : await target.prepareReceive(parent);
+    for (let step = 0; step < 5; step += 1) change();
+
+    // Any walk of a whole tree would delete or pass on one of these files.
+    const baits = [source, target].flatMap(({ live }) =>
+      hardLinks || parent === undefined
+        ? []
+        : fs.readdirSync(`${dirname(live)}/drafts`).map((draft) => {
+            const folder = fs.openSync(`${dirname(live)}/drafts/${draft}/idle`, "r");
+            fs.writeFileSync(`/proc/self/fd/${folder}/${draft}`, "");
+            return { folder, name: draft };
+          }),
+    );
+    const name = await source.take("move", "", Date.now(), prepared);
+    await send(source, target, name, parent);
+    await target.revertTo(name);
+    for (const { folder, name: bait } of baits) {
+      const found = fs.readdirSync(`/proc/self/fd/${folder}`);
+      if (found.join() !== bait) walks += 1;
+      for (const one of found) fs.rmSync(`/proc/self/fd/${folder}/${one}`);
+      fs.closeSync(folder);
+    }
+    for (const tree of [source.pathOf(name), target.pathOf(name), target.live])
+      expect(describeTree(`${tree}/busy`)).toEqual(describeTree(`${source.live}/busy`));
+    for (const files of [source, target]) await files.keepOnly([name]);
+    parent = name;
+  }
+  expect(walks).toBe(0);
 });
 
 test("only new blocks are sent, also of renamed files and of copies", async () => {

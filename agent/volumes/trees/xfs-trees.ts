@@ -1,19 +1,23 @@
 /**
  * On XFS, a tree is a folder, and a copy reflinks each file. agent/c/trees does that file by file, and uses the btrfs
  * send-stream format. So a copy is consistent only if the container is frozen while the copy is updated.
+ *
+ * An update looks only at what has changed. The file system's log tells that of the live tree, and `Differences` of the
+ * others. Both are forgotten with a mount or a restart of the agent, after which each tree is walked once.
  */
 
 import { randomBytes } from "node:crypto";
 import {
   closeSync,
   existsSync,
-  lstatSync,
   openSync,
   readdirSync,
   readlinkSync,
   renameSync,
   rmSync,
+  statfsSync,
   symlinkSync,
+  utimesSync,
 } from "node:fs";
 import { mkdir, open } from "node:fs/promises";
 import { basename, dirname } from "node:path";
@@ -29,10 +33,18 @@ import {
   standbyForOutput,
 } from "../../../shared/programs/piped-command.ts";
 import { syncFileSystem } from "../../native/files.ts";
-import { answerTo, program, start } from "./program.ts";
+import { answerTo, program, Sheet, start } from "./program.ts";
 import { readHead } from "./send-stream.ts";
 import { isOutOfRoom, liveIn, type PreparedCopy, snapshotsIn, type Trees } from "./trees.ts";
-import { Drafts } from "./xfs-drafts.ts";
+import { Drafts, idOf } from "./xfs-drafts.ts";
+
+/** A draft is updated again before a freeze if that has taken longer than this, since more has changed meanwhile. */
+const SHORT_PASS_MS = 60;
+const MAX_PASSES = 4;
+/** Looking at this many paths takes a few milliseconds. */
+const FEW_PATHS = 100;
+/** A tree with many files takes long to make, so it lingers this much longer for each inode of the volume. */
+const LINGERS_MS_PER_INODE = 10;
 
 /** A stream identifies a snapshot by `uuid` and `transaction`, which are the same in all copies of it. */
 interface Identity {
@@ -41,11 +53,24 @@ interface Identity {
   readonly version: string;
 }
 
+/** A mirror of a stream's parent, and the process that waits to change it, if there is one. */
+interface Receiving {
+  readonly draft: string;
+  readonly sheet: Sheet;
+  readonly receiver?: Standby<InputRun>;
+}
+
 /** The drafts that the target of a move prepares before the freeze. Both are mirrors of `parent`. */
 interface Ahead {
   readonly parent: string;
-  next: { readonly draft: string; readonly receiver: Standby<InputRun> } | undefined;
+  next: Receiving | undefined;
   live: { readonly draft: string; readonly mirror: Standby<OutputRun> } | undefined;
+}
+
+interface Mirrored {
+  readonly version: string;
+  /** This is set if only the log can tell whether the source still has that version. */
+  readonly position?: string;
 }
 
 const randomWord = (): string => randomBytes(16).toString("hex");
@@ -62,6 +87,8 @@ export class XfsTrees implements Trees {
   #opened: number | undefined;
   #sender: Standby<OutputRun> | undefined;
   #ahead: Ahead | undefined;
+  /** The live tree had this version at this position of the log. */
+  #known: { readonly live: bigint; readonly version: string; position: string } | undefined;
 
   constructor(top: string) {
     this.#top = top;
@@ -75,6 +102,7 @@ export class XfsTrees implements Trees {
 
   async recover(): Promise<void> {
     this.#opened ??= openSync(this.#top, "r");
+    this.#known = undefined;
     this.#giveUpAhead();
     await this.#drafts.recover(
       [liveIn(this.#top), ...this.#allSnapshots()].filter((path) => existsSync(path)),
@@ -112,21 +140,61 @@ export class XfsTrees implements Trees {
     return mkdir(path);
   }
 
-  /** Updates the draft. Returns the source's version, "changing" or "unknown". On failure the draft is deleted. */
-  async #mirror(source: string, draft: string, standby?: Standby<OutputRun>): Promise<string> {
-    const isLive = source === liveIn(this.#top);
-    using _ = this.#reading(isLive ? undefined : source);
+  /** Updates the draft. Returns the source's version, or undefined if that was changing. On failure the draft is deleted. */
+  async #mirror(source: string, draft: string, standby?: Standby<OutputRun>): Promise<Mirrored | undefined> {
+    const { differences, notes, positions } = this.#drafts;
     try {
-      // One syncfs here saves godwit-trees from flushing the files one by one.
-      if (isLive) await this.sync();
-      return await answerTo(
-        ["mirror", this.#drafts.notes, isLive ? "live" : "still", source, draft],
-        standby,
-      );
+      if (source === liveIn(this.#top)) return await this.#follow(source, draft, standby);
+      using _ = this.#reading(source);
+      using sheet = new Sheet(differences.between(idOf(source), idOf(draft)));
+      positions.delete(idOf(draft));
+      await answerTo(["mirror", sheet.path, notes, source, draft], standby);
+      differences.copied(idOf(source), idOf(draft));
+      return { version: randomWord() };
     } catch (error) {
       await this.#drafts.delete(draft);
       throw error;
     }
+  }
+
+  async #follow(live: string, draft: string, standby?: Standby<OutputRun>): Promise<Mirrored | undefined> {
+    const { differences, notes, positions } = this.#drafts;
+    // godwit-trees trusts its reading of the log only if it finds this change there.
+    utimesSync(notes, 0, new Date());
+    await this.sync();
+    using sheet = new Sheet();
+    const args = ["follow", sheet.path, notes, live, draft, positions.get(idOf(draft)) ?? "0"];
+    const [position = "0", said = "changing"] = (await answerTo(args, standby)).split(" ");
+    positions.set(idOf(draft), position);
+    differences.edited(idOf(draft), sheet.edits);
+    if (said === "changing") return undefined;
+    return said === "logged"
+      ? { version: randomWord(), position }
+      : { version: said === "unknown" ? randomWord() : said };
+  }
+
+  /** Returns a draft that lacks only the latest changes, and whose differences from `parent` are known. */
+  async #closeDraftOf(source: string, parent: string | undefined): Promise<string> {
+    using _ = this.#reading(parent);
+    await this.#drafts.deleteSurplus();
+    const [draft, { differences, notes }] = [this.#drafts.take(), this.#drafts];
+    await using undo = new AsyncDisposableStack();
+    undo.defer(() => this.#drafts.delete(draft));
+    for (let pass = 0, beforeMs = Infinity; pass < MAX_PASSES; pass += 1) {
+      const beganMs = performance.now();
+      await this.#mirror(source, draft);
+      const known = parent === undefined ? undefined : differences.between(idOf(parent), idOf(draft));
+      if (parent !== undefined && (known?.size ?? Infinity) > FEW_PATHS) {
+        using sheet = new Sheet(known);
+        await answerTo(["differ", sheet.path, notes, draft, parent]);
+        differences.set(idOf(parent), idOf(draft), sheet.edits);
+      }
+      const tookMs = performance.now() - beganMs;
+      if (tookMs < SHORT_PASS_MS || (pass > 1 && tookMs > 0.8 * beforeMs)) break;
+      beforeMs = tookMs;
+    }
+    undo.move();
+    return draft;
   }
 
   /** XFS journals changes in order, so once the rename is on disk, so are all earlier clones and notes. */
@@ -149,9 +217,9 @@ export class XfsTrees implements Trees {
     return JSON.parse(readlinkSync(this.#drafts.noteOf(snapshot, "identity"))) as Identity;
   }
 
-  async prepareCopy(source: string): Promise<PreparedCopy> {
+  async prepareCopy(source: string, parent?: string): Promise<PreparedCopy> {
     // In a full volume, space is freed only during the freeze; otherwise the container would use it up.
-    let ready = await this.#draftOf(source).catch((error: unknown) => {
+    let ready = await this.#closeDraftOf(source, parent).catch((error: unknown) => {
       if (!isOutOfRoom(error)) throw error;
       return undefined;
     });
@@ -160,18 +228,21 @@ export class XfsTrees implements Trees {
       finish: async (path) => {
         const draft = ready ?? this.#drafts.take();
         ready = undefined;
-        const said = await this.#mirror(source, draft, standby);
-        if (said === "changing") {
-          await this.#drafts.giveUp(draft);
+        const mirrored = await this.#mirror(source, draft, standby);
+        if (mirrored === undefined) {
+          this.#drafts.linger(draft);
           throw new GodwitError("unavailable", "its files changed while a snapshot was taken");
         }
-        const version = said === "unknown" ? randomWord() : said;
+        const { position, version } = mirrored;
+        if (source === liveIn(this.#top))
+          this.#known = position === undefined ? undefined : { live: idOf(source), version, position };
         await this.#publish(draft, path, { uuid: randomWord(), transaction: "1", version });
       },
-      [Symbol.asyncDispose]: async () => {
+      [Symbol.asyncDispose]: () => {
         standby[Symbol.dispose]();
-        if (ready !== undefined) await this.#drafts.giveUp(ready);
+        if (ready !== undefined) this.#drafts.linger(ready);
         ready = undefined;
+        return Promise.resolve();
       },
     };
   }
@@ -181,6 +252,8 @@ export class XfsTrees implements Trees {
     if (this.#ahead !== undefined) this.#ahead.live = undefined;
     const draft = ready?.draft ?? this.#drafts.take();
     await this.#mirror(snapshot, draft, ready?.mirror);
+    this.#drafts.forget(draft);
+    this.#drafts.positions.clear();
     await this.#publish(draft, path);
   }
 
@@ -189,21 +262,26 @@ export class XfsTrees implements Trees {
     if (this.#read.values().some((paths) => paths.includes(path)))
       throw new GodwitError("unavailable", `the snapshot ${basename(path)} is being read`);
     const draft = this.#drafts.takeBack(path);
-    await (mayLinger ? this.#drafts.giveUp(draft) : this.#drafts.delete(draft));
+    if (mayLinger) this.#drafts.linger(draft);
+    else await this.#drafts.delete(draft);
   }
 
   deleteLingering(olderThanMs: number): Promise<void> {
-    return this.#drafts.deleteLingering(olderThanMs);
+    const { ffree, files } = statfsSync(this.#top);
+    return this.#drafts.deleteLingering(olderThanMs && olderThanMs + LINGERS_MS_PER_INODE * (files - ffree));
   }
 
   async versionOf(path: string): Promise<string> {
-    return path === liveIn(this.#top)
-      ? await answerTo(["version", this.#drafts.notes, path])
-      : this.#identityOf(path).version;
+    if (path !== liveIn(this.#top)) return this.#identityOf(path).version;
+    const known = this.#known;
+    if (known?.live !== idOf(path)) return await answerTo(["version", path]);
+    await this.sync();
+    known.position = await answerTo(["unchanged", path, known.position]);
+    return known.position === "0" ? randomWord() : known.version;
   }
 
   idOf(path: string): bigint {
-    return lstatSync(path, { bigint: true }).ino;
+    return idOf(path);
   }
 
   prepareSend(): Disposable {
@@ -215,11 +293,17 @@ export class XfsTrees implements Trees {
       const { transaction, uuid } = this.#identityOf(snapshot);
       return [snapshot, basename(snapshot), uuid, transaction];
     });
-    const output = start(["send", this.#drafts.notes, ...words], signal, this.#sender);
-    const reading = this.#reading(path, parent);
+    const { differences, notes } = this.#drafts;
+    const pair = parent === undefined ? undefined : ([idOf(parent), idOf(path)] as const);
+    const sheet = new Sheet(pair && differences.between(...pair));
+    const output = start(["send", sheet.path, notes, ...words], signal, this.#sender);
+    const reading = new DisposableStack();
+    reading.use(sheet);
+    reading.use(this.#reading(path, parent));
     return {
       async *[Symbol.asyncIterator]() {
         yield* output;
+        if (pair !== undefined && !reading.disposed) differences.set(...pair, sheet.edits);
         reading[Symbol.dispose]();
       },
       async [Symbol.asyncDispose]() {
@@ -234,7 +318,12 @@ export class XfsTrees implements Trees {
     const ahead: Ahead = (this.#ahead = { parent, next: undefined, live: undefined });
     try {
       const next = await this.#draftOf(parent);
-      ahead.next = { draft: next, receiver: standbyForInput(program(), ["receive", next, parent]) };
+      const sheet = new Sheet();
+      ahead.next = {
+        draft: next,
+        sheet,
+        receiver: standbyForInput(program(), ["receive", sheet.path, next, parent]),
+      };
       ahead.live = { draft: await this.#draftOf(parent), mirror: standbyForOutput(program()) };
     } catch (error) {
       this.#giveUpAhead();
@@ -246,26 +335,27 @@ export class XfsTrees implements Trees {
   #giveUpAhead(): void {
     const { live, next } = this.#ahead ?? {};
     this.#ahead = undefined;
-    next?.receiver[Symbol.dispose]();
+    next?.receiver?.[Symbol.dispose]();
+    next?.sheet[Symbol.dispose]();
     live?.mirror[Symbol.dispose]();
     for (const one of [next, live]) if (one !== undefined) this.#drafts.linger(one.draft);
   }
 
   async #draftOf(source: string): Promise<string> {
+    await this.#drafts.deleteSurplus();
     const draft = this.#drafts.take();
     await this.#mirror(source, draft);
     return draft;
   }
 
-  /** Returns a mirror of the parent, and the process that waits to change it, if there is one. */
-  async #draftFor(parent: string | undefined): Promise<{ draft: string; run: InputRun | undefined }> {
-    if (parent === undefined) return { draft: this.#drafts.makeEmpty(), run: undefined };
+  async #draftFor(parent: string | undefined): Promise<Receiving> {
+    if (parent === undefined) return { draft: this.#drafts.makeEmpty(), sheet: new Sheet() };
     const ahead = this.#ahead;
     if (ahead?.next === undefined || ahead.parent !== parent)
-      return { draft: await this.#draftOf(parent), run: undefined };
-    const { draft, receiver } = ahead.next;
+      return { draft: await this.#draftOf(parent), sheet: new Sheet() };
+    const { next } = ahead;
     ahead.next = undefined;
-    return { draft, run: receiver.take() };
+    return next;
   }
 
   async receive(name: string, given: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
@@ -274,10 +364,12 @@ export class XfsTrees implements Trees {
     if (head.parent !== undefined && parent === undefined)
       throw new GodwitError("corrupt", `the snapshot from which ${name} differs is missing`);
     using _ = this.#reading(parent);
-    const { draft, run } = await this.#draftFor(parent);
+    const { draft, receiver, sheet } = await this.#draftFor(parent);
+    using _sheet = sheet;
     try {
-      const args = ["receive", draft, ...(parent === undefined ? [] : [parent])];
-      await (run?.(stream, signal) ?? runWithInput(program(), args, stream, signal));
+      const args = ["receive", sheet.path, draft, ...(parent === undefined ? [] : [parent])];
+      await (receiver?.take()?.(stream, signal) ?? runWithInput(program(), args, stream, signal));
+      this.#drafts.differences.edited(idOf(draft), sheet.edits);
     } catch (error) {
       await this.#drafts.delete(draft);
       throw error;
