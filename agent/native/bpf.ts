@@ -1,5 +1,7 @@
 /** Assembles and loads small BPF programs (bpf(2)). */
 
+import { constants } from "node:os";
+
 import koffi from "koffi";
 
 import { failed } from "../../shared/linux/errno.ts";
@@ -20,9 +22,10 @@ export const Command = {
   run: 10,
   describe: 15,
   attach: 17,
+  takeMany: 25,
 } as const;
 export const MapType = { hash: 1, array: 2, perCpuArray: 6 } as const;
-export const Helper = { lookUp: 1, currentTask: 35, readKernel: 113, perCpuElement: 195 } as const;
+export const Helper = { lookUp: 1, update: 2, currentTask: 35, readKernel: 113, perCpuElement: 195 } as const;
 const RAW_TRACEPOINT = 17;
 
 /** An instruction is its operation, two registers, an offset and a constant. */
@@ -37,12 +40,26 @@ export const multiply = withConstant(0x27);
 export const and = withConstant(0x57);
 export const shiftRight = withConstant(0x77);
 export const load = (to: number, from: number, offset: number): Instruction => [0x79, to, from, offset, 0];
+export const loadWord = (to: number, from: number, offset: number): Instruction => [
+  0x61,
+  to,
+  from,
+  offset,
+  0,
+];
 export const store = (to: number, offset: number, from: number): Instruction => [0x7b, to, from, offset, 0];
 export const copy = (to: number, from: number): Instruction => [0xbf, to, from, 0, 0];
 export const addRegister = (to: number, from: number): Instruction => [0x0f, to, from, 0, 0];
 /** Adds to the word of 32 bits at which `to` points. */
 export const addAtomically = (to: number, from: number): Instruction => [0xc3, to, from, 0, 0];
 export const skipUnlessZero = (register: number, count: number): Instruction => [0x55, register, 0, count, 0];
+export const skipIfEqual = (to: number, value: number, count: number): Instruction => [
+  0x15,
+  to,
+  0,
+  count,
+  value,
+];
 export const call = (helper: number): Instruction => [0x85, 0, 0, 0, helper];
 export const EXIT: Instruction = [0x95, 0, 0, 0, 0];
 export const loadMap = (to: number, part: "map" | "value", map: number): Instruction[] => [
@@ -82,6 +99,20 @@ export function bpf(command: number, fields: Fields): { readonly result: number;
 
 export const makeMap = (type: number, valueBytes: number, keyBytes = 4, entries = 1): number =>
   bpf(Command.createMap, { 0: type, 4: keyBytes, 8: valueBytes, 12: entries }).result;
+
+const CURSOR = Buffer.from(new ArrayBuffer(8));
+
+/** Moves the entries of a hash map into these buffers, which have room for `count`. Returns how many there were. */
+export function takeAll(map: number, keys: Buffer, values: Buffer, count: number): number {
+  const argument = argumentOf({ 8: CURSOR, 16: keys, 24: values, 32: count, 36: map });
+  // The kernel says ENOENT when it has reached the end of the map.
+  if (
+    Number(syscall(SYS_BPF, Command.takeMany, argument, ARGUMENT_BYTES)) === 0 ||
+    koffi.errno() !== constants.errno.ENOENT
+  )
+    throw failed("emptying a BPF map");
+  return argument.readUInt32LE(32);
+}
 
 function textOf(text: string): Buffer {
   const bytes = Buffer.allocUnsafeSlow(text.length + 1).fill(0);

@@ -8,6 +8,7 @@
 
 import { statfsSync } from "node:fs";
 
+import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { roomIn } from "../native/disk-room.ts";
 import type { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import type { LocalVolume } from "./local-volume.ts";
@@ -49,11 +50,13 @@ export class ExtraRoom {
   #last: { terms: string; activity: string; endedMs: number; tookMs: number } | undefined;
   #looking: Promise<void> | undefined;
   #watch: NodeJS.Timeout | undefined;
+  /** Whether a transfer is under way that has taken a mark. One that sends an image needs no room. */
+  #sendsMarks = false;
   #ended = new AbortController();
 
-  constructor(volume: LocalVolume, disk: QuotaDisk) {
+  constructor(volume: LocalVolume) {
     this.#volume = volume;
-    this.#disk = disk;
+    this.#disk = volume.disk;
   }
 
   /** Call this before an unmount, and when the volume has left. */
@@ -78,6 +81,7 @@ export class ExtraRoom {
 
   /** A new mark pins what was written since the last one, so the advance has to cover that first. */
   async prepareMark(): Promise<void> {
+    this.#sendsMarks = true;
     const { sizeBytes } = this.#volume.order;
     if (this.#volume.freeBytes() + TOLERANCE_BYTES >= Math.min(sizeBytes, ADVANCE_BYTES)) return;
     if (this.#last?.terms === this.#terms && this.#last.tookMs > QUICK_MS) return;
@@ -87,7 +91,8 @@ export class ExtraRoom {
 
   get #isCopied(): boolean {
     const { files, transfers } = this.#volume;
-    return transfers.isSending || files.hasLent || ofKind(files.snapshots(), "replica").length > 0;
+    this.#sendsMarks &&= transfers.isSending;
+    return this.#sendsMarks || files.hasLent || ofKind(files.snapshots(), "replica").length > 0;
   }
 
   get #hasMarks(): boolean {
@@ -100,7 +105,8 @@ export class ExtraRoom {
 
   async #look(isUrgent: boolean, signal: AbortSignal): Promise<void> {
     const [volume, last] = [this.#volume, this.#last];
-    if (!volume.isReady || !volume.isHome || volume.isReadOnly) return clearInterval(this.#watch);
+    if (!volume.isReady || volume.order.role !== VolumeRole.HOME || volume.isReadOnly)
+      return clearInterval(this.#watch);
     const [isCopied, hasMarks, terms] = [this.#isCopied, this.#hasMarks, this.#terms];
     if (!hasMarks && this.bytes === 0 && volume.notes?.hasExtraRoom !== true)
       return clearInterval(this.#watch);

@@ -42,6 +42,7 @@ export interface VolumeHost {
 }
 
 export class LocalVolume {
+  readonly disk: QuotaDisk;
   readonly files: VolumeFiles;
   readonly room: ExtraRoom;
   readonly folder: string;
@@ -57,7 +58,6 @@ export class LocalVolume {
   moveReport: VolumeMoveReport | undefined;
   #order: VolumeOrder;
   readonly #host: VolumeHost;
-  readonly #disk: QuotaDisk;
   readonly #changes = new ConcurrencyLimit(1);
   readonly #mounts = new ConcurrencyLimit(1);
   readonly #earlier: Promise<void> | undefined;
@@ -78,9 +78,9 @@ export class LocalVolume {
     this.#host = host;
     this.#isKnownCopy = order.role === VolumeRole.LEAVING;
     this.logger = host.logger.child({ volume: order.name });
-    this.#disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
-    this.files = new VolumeFiles(this.#disk.mountPoint, folder);
-    this.room = new ExtraRoom(this, this.#disk);
+    this.disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
+    this.files = new VolumeFiles(this.disk.mountPoint, folder);
+    this.room = new ExtraRoom(this);
   }
 
   get order(): VolumeOrder {
@@ -105,10 +105,6 @@ export class LocalVolume {
     return this.#readyFor !== undefined && stateOf(this.#readyFor) === stateOf(this.#order);
   }
 
-  get isHome(): boolean {
-    return this.#order.role === VolumeRole.HOME;
-  }
-
   /** Whether this host has the volume's replica, whatever its role in a move. */
   get isReplica(): boolean {
     return this.#order.replicaNode === this.#host.node;
@@ -125,17 +121,17 @@ export class LocalVolume {
     const { keptCopy, mayMake, role } = this.#order;
     if (this.isReady) return "";
     const isExpected = role === VolumeRole.HOME && !mayMake && keptCopy === "";
-    return isExpected && !this.#disk.exists ? this.#missing().message : this.#failure;
+    return isExpected && !this.disk.exists ? this.#missing().message : this.#failure;
   }
 
   /** Whether the volume has failed, and has to be mounted again. */
   get isReadOnly(): boolean {
-    return this.#disk.isReadOnly || this.files.hasLostWrites;
+    return this.disk.isReadOnly || this.files.hasLostWrites;
   }
 
   /** Undefined means that this host has no files of it yet. */
   get fileSystem(): FileSystem | undefined {
-    return this.#disk.fileSystem;
+    return this.disk.fileSystem;
   }
 
   /** Whether a container has the volume mounted at a path other than `own`. */
@@ -157,12 +153,12 @@ export class LocalVolume {
   }
 
   usedBytes(): number | undefined {
-    const bytes = this.#disk.usedBytes();
+    const bytes = this.disk.usedBytes();
     return bytes === undefined ? undefined : Math.max(0, bytes - this.room.pinnedBytes);
   }
 
   freeBytes(): number {
-    return roomIn(this.#disk.mountPoint).freeBytes;
+    return roomIn(this.disk.mountPoint).freeBytes;
   }
 
   /** Runs `work` as a "change": changes run one at a time, after the volume has been prepared for its order. */
@@ -204,9 +200,9 @@ export class LocalVolume {
 
   async #becomeHome({ generation, keptCopy, mayMake }: VolumeOrder): Promise<void> {
     if (keptCopy !== "" && this.notes === undefined) await this.#host.giveBack(keptCopy, this.folder);
-    if (!this.#disk.exists && !mayMake) throw this.#missing();
+    if (!this.disk.exists && !mayMake) throw this.#missing();
     makeFolder(this.folder);
-    if (this.notes === undefined) this.note({ isUnused: !this.#disk.exists });
+    if (this.notes === undefined) this.note({ isUnused: !this.disk.exists });
     await this.#mount();
     const isBehind = (this.notes?.generation ?? generation) < generation;
     // A kept copy may be a replica, which has only snapshots.
@@ -230,7 +226,7 @@ export class LocalVolume {
     const isOutdated = (this.fileSystem ?? fileSystemOf(order)) !== fileSystemOf(order);
     // The volume was converted after it left this host. A move does not wait for a second conversion.
     if (isOutdated && role === VolumeRole.ARRIVING && !this.isReplica && !isArriving) await this.#setAside();
-    if (!this.#disk.exists && role === VolumeRole.LEAVING) throw this.#missing();
+    if (!this.disk.exists && role === VolumeRole.LEAVING) throw this.#missing();
     makeFolder(this.folder);
     if (this.notes === undefined) this.note({ isUnused: false, isCopy: true });
     await this.#mount();
@@ -271,7 +267,7 @@ export class LocalVolume {
       this.room.stop();
       await this.makeRoom();
       await convertCopy(
-        { disk: this.#disk, files, folder, sizeBytes: sizeBytes + this.room.bytes },
+        { disk: this.disk, files, folder, sizeBytes: sizeBytes + this.room.bytes },
         fileSystem,
         signal,
       );
@@ -296,10 +292,24 @@ export class LocalVolume {
       this.room.stop();
       this.files.close();
       if (hasLostWrites) await unmountBelow(this.folder);
-      await this.#disk.prepare(sizeBytes + this.room.bytes, NEVER, fileSystemOf(this.#order));
+      await this.disk.prepare(sizeBytes + this.room.bytes, NEVER, fileSystemOf(this.#order));
       await this.files.recover();
-    } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes + this.room.bytes);
+    } else if (this.#mountedBytes !== sizeBytes) await this.disk.change(sizeBytes + this.room.bytes);
     this.#mountedBytes = sizeBytes;
+  }
+
+  /** Runs `replace`, which mounts another file system in place of this one. Call it during a transfer, with its signal. */
+  async replaceDisk(replace: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    using _ = await this.#changes.take(signal);
+    signal.throwIfAborted();
+    this.files.close();
+    try {
+      await replace();
+      await this.files.recover();
+    } catch (error) {
+      this.#readyFor = this.#mountedBytes = undefined;
+      throw error;
+    }
   }
 
   /** Times out to avoid a deadlock: a transfer that is ending may be queued for a change behind the caller's. */
@@ -314,7 +324,7 @@ export class LocalVolume {
     using _ = await this.#excludeTransfers();
     const group = (this.notes?.group ?? [])
       .flatMap((id) => this.#host.byId(id) ?? [])
-      .filter((other) => other !== this && other.order.role === VolumeRole.HOME && other.#disk.exists);
+      .filter((other) => other !== this && other.order.role === VolumeRole.HOME && other.disk.exists);
     for (const other of group) await other.#mount();
     const members = [this, ...group];
     const moment =
@@ -330,7 +340,7 @@ export class LocalVolume {
 
   /** Trims the disk first, since a copy that is only kept does not need its free blocks. */
   async #unmount(): Promise<void> {
-    await attemptAll([() => this.files.close(), () => this.#disk.trimAll(), () => unmountBelow(this.folder)]);
+    await attemptAll([() => this.files.close(), () => this.disk.trimAll(), () => unmountBelow(this.folder)]);
   }
 
   /** Sets this copy aside as a kept copy, and starts an empty one. Call it inside `change`. */
@@ -373,7 +383,7 @@ export class LocalVolume {
     await this.files.prepareChange();
     this.#isEnforced = false;
     await this.files.freeRoom();
-    await this.#disk.dropBallast();
+    await this.disk.dropBallast();
   }
 
   /**
@@ -391,11 +401,11 @@ export class LocalVolume {
 
   /** Starts a background trim, if one is due, to return free blocks to the host. No change waits for it. */
   trim(): void {
-    if (this.#mountedBytes !== undefined) void this.#disk.trim();
+    if (this.#mountedBytes !== undefined) void this.disk.trim();
   }
 
   async enforce(): Promise<void> {
-    if (!this.#isEnforced) await this.#disk.enforce(this.#order.sizeBytes + this.room.bytes);
+    if (!this.#isEnforced) await this.disk.enforce(this.#order.sizeBytes + this.room.bytes);
     this.#isEnforced = true;
   }
 

@@ -9,8 +9,10 @@ import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "./volume-host.ts";
 import type { ImageSender } from "../stream/sender.ts";
 import type { Gathering, Stage } from "./gathering.ts";
+import { ImagePass } from "./image/format.ts";
+import { OutgoingImage } from "./image/outgoing-image.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { ofKind } from "./snapshot-names.ts";
+import { describe, ofKind } from "./snapshot-names.ts";
 import { type PreparedSnapshot, prepareSnapshot, takeSnapshot } from "./taking.ts";
 import { VolumeReceiver } from "./volume-receiver.ts";
 import { askForSnapshots, type Round, VolumeSender } from "./volume-sender.ts";
@@ -84,6 +86,8 @@ export class OutgoingVolumes implements Disposable {
   readonly #stream: ImageSender;
   readonly #volumes: readonly LocalVolume[];
   readonly #senders = new Map<LocalVolume, VolumeSender>();
+  /** The volumes that travel as images, and not as snapshots. */
+  readonly #images = new Map<LocalVolume, OutgoingImage>();
   readonly #lastMarks = new Map<LocalVolume, PreparedSnapshot>();
   readonly #transfers: DisposableStack;
   readonly #signal: AbortSignal;
@@ -135,6 +139,7 @@ export class OutgoingVolumes implements Disposable {
     await this.haveNewLinks(false);
     await using round = await this.beginLast();
     await round.send();
+    await this.endImages();
     await this.hasSent();
   }
 
@@ -162,8 +167,9 @@ export class OutgoingVolumes implements Disposable {
   /** Call this right before the freeze. It pauses replication and does all work that does not need the freeze. */
   async prepareLast(): Promise<void> {
     for (const { link } of this.#volumes) link.isPaused = true;
-    for (const volume of this.#volumes) await this.#lastMarkOf(volume);
-    for (const { files } of this.#volumes) this.#transfers.use(files.prepareSend());
+    const marked = this.#volumes.filter((volume) => !this.#images.has(volume));
+    for (const volume of marked) await this.#lastMarkOf(volume);
+    for (const { files } of marked) this.#transfers.use(files.prepareSend());
   }
 
   async #lastMarkOf(volume: LocalVolume): Promise<PreparedSnapshot> {
@@ -203,7 +209,7 @@ export class OutgoingVolumes implements Disposable {
       volume.link.isPaused = true;
       volume.transfers.end(`the move of ${name} updates its replica now`, "replica");
     }
-    const theirsOf = await askForSnapshots(host.connection, order.peerNode, {
+    const { theirsOf, xfsFeatures } = await askForSnapshots(host.connection, order.peerNode, {
       volumeId,
       session: "",
       group: [],
@@ -211,11 +217,26 @@ export class OutgoingVolumes implements Disposable {
     });
     const sender = new VolumeSender(volume, this.#stream, theirsOf(volumeId));
     this.#senders.set(volume, sender);
+    if (
+      xfsFeatures.length === 0 ||
+      volume.files.snapshots().some((one) => sender.theirs.has(one) && describe(one).kind !== "user")
+    )
+      return sender;
+    const image = await OutgoingImage.open(volume, xfsFeatures);
+    if (this.#transfers.disposed) image?.[Symbol.dispose]();
+    else if (image !== undefined) this.#images.set(volume, this.#transfers.use(image));
     return sender;
   }
 
   async #round(volume: LocalVolume): Promise<number> {
     const sender = await this.#senderOf(volume);
+    const image = this.#images.get(volume);
+    if (image !== undefined) {
+      await image.settle();
+      const bytes = await sender.sendImage(ImagePass.early, image.pass(this.#signal));
+      await sender.confirm();
+      return bytes;
+    }
     const { files, link } = volume;
     const before = ofKind(sender.theirs, "move");
     const atMs = Date.now();
@@ -248,6 +269,10 @@ export class OutgoingVolumes implements Disposable {
     for (const volume of this.#volumes) {
       volume.link.isPaused = true;
       const sender = await this.#senderOf(volume);
+      if (this.#images.has(volume)) {
+        await volume.files.sync();
+        continue;
+      }
       const mark = await (await this.#lastMarkOf(volume)).take("move", "", atMs);
       rounds.push([sender, undo.use(sender.begin(mark, ofKind(sender.theirs, "replica"), this.#signal))]);
     }
@@ -256,10 +281,26 @@ export class OutgoingVolumes implements Disposable {
       send: async () => {
         for (const [sender, round] of rounds)
           this.bytes += await this.#unlessEnded(this.#send(sender, round, atMs));
+        await this.#sendImages(ImagePass.early, (image) => image.pass(this.#signal));
         this.#isSent = true;
       },
       [Symbol.asyncDispose]: () => opened.disposeAsync(),
     };
+  }
+
+  get hasImages(): boolean {
+    return this.#images.size > 0;
+  }
+
+  /** Call this after the last round, when not even CRIU changes the volumes any more. The target then mounts the images. */
+  async endImages(): Promise<void> {
+    await this.#sendImages(ImagePass.last, (image) => image.lastPass(this.#signal));
+  }
+
+  async #sendImages(name: string, passOf: (image: OutgoingImage) => AsyncIterable<Buffer>): Promise<void> {
+    for (const [volume, image] of this.#images)
+      this.bytes += await this.#unlessEnded((await this.#senderOf(volume)).sendImage(name, passOf(image)));
+    if (this.hasImages) await this.#stream.flush();
   }
 
   /** If the transfer was aborted, throws the abort reason instead of the error of the killed child process. */

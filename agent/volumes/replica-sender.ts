@@ -76,7 +76,7 @@ async function sendSession(
   for (const volume of group) await volume.change(() => undefined);
   const session = randomBytes(8).toString("hex");
   const { group: ids, id: volumeId, peerNode } = first.order;
-  const theirsOf = await askForSnapshots(connection, peerNode, {
+  const { theirsOf } = await askForSnapshots(connection, peerNode, {
     volumeId,
     session,
     group: ids,

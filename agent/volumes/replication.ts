@@ -93,6 +93,7 @@ export class Replication implements Disposable {
         if (order.id === question.volumeId) answer.snapshots = names;
         else answer.others.push(...names.map((name) => `${order.id}:${name}`));
       }
+      if (!volumes[0].isReplica) answer.xfsFeatures = volumes[0].disk.xfsFeatures ?? Buffer.alloc(0);
     } catch (error) {
       answer.error = messageOf(error);
     }

@@ -11,6 +11,8 @@ import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { collect, joinedBodies } from "../stream/record-bodies.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
+import { ImagePass } from "./image/format.ts";
+import { IncomingImage } from "./image/incoming-image.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
 
@@ -23,6 +25,7 @@ export class VolumeReceiver implements Disposable {
   readonly #kind: "move" | "replica";
   readonly #transfers = new DisposableStack();
   readonly #opened = new Set<LocalVolume>();
+  readonly #images = new Map<LocalVolume, IncomingImage>();
   readonly #given: AbortSignal;
   readonly #ended = new AbortController();
   /** The queue of steps that run in the background while the stream is read, and how many are unfinished. */
@@ -113,7 +116,8 @@ export class VolumeReceiver implements Disposable {
         if (this.#rounds.has(volume)) await this.#makeLive(volume);
       });
     }
-    if (!isSnapshotName(snapshot))
+    const isImage = this.#kind === "move" && (snapshot === ImagePass.early || snapshot === ImagePass.last);
+    if (!isImage && !isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
     const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
@@ -144,6 +148,7 @@ export class VolumeReceiver implements Disposable {
   }
 
   async #receive(volume: LocalVolume, snapshot: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
+    if (!isSnapshotName(snapshot)) return await this.#receiveImage(volume, snapshot, stream);
     await volume.files
       .receive(snapshot, volume.room.receiving(stream), this.signal)
       .catch((error: unknown) => {
@@ -152,6 +157,21 @@ export class VolumeReceiver implements Disposable {
           this.#beginAnew(volume);
         throw error;
       });
+  }
+
+  async #receiveImage(volume: LocalVolume, pass: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
+    const image = this.#images.get(volume) ?? (await IncomingImage.open(volume));
+    this.#images.set(volume, image);
+    if (this.#transfers.disposed) await this.#closeImages();
+    await image.take(stream);
+    if (pass === ImagePass.last) await image.makeLive(this.signal);
+  }
+
+  async #closeImages(): Promise<void> {
+    for (const [{ logger }, image] of this.#images)
+      await image[Symbol.asyncDispose]().catch((err: unknown) =>
+        logger.warn({ err }, "could not delete the draft of an image"),
+      );
   }
 
   /** Starts the replica over when its old state and the new one do not both fit. The old one becomes a kept copy. */
@@ -193,6 +213,7 @@ export class VolumeReceiver implements Disposable {
   }
 
   async #makeLive(volume: LocalVolume): Promise<void> {
+    if (this.#images.get(volume)?.isLive === true) return;
     const { snapshots, topModifiedNs = "" } = this.#rounds.get(volume) ?? {};
     const state = snapshots?.at(-1);
     if (state === undefined)
@@ -204,10 +225,10 @@ export class VolumeReceiver implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    if (this.#stepsBehind === 0) return this.#transfers.dispose();
+    if (this.#stepsBehind === 0 && this.#images.size === 0) return this.#transfers.dispose();
     // Nothing else may work on the volumes before the last step has ended.
     this.#ended.abort(new GodwitError("cancelled", "the move has ended"));
-    void this.#behind.then(() => this.#transfers.dispose());
+    void this.#behind.then(() => this.#closeImages()).then(() => this.#transfers.dispose());
   }
 }
 

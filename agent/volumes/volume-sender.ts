@@ -29,9 +29,9 @@ export async function askForSnapshots(
   connection: NatsConnection,
   node: string,
   question: SnapshotQuestion,
-): Promise<(volumeId: string) => Set<string>> {
+): Promise<{ theirsOf: (volumeId: string) => Set<string>; xfsFeatures: Uint8Array }> {
   const reply = probeAnswerSubject(randomBytes(12).toString("hex"));
-  const { error, others, snapshots } = await connection
+  const { error, others, snapshots, xfsFeatures } = await connection
     .request(snapshotsSubject(node), SnapshotQuestion.encode(question).finish(), {
       timeout: ANSWER_WITHIN_MS,
       noMux: true,
@@ -41,12 +41,13 @@ export async function askForSnapshots(
     .catch((cause: unknown) => SnapshotAnswer.create({ error: messageOf(cause) }));
   if (error !== "")
     throw new GodwitError("unavailable", `${node} cannot take the volume: ${shorten(error, LONGEST_WORDS)}`);
-  return (id) =>
+  const theirsOf = (id: string): Set<string> =>
     new Set(
       id === question.volumeId
         ? snapshots
         : others.flatMap((one) => (one.startsWith(`${id}:`) ? one.slice(id.length + 1) : [])),
     );
+  return { theirsOf, xfsFeatures };
 }
 
 /** A round whose first send has been started. */
@@ -98,7 +99,17 @@ export class VolumeSender {
     return bytes;
   }
 
-  async *#flushing(output: Output): AsyncGenerator<Buffer> {
+  /** Sends a pass over the volume's image, after which the other host needs none of its snapshots. Returns its size in bytes. */
+  async sendImage(name: string, pass: AsyncIterable<Buffer>): Promise<number> {
+    if (this.#told === undefined) await this.end([], 0);
+    return await this.#writer.writePieces(
+      RecordKind.VOLUME_SNAPSHOT,
+      this.#flushing(pass),
+      `${this.volume.order.id}:${name}`,
+    );
+  }
+
+  async *#flushing(output: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     let flushedAtMs = performance.now();
     for await (const piece of output) {
       yield piece;

@@ -59,6 +59,7 @@ export const MountFlag = {
   noDev: 4,
   noExec: 8,
   remount: 32,
+  noAccessTimes: 1024,
   bind: 4096,
   move: 8192,
   recursive: 16384,
@@ -217,6 +218,21 @@ export function mount(
 ): void {
   if (mountCall(source, target, type, flags, data) !== 0)
     throw failed(`mount ${type ?? source} on ${target}`);
+}
+
+/** Works like `mount`, for a file system that has to read its disk first. */
+export function mountOnThread(
+  source: string,
+  target: string,
+  type: string,
+  flags: number,
+  data: string,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    mountCall.async(source, target, type, flags, data, (error: Error | null, result: number) =>
+      error === null && result === 0 ? resolve() : reject(error ?? failed(`mount ${type} on ${target}`)),
+    );
+  });
 }
 
 const MNT_DETACH = 2;

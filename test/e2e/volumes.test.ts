@@ -147,6 +147,21 @@ test("a volume is converted to XFS, and is copied, moved and replicated while it
   });
 });
 
+test("an XFS volume with many files moves as an image, with a removed name that is still open", async () => {
+  const writer =
+    "cd /data; seq 2000 | xargs touch; ln 1 gone; exec 3>>gone; rm gone; while :; do echo >&3; sleep 0.01; done";
+  await cluster.must(
+    ..."run --node n1 --stop-signal KILL --volume data:/data:size=300m,fs=xfs many redis -- sh -c".split(" "),
+    writer,
+  );
+  const look = "test -s /data/1 && ls -i /data | md5sum";
+  const inodes = await until("its files", () => cluster.sh("many", look));
+  for (const line of ["many n2", "many n1"]) {
+    await move(line);
+    expect(await cluster.sh("many", look)).toBe(inodes);
+  }
+});
+
 longTest("a full volume without a container moves with its snapshots, and back", async () => {
   await run("first", `--node n1 --volume data:/data:size=100m${FS}`);
   await cluster.sh("first", "echo old >/data/file");

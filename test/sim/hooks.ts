@@ -39,6 +39,8 @@ const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
   "agent/volumes/volume-files.ts": here("volume-files"),
   "agent/volumes/volume-folders.ts": here("volume-host"),
   "agent/volumes/extra-room.ts": here("volume-host"),
+  "agent/volumes/image/outgoing-image.ts": here("volume-host"),
+  "agent/volumes/image/incoming-image.ts": here("volume-host"),
   "agent/runtime/limits/quota-disk.ts": here("volume-host"),
   "agent/native/disk-room.ts": here("volume-host"),
   "shared/linux/mountinfo.ts": here("volume-host"),

@@ -53,6 +53,7 @@ static struct region {
 } regions[MOST_SPLIT];
 
 static int device = -1;
+static char device_link[NAME_MAX];
 static uint64_t start_bytes, ring_sectors;
 
 static uint32_t word_at(const unsigned char *bytes)
@@ -62,26 +63,10 @@ static uint32_t word_at(const unsigned char *bytes)
 	return be32toh(word);
 }
 
-uint64_t log_head(int folder)
+static uint64_t position_of(const char *end)
 {
-	static _Alignas(BLOCK_BYTES) unsigned char super[BLOCK_BYTES];
-	char path[PATH_MAX], link[NAME_MAX] = "";
-	struct stat status, opened;
-	if (fstat(folder, &status) != 0)
-		return 0;
-	snprintf(path, sizeof path, "/sys/dev/block/%u:%u", major(status.st_dev), minor(status.st_dev));
-	if (readlink(path, link, sizeof link - 1) < 0)
-		return 0;
-	snprintf(path, sizeof path, "/dev/%s", basename(link));
-	device = open(path, O_RDONLY | O_DIRECT);
-	if (device < 0 || fstat(device, &opened) != 0 || opened.st_rdev != status.st_dev || read(device, super, sizeof super) != sizeof super)
-		return 0;
-	uint64_t start = (uint64_t)word_at(super + SUPER_LOG_START) << 32 | word_at(super + SUPER_LOG_START + 4);
-	uint64_t group = start >> super[SUPER_GROUP_BITS];
-	start_bytes = (group * word_at(super + SUPER_GROUP_BLOCKS) + start - (group << super[SUPER_GROUP_BITS])) * BLOCK_BYTES;
-	ring_sectors = (uint64_t)word_at(super + SUPER_LOG_BLOCKS) * BLOCK_SECTORS;
-
-	snprintf(path, sizeof path, "/sys/fs/xfs/%s/log/log_head_lsn", basename(link));
+	char path[PATH_MAX];
+	snprintf(path, sizeof path, "/sys/fs/xfs/%s/log/log_%s_lsn", basename(device_link), end);
 	FILE *file = fopen(path, "r");
 	if (file == NULL)
 		return 0;
@@ -89,6 +74,32 @@ uint64_t log_head(int folder)
 	bool is_read = fscanf(file, "%u:%u", &cycle, &sector) == 2;
 	fclose(file);
 	return is_read ? cycle * ring_sectors + sector : 0;
+}
+
+uint64_t log_head(int folder)
+{
+	static _Alignas(BLOCK_BYTES) unsigned char super[BLOCK_BYTES];
+	char path[PATH_MAX];
+	struct stat status, opened;
+	if (fstat(folder, &status) != 0)
+		return 0;
+	snprintf(path, sizeof path, "/sys/dev/block/%u:%u", major(status.st_dev), minor(status.st_dev));
+	if (readlink(path, device_link, sizeof device_link - 1) < 0)
+		return 0;
+	snprintf(path, sizeof path, "/dev/%s", basename(device_link));
+	device = open(path, O_RDONLY | O_DIRECT);
+	if (device < 0 || fstat(device, &opened) != 0 || opened.st_rdev != status.st_dev || read(device, super, sizeof super) != sizeof super)
+		return 0;
+	uint64_t start = (uint64_t)word_at(super + SUPER_LOG_START) << 32 | word_at(super + SUPER_LOG_START + 4);
+	uint64_t group = start >> super[SUPER_GROUP_BITS];
+	start_bytes = (group * word_at(super + SUPER_GROUP_BLOCKS) + start - (group << super[SUPER_GROUP_BITS])) * BLOCK_BYTES;
+	ring_sectors = (uint64_t)word_at(super + SUPER_LOG_BLOCKS) * BLOCK_SECTORS;
+	return position_of("head");
+}
+
+uint64_t log_tail(void)
+{
+	return position_of("tail");
 }
 
 static bool take_operation(const unsigned char *head, uint64_t position, struct table *inodes)

@@ -13,6 +13,7 @@
  *                                                  Writes the stream that `btrfs send` would.
  *   godwit-trees receive SHEET TREE [PARENT]       Applies such a stream to a mirror of its parent, or to an empty folder.
  *   godwit-trees usage TREE...                     Prints how many bytes these trees take together.
+ *   godwit-trees settle FOLDER                     Empties the log of the folder's file system, if it is long.
  *
  * Because the streams are the same, two copies of one volume may have different file systems.
  */
@@ -71,8 +72,10 @@ int main(int count, char **words)
 		receive_tree(words[3], words[4]);
 	} else if (strcmp(job, "usage") == 0 && count > 2)
 		print_usage(words + 2, count - 2);
+	else if (strcmp(job, "settle") == 0 && count == 3)
+		settle(words[2]);
 	else
-		errx(2, "usage: godwit-trees mirror|follow|version|unchanged|differ|send|receive|usage ...");
+		errx(2, "usage: godwit-trees mirror|follow|version|unchanged|differ|send|receive|usage|settle ...");
 	close_sheet();
 	if (fflush(stdout) != 0)
 		err(1, "cannot write");

@@ -30,27 +30,30 @@ static struct __attribute__((packed)) {
 static uint32_t version;
 static char buffer[256 << 10];
 
-/* This is CRC-32C, eight bytes at a time. It begins with 0, and is not inverted. */
+/* This is CRC-32C, which begins with 0 here and is not inverted. */
+__attribute__((target("sse4.2"))) static uint32_t add_words(const unsigned char *next, size_t count)
+{
+	uint64_t sum = 0;
+	for (uint64_t word; count-- > 0; next += sizeof word) {
+		memcpy(&word, next, sizeof word);
+		sum = __builtin_ia32_crc32di(sum, word);
+	}
+	return sum;
+}
+
 static uint32_t checksum(void)
 {
-	static uint32_t after[8][256];
-	if (after[0][1] == 0)
+	static uint32_t after[256];
+	if (after[1] == 0)
 		for (uint32_t byte = 0; byte < 256; byte++)
-			for (uint32_t bit = 0, sum = byte; bit < 64; bit++)
-				after[bit / 8][byte] = sum = sum >> 1 ^ (sum & 1 ? 0x82f63b78 : 0);
+			for (uint32_t bit = 0, sum = byte; bit < 8; bit++)
+				after[byte] = sum = sum >> 1 ^ (sum & 1 ? 0x82f63b78 : 0);
 	packet.checksum = 0;
 	const unsigned char *next = (const unsigned char *)&packet, *end = packet.body + packet.bytes;
-	uint32_t sum = 0;
-	for (uint64_t word; end - next >= 8; next += 8) {
-		memcpy(&word, next, sizeof word);
-		word ^= sum;
-		sum = 0;
-#pragma GCC unroll 8
-		for (int at = 0; at < 8; at++)
-			sum ^= after[7 - at][word >> 8 * at & 0xff];
-	}
-	while (next < end)
-		sum = sum >> 8 ^ after[0][(sum ^ *next++) & 0xff];
+	size_t words = __builtin_cpu_supports("sse4.2") ? (end - next) / 8 : 0;
+	uint32_t sum = words > 0 ? add_words(next, words) : 0;
+	for (next += 8 * words; next < end;)
+		sum = sum >> 8 ^ after[(sum ^ *next++) & 0xff];
 	return sum;
 }
 

@@ -158,6 +158,8 @@ void close_sheet(void);
 
 /* Returns the position at which the log of this folder's file system goes on. Call it first. */
 uint64_t log_head(int folder);
+/* Returns the position from which a mount after a power cut would replay the log. */
+uint64_t log_tail(void);
 /* Adds a row with the number and generation of each inode. Returns the position for the next reading, or 0 if it has failed. */
 uint64_t read_log(uint64_t from, uint64_t to, struct table *inodes);
 
@@ -274,4 +276,5 @@ void list_differences(const char *notes, const struct scope *scope, const char *
 /* The arguments are a tree's path, name, UUID and transaction, and the same four of its parent, if it has one. */
 void send_tree(const char *notes, const struct scope *scope, char **tree, char **parent);
 void print_usage(char **paths, int count);
+void settle(const char *path);
 void receive_tree(const char *path, const char *parent);

@@ -1,4 +1,4 @@
-/** A container's volumes, sent as differences between volume snapshots, and its shared storage, which is not copied. */
+/** A container's volumes, sent as differences between volume snapshots or as images, and its shared storage, which is not copied. */
 
 import { existsSync } from "node:fs";
 
@@ -82,6 +82,7 @@ export class Volumes implements Part {
     // CRIU may have linked a deleted open file under a new name since then. It records that in this file.
     const hasLinks = volumes.length > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`);
     if ((await this.#volumes.haveNewLinks(hasLinks)) && this.bytes > 0) await this.#sendLast(freeze);
+    if (this.#volumes.hasImages) await freeze.inTurn(() => this.#volumes.endImages());
     await this.#volumes.hasSent(hasLinks);
     await runtime.storage.flush(record.spec, signal);
     return {};

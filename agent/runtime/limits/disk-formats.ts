@@ -50,7 +50,8 @@ export const DISK_FORMATS: Readonly<Record<FileSystem, DiskFormat>> = {
     canShrink: false,
     // Each snapshot takes half a KiB for each file.
     ballastBytes: 16 * MIB,
-    mountOptions: [],
+    // A volume that has moved as an image has the UUID of its other copies.
+    mountOptions: ["nouuid"],
     // Later versions of mkfs.xfs would turn on the reverse map, which slows down every clone.
     make: [
       "-K",

@@ -19,6 +19,7 @@ import { isReadOnly, isShutDown } from "../../../shared/linux/read-only.ts";
 import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { ballastFor, DISK_FORMATS, type DiskFormat, sizeFor } from "./disk-formats.ts";
+import { DraftDisk } from "./draft-disk.ts";
 import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";
 
 const MIB = 2 ** 20;
@@ -28,6 +29,8 @@ const BALLAST_STEP = Buffer.alloc(MIB / 16);
 /** `allow` grows a file system by this much more than it must, since that takes three programs. */
 const GROWTH_BYTES = 32 * MIB;
 const XFS_MAGIC = "XFSB";
+/** sb_features_ro_compat and sb_features_incompat lie here. */
+const XFS_FEATURES = [212, 220] as const;
 const Discard = { atOnce: "discard=sync", byTrim: "nodiscard" } as const;
 
 /** Name of the folder, in a container's data folder, that holds the file and its mount point. */
@@ -81,6 +84,15 @@ export class QuotaDisk {
     return DISK_FORMATS[fileSystemIn(this.#folder)];
   }
 
+  /** The bits of the features that a kernel must know to mount this XFS; undefined for btrfs. */
+  get xfsFeatures(): Buffer | undefined {
+    return this.fileSystem === "xfs" ? superblockIn(this.#folder).subarray(...XFS_FEATURES) : undefined;
+  }
+
+  get image(): string {
+    return `${this.#folder}/image`;
+  }
+
   get mountPoint(): string {
     return this.#mounted;
   }
@@ -107,7 +119,7 @@ export class QuotaDisk {
   /** Changes when files take or free room, and when anything is written back. */
   get activity(): string {
     const { bfree, ffree } = statfsSync(this.#mounted);
-    return [bfree, ffree, statSync(`${this.#folder}/image`).mtimeMs].join();
+    return [bfree, ffree, statSync(this.image).mtimeMs].join();
   }
 
   get #ballastBytes(): number {
@@ -118,7 +130,7 @@ export class QuotaDisk {
   async mount(): Promise<void> {
     if (!this.exists || this.isMounted) return;
     await mountIn(this.#folder, this.#options);
-    const { code, stderr } = await runCommand("losetup", ["--direct-io=on", await this.#device()]);
+    const { code, stderr } = await runCommand("losetup", ["--direct-io=on", await this.device()]);
     if (code !== 0)
       this.#logger.warn({ stderr }, "no direct I/O for a disk quota; its files are cached twice");
   }
@@ -134,6 +146,9 @@ export class QuotaDisk {
     }
     await unmountAndRemove(this.#draft);
     await this.#trimming;
+    // `godwit-trees settle` may have been killed half-way. Otherwise this fails, and does nothing.
+    if (this.#keepsFreedRoom && this.isMounted && this.fileSystem === "xfs")
+      await runCommand("fsfreeze", ["--unfreeze", this.#mounted]);
     if (this.isReadOnly) await unmountBelow(this.#folder);
     // Reset the discard option: an earlier version, or an agent that died while shrinking, may have mounted it.
     if (this.isMounted) await this.#discard(Discard.byTrim);
@@ -229,7 +244,7 @@ export class QuotaDisk {
   }
 
   get #room(): Room {
-    return { fileBytes: 512 * statSync(`${this.#folder}/image`).blocks, usedBytes: this.usedBytes() ?? 0 };
+    return { fileBytes: 512 * statSync(this.image).blocks, usedBytes: this.usedBytes() ?? 0 };
   }
 
   /** Changes the discard option, if the file system keeps freed space. Both are safe, so a failure is only logged. */
@@ -276,11 +291,15 @@ export class QuotaDisk {
       await this.#makeDraft(quotaBytes, fileSystem, signal, fill);
       while (this.#trimming !== undefined) await this.#trimming;
       await unmountBelow(this.#folder);
-      await rename(`${this.#draft}/image`, `${this.#folder}/image`);
+      await rename(`${this.#draft}/image`, this.image);
       await mustRun("sync", [this.#folder], LONG);
     } finally {
       await unmountAndRemove(this.#draft);
     }
+  }
+
+  openDraft(): Promise<DraftDisk> {
+    return DraftDisk.open(this.#draft, this.#folder);
   }
 
   async #makeDraft(
@@ -313,9 +332,9 @@ export class QuotaDisk {
     const resize = format.resize(wanted, this.#mounted);
     if (wanted > present) {
       // The file never shrinks: the part beyond the end of the file system has been discarded, and takes no space.
-      const image = `${this.#folder}/image`;
+      const { image } = this;
       await truncate(image, Math.max(wanted + format.hiddenBytes, statSync(image).size));
-      await mustRun("losetup", ["--set-capacity", await this.#device()]);
+      await mustRun("losetup", ["--set-capacity", await this.device()]);
       await mustRun(...resize, LONG);
       return;
     }
@@ -330,17 +349,20 @@ export class QuotaDisk {
       this.#logger.warn({ stderr }, "could not shrink a file system; its ballast takes up the difference");
   }
 
-  async #device(): Promise<string> {
+  async device(): Promise<string> {
     return (await mustRun("findmnt", ["-nvo", "SOURCE", "--mountpoint", this.#mounted])).stdout.trim();
   }
 }
 
-function fileSystemIn(folder: string): FileSystem {
+function superblockIn(folder: string): Buffer {
   using opened = new DisposableStack();
-  const head = Buffer.alloc(XFS_MAGIC.length);
+  const head = Buffer.alloc(XFS_FEATURES[1]);
   readSync(opened.adopt(openSync(`${folder}/image`, "r"), closeSync), head);
-  return head.toString("latin1") === XFS_MAGIC ? "xfs" : "btrfs";
+  return head;
 }
+
+const fileSystemIn = (folder: string): FileSystem =>
+  superblockIn(folder).toString("latin1").startsWith(XFS_MAGIC) ? "xfs" : "btrfs";
 
 /** mount(8) reuses a loop device that still has the file, and the kernel frees the device with its last mount. */
 async function mountIn(folder: string, given: readonly string[]): Promise<void> {

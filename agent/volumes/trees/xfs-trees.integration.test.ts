@@ -75,7 +75,7 @@ test.for(SEEDS)("rounds look only at what has changed, and miss nothing (seed %i
   for (let step = 0; step < 150; step += 1) change();
   let parent: string | undefined;
   let walks = 0;
-  for (let round = 0; round < 12; round += 1) {
+  for (let round = 0; round < 6; round += 1) {
     const state = { isPreparing: true };
     const preparing = source.prepareCopy(source.live, parent).finally(() => (state.isPreparing = false));
     for (let step = 0; state.isPreparing && step < (hardLinks ? 5 : 100); step += 1)

@@ -87,6 +87,11 @@ export class ExtraRoom {
   readonly receiving = <T>(stream: T): T => stream;
 }
 
+/** Simulated disks have no blocks and name no features of XFS, so no move comes to these. */
+const noImage = (): Promise<never> => Promise.reject(new Error("images are not simulated"));
+export const OutgoingImage = { open: noImage };
+export const IncomingImage = { open: noImage };
+
 export class QuotaDisk {
   readonly mountPoint: string;
   readonly isReadOnly = false;

@@ -116,7 +116,10 @@ export const RecordKind = {
   STANDSTILL: "RECORD_KIND_STANDSTILL",
   /** PACKET - A packet that reached the source after that: a struct virtio_net_hdr (10 bytes) and the Ethernet frame. */
   PACKET: "RECORD_KIND_PACKET",
-  /** VOLUME_SNAPSHOT - A part of what `btrfs send` makes of one snapshot; an empty one ends it. `name` is "<volume id>:<snapshot>". */
+  /**
+   * VOLUME_SNAPSHOT - A part of what `btrfs send` makes of one snapshot; an empty one ends it. `name` is "<volume id>:<snapshot>".
+   * In a move, it may be a pass over the image instead (agent/volumes/image/format.ts).
+   */
   VOLUME_SNAPSHOT: "RECORD_KIND_VOLUME_SNAPSHOT",
   /** VOLUME_ROUND - A VolumeRound, which follows the snapshots of one round. `name` is the volume's id. */
   VOLUME_ROUND: "RECORD_KIND_VOLUME_ROUND",

@@ -310,6 +310,8 @@ export interface SnapshotAnswer {
   snapshots: string[];
   error: string;
   others: string[];
+  /** The feature bits of the host's own XFS. It takes the volume as an image that has no others. Empty before version 0.4. */
+  xfsFeatures: Buffer;
 }
 
 /** Body of RECORD_KIND_VOLUME_ROUND. */
@@ -3008,7 +3010,7 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
 };
 
 function createBaseSnapshotAnswer(): SnapshotAnswer {
-  return { snapshots: [], error: "", others: [] };
+  return { snapshots: [], error: "", others: [], xfsFeatures: Buffer.alloc(0) };
 }
 
 export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
@@ -3021,6 +3023,9 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
     }
     for (const v of message.others) {
       writer.uint32(26).string(v!);
+    }
+    if (message.xfsFeatures.length !== 0) {
+      writer.uint32(34).bytes(message.xfsFeatures);
     }
     return writer;
   },
@@ -3062,6 +3067,14 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
             message.others.push(reader.string());
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.xfsFeatures = Buffer.from(reader.bytes());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3081,6 +3094,11 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
         : [],
       error: isSet(object.error) ? globalThis.String(object.error) : "",
       others: globalThis.Array.isArray(object?.others) ? object.others.map((e: any) => globalThis.String(e)) : [],
+      xfsFeatures: isSet(object.xfsFeatures)
+        ? Buffer.from(bytesFromBase64(object.xfsFeatures))
+        : isSet(object.xfs_features)
+        ? Buffer.from(bytesFromBase64(object.xfs_features))
+        : Buffer.alloc(0),
     };
   },
 
@@ -3095,6 +3113,9 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
     if (message.others?.length) {
       obj.others = message.others;
     }
+    if (message.xfsFeatures.length !== 0) {
+      obj.xfsFeatures = base64FromBytes(message.xfsFeatures);
+    }
     return obj;
   },
 
@@ -3106,6 +3127,7 @@ export const SnapshotAnswer: MessageFns<SnapshotAnswer> = {
     message.snapshots = object.snapshots?.map((e) => e) || [];
     message.error = object.error ?? "";
     message.others = object.others?.map((e) => e) || [];
+    message.xfsFeatures = object.xfsFeatures ?? Buffer.alloc(0);
     return message;
   },
 };
