@@ -47,3 +47,4 @@ export { roomOf } from "./state/cluster.ts";
 export { defaultCopies } from "./state/protection.ts";
 export { runsInit } from "./model/resolve-spec.ts";
 export { isPlainPath } from "./model/sandbox-check.ts";
+export { defaultFileSystem } from "./state/default-file-system.ts";

@@ -26,6 +26,7 @@ export function featuresFor(limits: Resources | undefined): string[] {
   const needs: string[] = [];
   if (limits === undefined) return needs;
   if (diskQuotaOf(limits) > 0) needs.push(Feature.diskQuota);
+  if (diskQuotaOf(limits) > 0 && limits.diskOnXfs) needs.push(Feature.xfsVolumes);
   if (limits.ioReadRate || limits.ioWriteRate || limits.readIops || limits.writeIops)
     needs.push(Feature.ioRates);
   if (limits.ioWeight) needs.push(Feature.ioWeight);

@@ -19,6 +19,7 @@ import {
 import { constraintText, needsOperatorLabel } from "../model/labels.ts";
 import { needsBoundFiles } from "../model/secret-check.ts";
 import type { Cluster } from "./cluster.ts";
+import { defaultFileSystem } from "./default-file-system.ts";
 
 /**
  * The version of the log that the schedulers of each release announce. Those of 0.1 announce 0. A command or field is
@@ -50,7 +51,13 @@ export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersio
   const isEverywhere = Object.values(state.nodes).every(({ info }) =>
     info?.features.includes(Feature.diskQuota),
   );
-  return isEverywhere ? { ...spec, limits: { ...spec.limits, diskEnforced: true } } : spec;
+  if (!isEverywhere) return spec;
+  // A spec that has its quota already may come with files, which need more room on XFS if they are small.
+  const isOnXfs =
+    !spec.limits.diskEnforced &&
+    logVersion >= SINCE.v0_4 &&
+    defaultFileSystem(state, spec.limits.diskBytes) === "xfs";
+  return { ...spec, limits: { ...spec.limits, diskEnforced: true, ...(isOnXfs ? { diskOnXfs: true } : {}) } };
 };
 
 /** Gives a new container a way out and a resolver, once every scheduler and every agent knows them. */
@@ -118,7 +125,7 @@ export const checkKnownToAll = (
     rest.verifyMoves !== undefined;
   if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
   const isOfV0_4 = hasNewerMounts({ ...rest, sandbox, volumes }) || (sandbox && hasNewerSettings(sandbox));
-  if (isOfV0_4) checkUpgraded(logVersion, SINCE.v0_4);
+  if (isOfV0_4 || limits?.diskOnXfs !== undefined) checkUpgraded(logVersion, SINCE.v0_4);
   const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(
@@ -146,6 +153,7 @@ export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   ...info,
   features: info.features.filter((one) => !FEATURES_OF_V0_3.includes(one) || logVersion >= SINCE.v0_3),
   platform: logVersion < SINCE.v0_3 ? undefined : (info.platform ?? Platform.create()),
+  prefersXfs: logVersion < SINCE.v0_4 ? undefined : info.prefersXfs,
 });
 
 type Case = NonNullable<Command["command"]>;

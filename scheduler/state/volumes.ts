@@ -12,6 +12,7 @@ import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";
 import { migrationOf, moveIdOf, type User, userOf, usersOf, volumesBeside, volumesOf } from "./sharing.ts";
 import { touchVolume } from "./touched.ts";
+import { defaultFileSystem } from "./default-file-system.ts";
 import { defaultCopies } from "./protection.ts";
 
 const MAX_FORMER_NODES = 4;
@@ -69,7 +70,7 @@ export const volumesToCreate = ({ state }: Cluster, user: User): Volume[] =>
       project,
       sizeBytes,
       copies: copies || defaultCopies(state, project),
-      fileSystem,
+      fileSystem: fileSystem ?? defaultFileSystem(state, sizeBytes),
     });
   });
 

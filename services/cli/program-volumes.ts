@@ -39,7 +39,7 @@ export function addVolumeVerbs(program: Command): void {
       "2 keeps a replica on another node, which is seconds old (default 1, or what 'protect' has set)",
       parseCopies,
     )
-    .option("--fs <name>", "btrfs (the default), or xfs, on which a database commits faster")
+    .option("--fs <name>", "xfs, on which a database commits faster (the default from 256m), or btrfs")
     .option("--project <name>", "the project whose containers may use it", "")
     .option("--node <name>", "where to make it (default: where its first container runs)", "")
     .option("--from <path>", "fill it from a folder, a tar (also compressed), or - for standard input")

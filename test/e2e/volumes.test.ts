@@ -151,7 +151,9 @@ test("an XFS volume with many files moves as an image, with a removed name that 
   const writer =
     "cd /data; seq 2000 | xargs touch; ln 1 gone; exec 3>>gone; rm gone; while :; do echo >&3; sleep 0.01; done";
   await cluster.must(
-    ..."run --node n1 --stop-signal KILL --volume data:/data:size=300m,fs=xfs many redis -- sh -c".split(" "),
+    ..."run --node n1 --stop-signal KILL --disk 300m --volume data:/data:size=300m many redis -- sh -c".split(
+      " ",
+    ),
     writer,
   );
   const look = "test -s /data/1 && ls -i /data | md5sum";
@@ -160,6 +162,8 @@ test("an XFS volume with many files moves as an image, with a removed name that 
     await move(line);
     expect(await cluster.sh("many", look)).toBe(inodes);
   }
+  // This is the smallest size of an XFS.
+  expect(await cluster.sh("many", "df -m / | awk 'END {print $2}'")).toBe("576\n");
 });
 
 longTest("a full volume without a container moves with its snapshots, and back", async () => {

@@ -107,7 +107,7 @@ export class ContainerRuntime {
 
   /** Makes the writable layer, unless it exists. The container's folders must exist. */
   async prepareLayer({ spec }: ContainerRecord, signal: AbortSignal): Promise<void> {
-    await this.disk.prepare(diskQuotaOf(spec.limits), signal);
+    await this.disk.prepare(diskQuotaOf(spec.limits), signal, spec.limits?.diskOnXfs ? "xfs" : "btrfs");
     await mkdir(this.paths.upper, { recursive: true });
   }
 

@@ -1,7 +1,6 @@
 /**
  * Enforces a container's disk quota with a file system of that size in a sparse file. That works on any file system
- * of the host, and `df` inside shows it. It is btrfs, because no other can grow and shrink while it is mounted.
- * Only volumes may have XFS.
+ * of the host, and `df` inside shows it. It is btrfs, which can shrink while it is mounted, or XFS, which commits faster.
  *
  * A ballast file takes up what the container may not use. It is removed while the container starts or arrives, so
  * both work with a full quota.
@@ -31,7 +30,8 @@ const GROWTH_BYTES = 32 * MIB;
 const XFS_MAGIC = "XFSB";
 /** sb_features_ro_compat and sb_features_incompat lie here. */
 const XFS_FEATURES = [212, 220] as const;
-const Discard = { atOnce: "discard=sync", byTrim: "nodiscard" } as const;
+/** Both file systems know these options. To btrfs, "discard" means "discard=sync". */
+const Discard = { atOnce: "discard", byTrim: "nodiscard" } as const;
 
 /** Name of the folder, in a container's data folder, that holds the file and its mount point. */
 export const DISK_FOLDER = "disk";

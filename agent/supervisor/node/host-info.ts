@@ -27,6 +27,7 @@ const MAX_INTERFACES = 64;
 /** Describes what this node is and can do. */
 export async function describeNode(host: AgentContext): Promise<NodeInfo> {
   const { config } = host;
+  const features = await featuresOf(host);
   return NodeInfo.fromPartial({
     name: config.node,
     cpuMillis: config.cpuMillis ?? cpus().length * 1000,
@@ -42,7 +43,8 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
     platform: host.platform,
     keepsCopies: true,
     streamKey: Buffer.from(host.identity.publicKey),
-    features: await featuresOf(host),
+    features,
+    prefersXfs: features.includes(Feature.xfsVolumes) || undefined,
     checkpointFault: host.criuFault,
     diskBytes: config.diskBytes ?? diskBytes(config.dataDir),
     labels: sortedLabels(checkLabels(config.labels ?? {}).valid),

@@ -363,8 +363,8 @@ export class ReportService implements Disposable {
   #isSame({ info: logged }: Node, info: NodeInfo): boolean {
     if (logged !== undefined && this.#same.get(info) === logged) return true;
     if (logged === undefined || !sameInfo(logged, infoForAll(info, this.#options.logVersion()))) return false;
-    // A description without a platform is replaced once all schedulers are upgraded.
-    if (logged.platform !== undefined) this.#same.set(info, logged);
+    // A description without its newer fields is replaced once all schedulers are upgraded.
+    if (logged.platform !== undefined && logged.prefersXfs === info.prefersXfs) this.#same.set(info, logged);
     return true;
   }
 

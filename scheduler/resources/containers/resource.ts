@@ -201,11 +201,17 @@ export class ContainerOperations extends Operations {
     allow(portsCheck(this.cluster, publisherOf(knownContainer(this.cluster, id)), after));
     const failoverSaid =
       after.failover === before.failover ? before.failoverSaid : after.failover === FailoverPolicy.AUTO;
+    // Clients need not know the quota's file system, and cannot change it.
+    const diskOnXfs = knownContainer(this.cluster, id).spec?.limits?.diskOnXfs;
+    const onItsDisk = (spec: ContainerSpec): ContainerSpec =>
+      spec.limits === undefined || spec.limits.diskOnXfs === diskOnXfs
+        ? spec
+        : { ...spec, limits: { ...spec.limits, diskOnXfs } };
     await this.propose(
       command("containerUpdated", {
         id,
-        before,
-        after: { ...after, failoverSaid },
+        before: onItsDisk(before),
+        after: { ...onItsDisk(after), failoverSaid },
         restart,
         checksPorts: true,
       }),

@@ -85,6 +85,10 @@ export class JobOperations extends Operations {
       logVersion,
     );
     const template = withDiskQuota(withNetworking(resolved, cluster, logVersion), cluster, logVersion);
+    // A job does not change only because the cluster was upgraded since it was last applied.
+    const before = cluster.state.jobs[name]?.spec?.template?.limits;
+    if (before?.diskEnforced && template.limits?.diskEnforced)
+      template.limits = { ...template.limits, diskOnXfs: before.diskOnXfs };
     return JobSpec.fromPartial({ ...given, template });
   }
 

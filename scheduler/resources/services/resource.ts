@@ -150,7 +150,10 @@ export class ServiceOperations extends Operations {
       );
     const before = this.cluster.state.services[given.name]?.spec?.template;
     const asBefore = templateOf(before?.sandbox !== undefined);
-    if (asBefore.limits !== undefined) asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
+    if (asBefore.limits !== undefined) {
+      asBefore.limits.diskEnforced ??= before?.limits?.diskEnforced;
+      asBefore.limits.diskOnXfs ??= before?.limits?.diskOnXfs;
+    }
     if (before?.networking !== undefined) asBefore.networking ??= Networking.create();
     const { bound, version } = before?.secrets[0] ?? {};
     asBefore.secrets = asBefore.secrets.map((one) => ({ ...one, bound, version: version && one.version }));

@@ -19,6 +19,7 @@ import { holderCheck, volumeChanged, volumeCreated, volumeRemoved, volumeReplica
 import { events } from "./events.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./move.ts";
 import { volumeRestored, volumeTakenOver } from "./rescue.ts";
+import { defaultFileSystem } from "../../state/default-file-system.ts";
 import { defaultCopies } from "../../state/protection.ts";
 
 export class VolumeOperations extends Operations {
@@ -34,6 +35,7 @@ export class VolumeOperations extends Operations {
     const volume = Volume.fromPartial({
       ...request,
       copies: request.copies || defaultCopies(this.cluster.state, request.project),
+      fileSystem: request.fileSystem ?? defaultFileSystem(this.cluster.state, request.sizeBytes),
       id,
       node,
       importing,

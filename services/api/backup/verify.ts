@@ -1,7 +1,7 @@
 /** Restores a backup without running it, and compares the result with the backup. */
 
 import { createHash } from "node:crypto";
-import { isVolume } from "../../../proto/contract/volumes.ts";
+import { fileSystemOf, isVolume } from "../../../proto/contract/volumes.ts";
 import { type TarMember, TarScanner } from "../image/tar-members.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { volumePart } from "./catalog.ts";
@@ -72,7 +72,7 @@ export async function verifyBackup(
       name: `verify-${reader.id}`,
       sizeBytes: mount.sizeBytes,
       copies: 1,
-      fileSystem: mount.fileSystem,
+      fileSystem: fileSystemOf(mount),
       node: "",
       project: "",
     };

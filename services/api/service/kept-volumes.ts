@@ -110,6 +110,6 @@ async function restoreSnapshot(
   }
   const { volume } = await (name === ""
     ? volumes.changeSnapshot("restore", { name: kept.name, snapshot })
-    : volumes.fill({ name, project, sizeBytes, copies, fileSystem, node: "" }, tar(), signal));
+    : volumes.refill({ name, project, sizeBytes, copies, fileSystem, node: "" }, tar(), signal));
   return RestoreKeptResponse.create({ node: volume?.node ?? node, volume: volume?.name ?? "" });
 }

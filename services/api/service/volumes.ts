@@ -24,7 +24,7 @@ import {
   type VolumeQuestion,
   type VolumeSnapshotRequest,
 } from "../../../proto/gen/godwit/v1/volume.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { defaultFileSystem, type Scheduler } from "../../../scheduler/mod.ts";
 import { lookUpOwn, projectFor, sight } from "../access/scope.ts";
 import { findNode } from "../find.ts";
 import { decompress } from "../image/decompress.ts";
@@ -196,7 +196,7 @@ export class VolumeService {
         if (tar === undefined) continue;
         if (node === undefined) throw new GodwitError("exhausted", `no node can take ${spec.name}: ${why}`);
         const { copies, fileSystem, name, sizeBytes } = mount;
-        await this.fill({ name, sizeBytes, copies, fileSystem, node, project: spec.project }, tar, signal);
+        await this.refill({ name, sizeBytes, copies, fileSystem, node, project: spec.project }, tar, signal);
         made.push(name);
       }
       await finish();
@@ -204,6 +204,20 @@ export class VolumeService {
       for (const name of made) await this.remove({ name, now: true }).catch(() => undefined); // "volume ls" shows what stays
       throw error;
     }
+  }
+
+  /** Like `fill`, for the files of a former volume. If that names no file system, it had btrfs, whatever the default is now. */
+  async refill(
+    request: CreateVolumeRequest,
+    tar: AsyncIterable<Buffer>,
+    signal: AbortSignal,
+  ): Promise<VolumeInfo> {
+    const isDefault = defaultFileSystem(this.#scheduler.state(), request.sizeBytes) === undefined;
+    return await this.fill(
+      isDefault ? request : { ...request, fileSystem: fileSystemOf(request) },
+      tar,
+      signal,
+    );
   }
 
   /** Returns a container's mounts, with the real names and present settings of its volumes. */

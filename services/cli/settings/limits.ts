@@ -208,6 +208,7 @@ const toResources = ({
   cpuset: rest.cpuset || undefined,
   swapBytes: swap === Infinity ? undefined : swap,
   diskEnforced: undefined,
+  diskOnXfs: undefined,
 });
 
 const toLimits = (resources: Partial<Resources>): Limits => ({
@@ -235,6 +236,7 @@ export const changedLimits = (before: Resources | undefined, given: GivenFlags):
   return {
     ...toResources({ ...toLimits(before ?? {}), ...Object.fromEntries(changes) }),
     diskEnforced: asked.disk === undefined ? before?.diskEnforced : asked.disk > 0 || undefined,
+    diskOnXfs: before?.diskOnXfs,
   };
 };
 

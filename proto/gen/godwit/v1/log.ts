@@ -697,7 +697,11 @@ export interface NodeInfo {
     | Buffer
     | undefined;
   /** The log has it only once all schedulers know it, and from then on for every node: an earlier agent's is empty. */
-  platform?: Platform | undefined;
+  platform?:
+    | Platform
+    | undefined;
+  /** The host has XFS, and its agent copies it quickly. Once all nodes say so, XFS is the default. The log has this only once all schedulers know it. */
+  prefersXfs?: boolean | undefined;
 }
 
 export interface NodeInfo_LabelsEntry {
@@ -5262,6 +5266,7 @@ function createBaseNodeInfo(): NodeInfo {
     certificateFingerprint: undefined,
     tunnelKey: undefined,
     platform: undefined,
+    prefersXfs: undefined,
   };
 }
 
@@ -5329,6 +5334,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     }
     if (message.platform !== undefined) {
       Platform.encode(message.platform, writer.uint32(2002).fork()).join();
+    }
+    if (message.prefersXfs !== undefined) {
+      writer.uint32(2184).bool(message.prefersXfs);
     }
     return writer;
   },
@@ -5517,6 +5525,14 @@ export const NodeInfo: MessageFns<NodeInfo> = {
             message.platform = Platform.decode(reader, reader.uint32());
             continue;
           }
+          case 273: {
+            if (tag !== 2184) {
+              break;
+            }
+
+            message.prefersXfs = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5627,6 +5643,11 @@ export const NodeInfo: MessageFns<NodeInfo> = {
         ? Buffer.from(bytesFromBase64(object.tunnel_key))
         : undefined,
       platform: isSet(object.platform) ? Platform.fromJSON(object.platform) : undefined,
+      prefersXfs: isSet(object.prefersXfs)
+        ? globalThis.Boolean(object.prefersXfs)
+        : isSet(object.prefers_xfs)
+        ? globalThis.Boolean(object.prefers_xfs)
+        : undefined,
     };
   },
 
@@ -5701,6 +5722,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     if (message.platform !== undefined) {
       obj.platform = Platform.toJSON(message.platform);
     }
+    if (message.prefersXfs !== undefined) {
+      obj.prefersXfs = message.prefersXfs;
+    }
     return obj;
   },
 
@@ -5740,6 +5764,7 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     message.platform = (object.platform !== undefined && object.platform !== null)
       ? Platform.fromPartial(object.platform)
       : undefined;
+    message.prefersXfs = object.prefersXfs ?? undefined;
     return message;
   },
 };

@@ -603,7 +603,11 @@ export interface Resources {
     | boolean
     | undefined;
   /** Share of a busy disk, from 1 to 1,000. Absent: 100. */
-  ioWeight?: number | undefined;
+  ioWeight?:
+    | number
+    | undefined;
+  /** The quota's file system is XFS instead of btrfs. The scheduler sets this for new containers, and it never changes. */
+  diskOnXfs?: boolean | undefined;
 }
 
 /** Limits of containers that set none of their own. No capacity is reserved for them on a node. 0: no limit. */
@@ -1272,6 +1276,7 @@ function createBaseResources(): Resources {
     swapBytes: undefined,
     diskEnforced: undefined,
     ioWeight: undefined,
+    diskOnXfs: undefined,
   };
 }
 
@@ -1330,6 +1335,9 @@ export const Resources: MessageFns<Resources> = {
     }
     if (message.ioWeight !== undefined) {
       writer.uint32(2792).uint32(message.ioWeight);
+    }
+    if (message.diskOnXfs !== undefined) {
+      writer.uint32(2984).bool(message.diskOnXfs);
     }
     return writer;
   },
@@ -1491,6 +1499,14 @@ export const Resources: MessageFns<Resources> = {
             message.ioWeight = reader.uint32();
             continue;
           }
+          case 373: {
+            if (tag !== 2984) {
+              break;
+            }
+
+            message.diskOnXfs = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1587,6 +1603,11 @@ export const Resources: MessageFns<Resources> = {
         : isSet(object.io_weight)
         ? globalThis.Number(object.io_weight)
         : undefined,
+      diskOnXfs: isSet(object.diskOnXfs)
+        ? globalThis.Boolean(object.diskOnXfs)
+        : isSet(object.disk_on_xfs)
+        ? globalThis.Boolean(object.disk_on_xfs)
+        : undefined,
     };
   },
 
@@ -1646,6 +1667,9 @@ export const Resources: MessageFns<Resources> = {
     if (message.ioWeight !== undefined) {
       obj.ioWeight = Math.round(message.ioWeight);
     }
+    if (message.diskOnXfs !== undefined) {
+      obj.diskOnXfs = message.diskOnXfs;
+    }
     return obj;
   },
 
@@ -1672,6 +1696,7 @@ export const Resources: MessageFns<Resources> = {
     message.swapBytes = object.swapBytes ?? undefined;
     message.diskEnforced = object.diskEnforced ?? undefined;
     message.ioWeight = object.ioWeight ?? undefined;
+    message.diskOnXfs = object.diskOnXfs ?? undefined;
     return message;
   },
 };
