@@ -12,6 +12,7 @@ import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import { convertCopy } from "./conversion.ts";
+import { ExtraRoom } from "./extra-room.ts";
 import { ReplicaLink } from "./replica-link.ts";
 import { commonMoment, snapshotAt } from "./snapshot-names.ts";
 import { type Lane, type Transfer, Transfers } from "./transfers.ts";
@@ -41,7 +42,9 @@ export interface VolumeHost {
 }
 
 export class LocalVolume {
+  readonly disk: QuotaDisk;
   readonly files: VolumeFiles;
+  readonly room: ExtraRoom;
   readonly folder: string;
   readonly logger: Logger;
   readonly transfers = new Transfers();
@@ -55,7 +58,6 @@ export class LocalVolume {
   moveReport: VolumeMoveReport | undefined;
   #order: VolumeOrder;
   readonly #host: VolumeHost;
-  readonly #disk: QuotaDisk;
   readonly #changes = new ConcurrencyLimit(1);
   readonly #mounts = new ConcurrencyLimit(1);
   readonly #earlier: Promise<void> | undefined;
@@ -76,8 +78,9 @@ export class LocalVolume {
     this.#host = host;
     this.#isKnownCopy = order.role === VolumeRole.LEAVING;
     this.logger = host.logger.child({ volume: order.name });
-    this.#disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
-    this.files = new VolumeFiles(this.#disk.mountPoint, folder);
+    this.disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
+    this.files = new VolumeFiles(this.disk.mountPoint, folder);
+    this.room = new ExtraRoom(this);
   }
 
   get order(): VolumeOrder {
@@ -90,6 +93,7 @@ export class LocalVolume {
     if (sideOf(order) !== sideOf(before) || order.generation !== before.generation) {
       this.transfers.end(`${order.name} has other orders on this host now`);
       this.link = new ReplicaLink();
+      this.room.stop();
     }
     if (order.migrationId !== before.migrationId) this.link.goOn();
     if (order.moveId !== before.moveId) this.moveReport = undefined;
@@ -117,17 +121,17 @@ export class LocalVolume {
     const { keptCopy, mayMake, role } = this.#order;
     if (this.isReady) return "";
     const isExpected = role === VolumeRole.HOME && !mayMake && keptCopy === "";
-    return isExpected && !this.#disk.exists ? this.#missing().message : this.#failure;
+    return isExpected && !this.disk.exists ? this.#missing().message : this.#failure;
   }
 
   /** Whether the volume has failed, and has to be mounted again. */
   get isReadOnly(): boolean {
-    return this.#disk.isReadOnly || this.files.hasLostWrites;
+    return this.disk.isReadOnly || this.files.hasLostWrites;
   }
 
   /** Undefined means that this host has no files of it yet. */
   get fileSystem(): FileSystem | undefined {
-    return this.#disk.fileSystem;
+    return this.disk.fileSystem;
   }
 
   /** Whether a container has the volume mounted at a path other than `own`. */
@@ -149,11 +153,12 @@ export class LocalVolume {
   }
 
   usedBytes(): number | undefined {
-    return this.#disk.usedBytes();
+    const bytes = this.disk.usedBytes();
+    return bytes === undefined ? undefined : Math.max(0, bytes - this.room.pinnedBytes);
   }
 
   freeBytes(): number {
-    return roomIn(this.#disk.mountPoint).freeBytes;
+    return roomIn(this.disk.mountPoint).freeBytes;
   }
 
   /** Runs `work` as a "change": changes run one at a time, after the volume has been prepared for its order. */
@@ -195,9 +200,9 @@ export class LocalVolume {
 
   async #becomeHome({ generation, keptCopy, mayMake }: VolumeOrder): Promise<void> {
     if (keptCopy !== "" && this.notes === undefined) await this.#host.giveBack(keptCopy, this.folder);
-    if (!this.#disk.exists && !mayMake) throw this.#missing();
+    if (!this.disk.exists && !mayMake) throw this.#missing();
     makeFolder(this.folder);
-    if (this.notes === undefined) this.note({ isUnused: !this.#disk.exists });
+    if (this.notes === undefined) this.note({ isUnused: !this.disk.exists });
     await this.#mount();
     const isBehind = (this.notes?.generation ?? generation) < generation;
     // A kept copy may be a replica, which has only snapshots.
@@ -221,7 +226,7 @@ export class LocalVolume {
     const isOutdated = (this.fileSystem ?? fileSystemOf(order)) !== fileSystemOf(order);
     // The volume was converted after it left this host. A move does not wait for a second conversion.
     if (isOutdated && role === VolumeRole.ARRIVING && !this.isReplica && !isArriving) await this.#setAside();
-    if (!this.#disk.exists && role === VolumeRole.LEAVING) throw this.#missing();
+    if (!this.disk.exists && role === VolumeRole.LEAVING) throw this.#missing();
     makeFolder(this.folder);
     if (this.notes === undefined) this.note({ isUnused: false, isCopy: true });
     await this.#mount();
@@ -259,8 +264,13 @@ export class LocalVolume {
     const { files, folder } = this;
     const { name, sizeBytes } = this.#order;
     try {
+      this.room.stop();
       await this.makeRoom();
-      await convertCopy({ disk: this.#disk, files, folder, sizeBytes }, fileSystem, signal);
+      await convertCopy(
+        { disk: this.disk, files, folder, sizeBytes: sizeBytes + this.room.bytes },
+        fileSystem,
+        signal,
+      );
       this.logger.info({ fileSystem }, "the volume has been converted");
     } catch (error) {
       const { code, message } = GodwitError.from(error);
@@ -279,12 +289,27 @@ export class LocalVolume {
     const { sizeBytes } = this.#order;
     if (this.#mountedBytes === undefined) {
       const { hasLostWrites } = this.files;
+      this.room.stop();
       this.files.close();
       if (hasLostWrites) await unmountBelow(this.folder);
-      await this.#disk.prepare(sizeBytes, NEVER, fileSystemOf(this.#order));
+      await this.disk.prepare(sizeBytes + this.room.bytes, NEVER, fileSystemOf(this.#order));
       await this.files.recover();
-    } else if (this.#mountedBytes !== sizeBytes) await this.#disk.change(sizeBytes);
+    } else if (this.#mountedBytes !== sizeBytes) await this.disk.change(sizeBytes + this.room.bytes);
     this.#mountedBytes = sizeBytes;
+  }
+
+  /** Runs `replace`, which mounts another file system in place of this one. Call it during a transfer, with its signal. */
+  async replaceDisk(replace: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    using _ = await this.#changes.take(signal);
+    signal.throwIfAborted();
+    this.files.close();
+    try {
+      await replace();
+      await this.files.recover();
+    } catch (error) {
+      this.#readyFor = this.#mountedBytes = undefined;
+      throw error;
+    }
   }
 
   /** Times out to avoid a deadlock: a transfer that is ending may be queued for a change behind the caller's. */
@@ -299,7 +324,7 @@ export class LocalVolume {
     using _ = await this.#excludeTransfers();
     const group = (this.notes?.group ?? [])
       .flatMap((id) => this.#host.byId(id) ?? [])
-      .filter((other) => other !== this && other.order.role === VolumeRole.HOME && other.#disk.exists);
+      .filter((other) => other !== this && other.order.role === VolumeRole.HOME && other.disk.exists);
     for (const other of group) await other.#mount();
     const members = [this, ...group];
     const moment =
@@ -315,7 +340,7 @@ export class LocalVolume {
 
   /** Trims the disk first, since a copy that is only kept does not need its free blocks. */
   async #unmount(): Promise<void> {
-    await attemptAll([() => this.files.close(), () => this.#disk.trimAll(), () => unmountBelow(this.folder)]);
+    await attemptAll([() => this.files.close(), () => this.disk.trimAll(), () => unmountBelow(this.folder)]);
   }
 
   /** Sets this copy aside as a kept copy, and starts an empty one. Call it inside `change`. */
@@ -358,7 +383,7 @@ export class LocalVolume {
     await this.files.prepareChange();
     this.#isEnforced = false;
     await this.files.freeRoom();
-    await this.#disk.dropBallast();
+    await this.disk.dropBallast();
   }
 
   /**
@@ -376,11 +401,11 @@ export class LocalVolume {
 
   /** Starts a background trim, if one is due, to return free blocks to the host. No change waits for it. */
   trim(): void {
-    if (this.#mountedBytes !== undefined) void this.#disk.trim();
+    if (this.#mountedBytes !== undefined) void this.disk.trim();
   }
 
   async enforce(): Promise<void> {
-    if (!this.#isEnforced) await this.#disk.enforce(this.#order.sizeBytes);
+    if (!this.#isEnforced) await this.disk.enforce(this.#order.sizeBytes + this.room.bytes);
     this.#isEnforced = true;
   }
 

@@ -46,6 +46,10 @@ export class VolumeFiles {
     return existsSync(this.live);
   }
 
+  get hasLent(): boolean {
+    return readdirSync(this.#top).some((name) => name.startsWith(LENT));
+  }
+
   /** Whether `take` and `lend` give a consistent copy even while the container writes. */
   get isAtomic(): boolean {
     return this.#trees.isAtomic;
@@ -153,8 +157,8 @@ export class VolumeFiles {
   }
 
   /** Does the part of `take` or `lend` that needs no freeze. */
-  async prepareCopy(source = this.live): Promise<PreparedCopy> {
-    return await this.#namingFullDisk(this.#trees.prepareCopy(source));
+  async prepareCopy(source = this.live, parent?: string): Promise<PreparedCopy> {
+    return await this.#namingFullDisk(this.#trees.prepareCopy(source, parent && this.pathOf(parent)));
   }
 
   /** Returns the name of a new snapshot of the live files. */

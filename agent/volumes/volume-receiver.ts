@@ -11,6 +11,8 @@ import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { collect, joinedBodies } from "../stream/record-bodies.ts";
 import { whileRoom } from "../native/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
+import { ImagePass } from "./image/format.ts";
+import { IncomingImage } from "./image/incoming-image.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
 
@@ -23,6 +25,7 @@ export class VolumeReceiver implements Disposable {
   readonly #kind: "move" | "replica";
   readonly #transfers = new DisposableStack();
   readonly #opened = new Set<LocalVolume>();
+  readonly #images = new Map<LocalVolume, IncomingImage>();
   readonly #given: AbortSignal;
   readonly #ended = new AbortController();
   /** The queue of steps that run in the background while the stream is read, and how many are unfinished. */
@@ -33,6 +36,8 @@ export class VolumeReceiver implements Disposable {
   readonly #rounds = new Map<LocalVolume, VolumeRound>();
   /** Replicas whose current state the sender has said it cannot use as a base. */
   readonly #unrelated = new Set<LocalVolume>();
+  /** The snapshot from which each volume is ready to receive differences. */
+  readonly #prepared = new Map<LocalVolume, string>();
   /** The snapshot that each volume's live files were made of. */
   readonly #live = new Map<LocalVolume, string>();
   /**
@@ -102,27 +107,35 @@ export class VolumeReceiver implements Disposable {
     this.signal.throwIfAborted();
     if (header.kind === RecordKind.VOLUME_ROUND) {
       const round = VolumeRound.decode(await collect(body));
-      if (!this.isFrozen) return await this.#endRound(volume, round);
+      if (!this.isFrozen) {
+        await this.#endRound(volume, round);
+        return await this.#prepareFreeze(volume);
+      }
       return this.#later(async () => {
         await this.#endRound(volume, round);
         if (this.#rounds.has(volume)) await this.#makeLive(volume);
       });
     }
-    if (!isSnapshotName(snapshot))
+    const isImage = this.#kind === "move" && (snapshot === ImagePass.early || snapshot === ImagePass.last);
+    if (!isImage && !isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
     const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
-    if (!this.isFrozen) {
-      await this.#receive(volume, snapshot, stream);
-      // The next snapshot may be the final one, which is taken during the freeze.
-      if (this.#kind === "move") this.#transfers.use(await volume.files.prepareReceive(snapshot));
-      return;
-    }
+    if (!this.isFrozen) return await this.#receive(volume, snapshot, stream);
     const { isWhole, pieces } = await readAhead(stream);
     this.#later(() => this.#receive(volume, snapshot, pieces));
     if (isWhole) return;
     await this.#behind;
     this.signal.throwIfAborted();
+  }
+
+  /** The next round of a move may be the final one, which is taken during the freeze. */
+  async #prepareFreeze(volume: LocalVolume): Promise<void> {
+    const state = this.#rounds.get(volume)?.snapshots.at(-1);
+    if (this.#kind !== "move" || state === undefined || this.#prepared.get(volume) === state) return;
+    this.#prepared.set(volume, state);
+    await volume.room.prepareArrival();
+    this.#transfers.use(await volume.files.prepareReceive(state));
   }
 
   /** Runs a step after the earlier ones. If it fails, `signal` aborts with its error, and no further step runs. */
@@ -135,11 +148,30 @@ export class VolumeReceiver implements Disposable {
   }
 
   async #receive(volume: LocalVolume, snapshot: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
-    await volume.files.receive(snapshot, stream, this.signal).catch((error: unknown) => {
-      const { code, message } = GodwitError.from(error);
-      if (code === "exhausted" && message !== NO_ROOM && this.#unrelated.has(volume)) this.#beginAnew(volume);
-      throw error;
-    });
+    if (!isSnapshotName(snapshot)) return await this.#receiveImage(volume, snapshot, stream);
+    await volume.files
+      .receive(snapshot, volume.room.receiving(stream), this.signal)
+      .catch((error: unknown) => {
+        const { code, message } = GodwitError.from(error);
+        if (code === "exhausted" && message !== NO_ROOM && this.#unrelated.has(volume))
+          this.#beginAnew(volume);
+        throw error;
+      });
+  }
+
+  async #receiveImage(volume: LocalVolume, pass: string, stream: AsyncIterable<Uint8Array>): Promise<void> {
+    const image = this.#images.get(volume) ?? (await IncomingImage.open(volume));
+    this.#images.set(volume, image);
+    if (this.#transfers.disposed) await this.#closeImages();
+    await image.take(stream);
+    if (pass === ImagePass.last) await image.makeLive(this.signal);
+  }
+
+  async #closeImages(): Promise<void> {
+    for (const [{ logger }, image] of this.#images)
+      await image[Symbol.asyncDispose]().catch((err: unknown) =>
+        logger.warn({ err }, "could not delete the draft of an image"),
+      );
   }
 
   /** Starts the replica over when its old state and the new one do not both fit. The old one becomes a kept copy. */
@@ -181,6 +213,7 @@ export class VolumeReceiver implements Disposable {
   }
 
   async #makeLive(volume: LocalVolume): Promise<void> {
+    if (this.#images.get(volume)?.isLive === true) return;
     const { snapshots, topModifiedNs = "" } = this.#rounds.get(volume) ?? {};
     const state = snapshots?.at(-1);
     if (state === undefined)
@@ -192,10 +225,10 @@ export class VolumeReceiver implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    if (this.#stepsBehind === 0) return this.#transfers.dispose();
+    if (this.#stepsBehind === 0 && this.#images.size === 0) return this.#transfers.dispose();
     // Nothing else may work on the volumes before the last step has ended.
     this.#ended.abort(new GodwitError("cancelled", "the move has ended"));
-    void this.#behind.then(() => this.#transfers.dispose());
+    void this.#behind.then(() => this.#closeImages()).then(() => this.#transfers.dispose());
   }
 }
 

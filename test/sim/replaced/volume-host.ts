@@ -75,6 +75,23 @@ export async function unmountAndRemove(path: string): Promise<void> {
   if (folder !== undefined) dataReferee().folderDeleted(machine, name, folder);
 }
 
+/** Simulated hosts have no room to spare for marks, which is the harder case. */
+export class ExtraRoom {
+  readonly bytes = 0;
+  readonly pinnedBytes = 0;
+  readonly isSpent = true;
+  readonly stop = (): void => undefined;
+  readonly look = (): Promise<void> => Promise.resolve();
+  readonly prepareMark = this.look;
+  readonly prepareArrival = this.look;
+  readonly receiving = <T>(stream: T): T => stream;
+}
+
+/** Simulated disks have no blocks and name no features of XFS, so no move comes to these. */
+const noImage = (): Promise<never> => Promise.reject(new Error("images are not simulated"));
+export const OutgoingImage = { open: noImage };
+export const IncomingImage = { open: noImage };
+
 export class QuotaDisk {
   readonly mountPoint: string;
   readonly isReadOnly = false;
