@@ -18,6 +18,7 @@ const SNAP_DESTROY_V2 = 0x5000_943f;
 const GET_SUBVOL_INFO = 0x81f8_943c;
 const GET_SUBVOL_ROOTREF = 0xd000_943d;
 const SET_RECEIVED_SUBVOL = 0xc0c8_9425;
+const SYNC = 0x9408;
 const FIDEDUPERANGE = 0xc018_9436;
 const ARGUMENT_BYTES = 4096;
 /** Offsets in btrfs_ioctl_vol_args_v2, btrfs_ioctl_get_subvol_info_args and btrfs_ioctl_get_subvol_rootref_args. */
@@ -77,6 +78,12 @@ export async function markReceived(path: string, { changedIn, uuid }: Subvolume)
 
 /** The kernel frees the subvolume's space in the background. */
 export const deleteSubvolume = (path: string): Promise<void> => change(SNAP_DESTROY_V2, path);
+
+/** Commits, and has the kernel begin to free deleted subvolumes. If that fails, it does so later by itself. */
+export async function wakeCleaner(path: string): Promise<void> {
+  using opened = new DisposableStack();
+  await call(opened.adopt(openFolder(path), closeSync), SYNC, Buffer.alloc(ARGUMENT_BYTES));
+}
 
 /** Makes a range of `target` use the blocks of `source`. If their content differs, nothing happens. */
 export async function shareRange(

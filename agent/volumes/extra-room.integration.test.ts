@@ -48,9 +48,14 @@ test.for(FILE_SYSTEMS)(
       parent = mark;
     }
     expect(transfer.signal.aborted).toBe(false);
-    // Files that have outgrown the size do not keep that room.
-    sh(volume, write(72));
+    // Files that have outgrown the size can still be copied, and do not keep that room.
+    sh(volume, write(90));
     await fill(volume);
+    await volume.files.keepOnly([await takeSnapshot(volume, "replica")]);
+    await volume.files.freeRoom();
+    await expect
+      .poll(() => volume.files.sync().then(() => volume.disk.usedBytes()), { timeout: 60_000 })
+      .toBeLessThan(100 * MIB);
     sh(volume, "rm file");
     expect(await fill(volume)).toBeCloseTo(64, -0.9);
   },
@@ -70,5 +75,19 @@ test.for(FILE_SYSTEMS)(
     }
     expect(await fill(volume)).toBeCloseTo(54, -0.9);
     expect(volume.files.snapshots()).toHaveLength(2);
+  },
+);
+
+test.for(FILE_SYSTEMS)(
+  "a tight volume of %s gives up the mark of its move, and has all its room",
+  async (fileSystem) => {
+    const volume = await mountedVolume({ fileSystem, sizeBytes });
+    sh(volume, write(50));
+    await volume.files.take("move");
+    await tidyVolume(volume, 0);
+    expect(volume.files.snapshots()).toEqual([]);
+    sh(volume, `${write(50)}; rm file`);
+    await expect.poll(() => volume.disk.usedBytes()).toBeLessThan(4 * MIB);
+    expect(await fill(volume)).toBeCloseTo(64, -0.9);
   },
 );

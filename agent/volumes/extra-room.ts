@@ -12,7 +12,7 @@ import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { roomIn } from "../native/disk-room.ts";
 import type { QuotaDisk } from "../runtime/limits/quota-disk.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { ofKind } from "./snapshot-names.ts";
+import { isTight, ofKind } from "./snapshot-names.ts";
 import { answerTo } from "./trees/program.ts";
 
 const MIB = 2 ** 20;
@@ -108,7 +108,7 @@ export class ExtraRoom {
     if (!volume.isReady || volume.order.role !== VolumeRole.HOME || volume.isReadOnly)
       return clearInterval(this.#watch);
     const [isCopied, hasMarks, terms] = [this.#isCopied, this.#hasMarks, this.#terms];
-    if (!hasMarks && this.bytes === 0 && volume.notes?.hasExtraRoom !== true)
+    if (!hasMarks && this.bytes === 0 && volume.notes?.markedBytes === undefined)
       return clearInterval(this.#watch);
     const isPausing = last !== undefined && performance.now() - last.endedMs < PAUSE_FACTOR * last.tookMs;
     if (last?.terms === terms && isPausing && !isUrgent) return;
@@ -122,17 +122,18 @@ export class ExtraRoom {
     const { otherBytes, ownBytes } = await this.#measure(signal).finally(() => {
       this.#last = { terms, activity, endedMs: performance.now(), tookMs: performance.now() - beganMs };
     });
-    // What marks have left behind is freed by and by: btrfs keeps an extent until all of it has been overwritten.
-    this.pinnedBytes = hasMarks || last === undefined ? otherBytes : Math.min(otherBytes, this.bytes);
+    this.pinnedBytes = hasMarks ? otherBytes : Math.min(otherBytes, volume.notes?.markedBytes ?? 0);
     const { sizeBytes } = volume.order;
-    const wanted = this.pinnedBytes + (isCopied ? advanceFor(sizeBytes, ownBytes) : 0);
+    const needsAdvance = isCopied || (hasMarks && isTight(sizeBytes, ownBytes));
+    const wanted = this.pinnedBytes + (needsAdvance ? advanceFor(sizeBytes, ownBytes) : 0);
     const most = Math.min(mostFor(sizeBytes), this.pinnedBytes + roomIn(volume.folder).freeBytes / 2);
     await volume.change(async () => {
       signal.throwIfAborted();
-      await this.#set(Math.floor(Math.min(wanted, most) / MIB) * MIB, ownBytes > sizeBytes + TOLERANCE_BYTES);
+      await this.#set(Math.floor(Math.min(wanted, most) / MIB) * MIB);
+      this.#noteMarked(hasMarks, ownBytes);
       this.isSpent = wanted > most;
       clearInterval(this.#watch);
-      if (hasMarks && !signal.aborted) this.#watchFor(sizeBytes - ownBytes, isCopied);
+      if (!signal.aborted) this.#watchFor(sizeBytes - ownBytes, isCopied);
     });
   }
 
@@ -145,10 +146,23 @@ export class ExtraRoom {
     return { ownBytes: Math.min(found, after), otherBytes: Math.max(0, Math.min(before, after) - found) };
   }
 
-  async #set(wanted: number, isOver: boolean): Promise<void> {
+  /**
+   * btrfs frees a deleted mark late. It may copy each block once more when that is overwritten, and keeps an extent until
+   * all of it is. So only XFS is ever done with its marks.
+   */
+  #noteMarked(hasMarks: boolean, ownBytes: number): void {
+    const { files, notes, order } = this.#volume;
+    const usedBytes = ownBytes + this.pinnedBytes;
+    // The margin saves writing the notes at each measurement.
+    if (hasMarks && usedBytes > (notes?.markedBytes ?? 0))
+      this.#volume.note({ markedBytes: Math.ceil(1.1 * usedBytes) });
+    if (!hasMarks && !files.isAtomic && this.bytes === 0 && ownBytes <= order.sizeBytes + TOLERANCE_BYTES)
+      this.#volume.note({ markedBytes: undefined });
+  }
+
+  async #set(wanted: number): Promise<void> {
     const [volume, before] = [this.#volume, this.bytes];
     const bytes = wanted > 0 && Math.abs(wanted - before) < TOLERANCE_BYTES / 2 ? before : wanted;
-    if (!this.#hasMarks || isOver) volume.note({ hasExtraRoom: bytes > 0 || isOver || undefined });
     // Freed blocks that the ballast takes could not be given back to the host any more.
     if (before - bytes > 2 * ADVANCE_BYTES) await this.#disk.trimAll();
     await this.#disk.allow(volume.order.sizeBytes + bytes);

@@ -82,6 +82,13 @@ export const snapshotAt = (names: readonly string[], atMs: number | undefined): 
 export const SPARE_MS = 86_400_000;
 const MAX_MOVE_MARKS = 2;
 
+/** No program writes this much before its volume has been measured again. */
+const AMPLE_BYTES = 4 * 2 ** 30;
+
+/** Whether rewriting its files beside a mark could fill a volume. It then gives up the marks of past moves. */
+export const isTight = (sizeBytes: number, usedBytes: number): boolean =>
+  sizeBytes - usedBytes < Math.min(usedBytes, AMPLE_BYTES);
+
 /**
  * Returns the marks to delete while nothing is being sent. Each pins the data that was overwritten since it was taken.
  * @param ours oldest first

@@ -4,11 +4,9 @@ import { attemptAll } from "../../shared/attempt-all.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { isFull } from "../native/disk-room.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
+import { isTight, ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
 
 const NEARLY_FULL_SHARE = 0.1;
-/** No program writes this much before its volume has been measured again. */
-const AMPLE_BYTES = 4 * 2 ** 30;
 /** If a replica lags by more than this, its marks may use up the last free space of a nearly full volume. */
 const BEHIND_MS = 60_000;
 /** A dropped mark's space is freed only after this long, since the next replication round may reuse its tree. */
@@ -55,15 +53,13 @@ export async function tidyVolume(volume: LocalVolume, keepMs: number): Promise<v
     const expired = replacedAmong(snapshots)
       .filter(({ followedAtMs = Infinity }) => keepMs > 0 && nowMs - followedAtMs > keepMs)
       .map((one) => one.name);
-    // A volume that is not being copied has no advance, so it keeps the marks of moves only while a rewrite fits.
-    const usedBytes = volume.usedBytes() ?? 0;
-    const isTight = isNearlyFull || sizeBytes - usedBytes < Math.min(usedBytes, AMPLE_BYTES);
-    const terms = { isNearlyFull: isTight, forReplica: copies > 1 && !isInTheWay, nowMs };
+    const isShort = isNearlyFull || isTight(sizeBytes, volume.usedBytes() ?? 0);
+    const terms = { isNearlyFull: isShort, forReplica: copies > 1 && !isInTheWay, nowMs };
     const needed = terms.forReplica ? ofLastMove : [];
     const outdated = outdatedMarks(snapshots, terms).filter((mark) => !needed.includes(mark));
     await attemptAll([
       ...[...outdated, ...expired].map((snapshot) => () => files.drop(snapshot)),
-      () => (terms.forReplica ? isNearlyFull && room.isSpent : isTight) && files.freeRoom(),
+      () => (terms.forReplica ? isNearlyFull && room.isSpent : isShort) && files.freeRoom(),
       () => volume.enforce(),
     ]);
   });

@@ -29,8 +29,8 @@ export interface VolumeNotes {
   readonly unlistedAtMs?: number | undefined;
   /** How long agents have seen the volume unlisted. Unlike the wall clock, this cannot jump. */
   readonly unlistedForMs?: number | undefined;
-  /** The volume is measured even without marks, because those have left blocks in use, or the files exceed the size. */
-  readonly hasExtraRoom?: true | undefined;
+  /** While this is set, the volume is measured even without marks. Deleted ones may keep up to this much in use. */
+  readonly markedBytes?: number | undefined;
   /** A user has removed the volume. */
   readonly isRemoved?: true | undefined;
 }

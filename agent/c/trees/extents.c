@@ -59,9 +59,9 @@ struct extents extents_of(int file, uint64_t size)
 	return extents;
 }
 
-void add_allocated(struct extents *extents, int file, uint64_t size)
+void add_allocated(struct extents *extents, int file)
 {
-	add_extents(extents, file, size, false);
+	add_extents(extents, file, WHOLE_BLOCKS(INT64_MAX), false);
 }
 
 /* Returns the data or the hole that begins at `offset`. `next` is where the search begins, and moves on with it. */

@@ -234,8 +234,8 @@ struct extents {
 
 /* Flushes the file, and lists its data extents below `size`. The caller frees the list. */
 struct extents extents_of(int file, uint64_t size);
-/* Adds all extents below `size` that take room, without flushing the file. */
-void add_allocated(struct extents *extents, int file, uint64_t size);
+/* Adds all extents that take room, also beyond the end, without flushing the file. */
+void add_allocated(struct extents *extents, int file);
 /* Lists the parts of `new`, holes included, whose blocks are not those of `old`. */
 struct extents differences(const struct extents *old, const struct extents *new);
 

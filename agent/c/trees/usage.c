@@ -30,7 +30,7 @@ static bool add_extents(int folder, const char *name)
 	if (file < 0)
 		return false;
 	if (fstat(file, &status) == 0 && S_ISREG(status.st_mode))
-		add_allocated(&placed, file, roundup(status.st_size, BLOCK_BYTES));
+		add_allocated(&placed, file);
 	close(file);
 	return true;
 }

@@ -189,7 +189,8 @@ export class QuotaDisk {
       if (code !== 0)
         this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
     }
-    await this.#writeBallast(Math.min(wanted, MIN_BALLAST_BYTES));
+    const keptBytes = this.#format.canShrink ? 0 : this.#ballastBytes;
+    await this.#writeBallast(Math.min(wanted, keptBytes + MIN_BALLAST_BYTES));
   }
 
   #roomBeyond(quotaBytes: number): number {
@@ -211,10 +212,12 @@ export class QuotaDisk {
   async dropBallast(): Promise<void> {
     if (this.#ballastBytes === 0) return;
     const [format, ballast] = [this.#format, `${this.#mounted}/ballast`];
+    // A volume's files may have outgrown its size, and it still needs room for a snapshot.
+    const spareBytes = this.#keepsFreedRoom ? this.#ballastBytes + roomIn(this.#mounted).freeBytes : Infinity;
     // A file system that cannot shrink keeps the part of its ballast that covers its excess size.
     const keptBytes = format.canShrink
       ? 0
-      : this.#roomBeyond(this.#quotaBytes) - ballastFor(format, this.#quotaBytes);
+      : Math.min(this.#roomBeyond(this.#quotaBytes), spareBytes) - ballastFor(format, this.#quotaBytes);
     if (this.#ballastBytes <= keptBytes) return;
     await (format.canShrink ? rm(ballast) : truncate(ballast, Math.max(0, keptBytes)));
     await this.#commit();

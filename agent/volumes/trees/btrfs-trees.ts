@@ -20,6 +20,7 @@ import {
   hasNestedSubvolumes,
   markReceived,
   subvolumeAt,
+  wakeCleaner,
 } from "../../native/btrfs.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
 import { isFull } from "../../native/disk-room.ts";
@@ -47,6 +48,7 @@ export class BtrfsTrees implements Trees {
   readonly hasLostWrites = false;
   readonly #top: string;
   readonly #snapshots: string;
+  #hasDeleted = false;
   #sender: Standby<OutputRun> | undefined;
   #receiver: Standby<InputRun> | undefined;
 
@@ -102,14 +104,18 @@ export class BtrfsTrees implements Trees {
   }
 
   async remove(path: string): Promise<void> {
+    this.#hasDeleted ||= isSubvolume(path);
     // rm also deletes subvolumes that a container has made inside this one.
     if (isSubvolume(path) && !hasNestedSubvolumes(path)) await deleteSubvolume(path);
     else if (isSubvolume(path)) await mustRun("rm", ["-rf", "--", path], { timeoutMs: 3_600_000 });
     else await unmountAndRemove(path);
   }
 
-  deleteLingering(): Promise<void> {
-    return Promise.resolve();
+  /** The kernel's cleaner would otherwise begin only with the next periodic commit, up to 30 s later. */
+  async deleteLingering(olderThanMs: number): Promise<void> {
+    if (olderThanMs > 0 || !this.#hasDeleted) return;
+    this.#hasDeleted = false;
+    await wakeCleaner(this.#top);
   }
 
   versionOf(path: string): Promise<string> {

@@ -325,6 +325,8 @@ export class XfsTrees implements Trees {
         receiver: standbyForInput(program(), ["receive", sheet.path, next, parent]),
       };
       ahead.live = { draft: await this.#draftOf(parent), mirror: standbyForOutput(program()) };
+      // Otherwise the sync in the freeze would have to write these trees.
+      await this.sync();
     } catch (error) {
       this.#giveUpAhead();
       throw error;
