@@ -42,6 +42,7 @@ import { expectBootId, renewBootId } from "./boot-id.ts";
 import { type BoundFile, boundFilesOf } from "./bound-files.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { CacheWarming, warmTreesOf } from "./cache-warming.ts";
+import { throwAway } from "./trash.ts";
 import { spareMemoryBytes } from "./host-reserve.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
@@ -604,7 +605,7 @@ export class ContainerRuntime {
       () => this.sleeper.forget(),
     ]);
     // Files are deleted only when nothing uses them. The record goes last, so that a failed removal is repeated.
-    await unmountAndRemove(this.paths.data);
+    await throwAway(this.paths.data, this.#host.config.dataDir, this.#host.logger);
     await forgetRecord(this.#host.config, this.id);
     await unmountAndRemove(this.paths.dir);
   }

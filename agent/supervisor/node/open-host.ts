@@ -10,6 +10,7 @@ import { CgroupTree } from "../../runtime/container/cgroup.ts";
 import { reserveForHost } from "../../runtime/container/host-reserve.ts";
 import { Runc } from "../../runtime/container/runc.ts";
 import { CostBook } from "../../migration/forecast/cost-book.ts";
+import { emptyTrash } from "../../runtime/container/trash.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { PageCache } from "../../migration/page-cache/page-cache.ts";
 import { KeptStore } from "../../runtime/kept/kept-store.ts";
@@ -75,6 +76,7 @@ export async function openHost(
   const runc = new Runc(config.runcPath ?? findProgram("runc"), `${config.stateDir}/runc`);
   const cgroups = CgroupTree.detect();
   reserveForHost(cgroups, config, logger);
+  void emptyTrash(config.dataDir, logger);
   const blackouts = new Blackouts();
   const version = await criuVersion(criuPath);
   return {
