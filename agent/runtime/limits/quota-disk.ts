@@ -146,9 +146,7 @@ export class QuotaDisk {
     }
     await unmountAndRemove(this.#draft);
     await this.#trimming;
-    // `godwit-trees settle` may have been killed half-way. Otherwise this fails, and does nothing.
-    if (this.#keepsFreedRoom && this.isMounted && this.fileSystem === "xfs")
-      await runCommand("fsfreeze", ["--unfreeze", this.#mounted]);
+    if (this.#keepsFreedRoom && this.isMounted && this.fileSystem === "xfs") await this.thaw();
     if (this.isReadOnly) await unmountBelow(this.#folder);
     // Reset the discard option: an earlier version, or an agent that died while shrinking, may have mounted it.
     if (this.isMounted) await this.#discard(Discard.byTrim);
@@ -156,6 +154,11 @@ export class QuotaDisk {
     for (const name of ["upper", "work"]) await unmountAndRemove(`${this.#data}/${name}`);
     await this.#resize(quotaBytes);
     await this.dropBallast();
+  }
+
+  /** `godwit-trees settle` leaves the file system frozen if it is killed half-way. Otherwise this does nothing. */
+  async thaw(): Promise<void> {
+    await runCommand("fsfreeze", ["--unfreeze", this.#mounted]);
   }
 
   /** Changes the quota, also while the container runs. With 0, it may fill the host's disk. */

@@ -91,7 +91,10 @@ export class OutgoingImage implements Disposable {
   /** Call this before a pass while the container runs. The target replays in the blackout what is only in the log. */
   async settle(): Promise<void> {
     await this.#volume.files.sync();
-    await answerTo(["settle", this.#volume.disk.mountPoint]);
+    await answerTo(["settle", this.#volume.disk.mountPoint]).catch(async (error: unknown) => {
+      await this.#volume.disk.thaw();
+      throw error;
+    });
   }
 
   /** Yields what has not been sent yet. */
