@@ -15,6 +15,7 @@ import { holderImage } from "../churn/image.ts";
 import { AS_USER, Holder } from "../churn/state/holder.ts";
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
 import { loggedOf, runSharer } from "../e2e/sleepers.ts";
+import { moveWarm } from "../e2e/warm-files.ts";
 import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "../e2e/workload-program.ts";
 import { heldProcess, orderHold } from "../faults/hold.ts";
 
@@ -209,6 +210,19 @@ test("volumes of both file systems, a mount inside one, the writable layer and h
   expect(await cluster.must("exec", "writer", "--", "python3", "-Sc", ASK_RESOLVER)).toBe(
     `${address}\n`.repeat(2),
   );
+});
+
+test("a default volume with many files moves as an image and arrives warm, beside a quota on XFS", async () => {
+  await run("--disk 300m --volume many:/data:size=1g many python", "sleep", "99999");
+  // Only an image keeps the numbers of inodes.
+  const look = "stat -fc %T /data; stat -c %i /data/1999; md5sum /data/large";
+  const before = await cluster.sh(
+    "many",
+    `cd /data; seq 2000 | xargs touch; yes | head -c 5000000 >large; ${look}`,
+  );
+  await moveWarm(cluster, "many", "n2", "/data/large");
+  expect([before.slice(0, 3), await cluster.sh("many", look)]).toEqual(["xfs", before]);
+  expect(await cluster.sh("many", "fallocate -l 310M /fill 2>&1 || true")).toContain("No space left");
 });
 
 /** Each row has a flag, its value, the value that lifts it, and the file of the cgroup with what it then says. */
