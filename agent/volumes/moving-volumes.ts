@@ -143,10 +143,13 @@ export class OutgoingVolumes implements Disposable {
     await this.hasSent();
   }
 
-  /** Sends the bulk of the volumes while the container runs. */
+  /** Sends the bulk of the volumes while the container runs. A second round would be outdated by the time that the memory is there. */
   async sendAll(): Promise<void> {
     const follows = await this.#replicasFollow();
-    await this.#converge(this.#volumes.filter((volume) => !(follows && this.#isOnTarget(volume))));
+    await this.#converge(
+      this.#volumes.filter((volume) => !(follows && this.#isOnTarget(volume))),
+      1,
+    );
   }
 
   /** A replica that the move fills goes stale while memory is copied, so wait briefly for its own stream to start. */
@@ -190,8 +193,8 @@ export class OutgoingVolumes implements Disposable {
   }
 
   /** Sends rounds until they are small or no longer get smaller. */
-  async #converge(volumes: readonly LocalVolume[]): Promise<void> {
-    for (let round = 0, before = Infinity; round < MAX_ROUNDS; round += 1) {
+  async #converge(volumes: readonly LocalVolume[], rounds = MAX_ROUNDS): Promise<void> {
+    for (let round = 0, before = Infinity; round < rounds; round += 1) {
       let bytes = 0;
       for (const volume of volumes) bytes += await this.#unlessEnded(this.#round(volume));
       this.bytes += bytes;

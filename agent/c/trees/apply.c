@@ -52,7 +52,11 @@ static int write_data(const char *path, uint64_t offset, const struct argument *
 	if ((unwritten += data->bytes) < WRITTEN_AHEAD_BYTES)
 		return 0;
 	unwritten = 0;
-	return sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
+	if (sync_file_range(file, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) != 0)
+		return -1;
+	/* The live files will have a page cache of their own, so these pages would only push out those of other containers. */
+	posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+	return 0;
 }
 
 /* A btrfs stream creates each entry in the top folder, whose ACL it must not inherit. Its own ACL is set later. */

@@ -3,8 +3,9 @@
  * anyway, so sending it now would only take the link's time.
  */
 
-import { clipped, endOf, type Pages, without } from "../../memory/page-runs.ts";
+import { clipped, endOf, type Pages, pagesOf, without } from "../../memory/page-runs.ts";
 import { HOT_AFTER_MS } from "../../model/freeze-rule.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
 
 const SLICE_BYTES = 16 * 2 ** 20;
 /** Looking for written pages takes at most one part in this many of a round's time. */
@@ -30,7 +31,9 @@ export async function* coldFirst(
       const beganMs = elapsedMs();
       if (beganMs >= looksAtMs) {
         hot = await written();
-        looksAtMs = beganMs + Math.max(HOT_AFTER_MS, LOOKING_PARTS * (elapsedMs() - beganMs));
+        // A process that has written little so far is looked at ever less often.
+        const pauseMs = pagesOf(hot) * PAGE_BYTES < SLICE_BYTES ? beganMs : HOT_AFTER_MS;
+        looksAtMs = beganMs + Math.max(pauseMs, LOOKING_PARTS * (elapsedMs() - beganMs));
       }
       const slice = clipped(runs, start, end);
       const cold = without(slice, clipped(hot, start, end));

@@ -14,6 +14,7 @@ const LATE_ROUNDS = 2;
 const WORTH_A_ROUND_MS = 20;
 /** A round begins with files and volumes if they are expected to be this far behind. */
 const WORTH_A_PASS_BYTES = 4 * 1024 * 1024;
+const LONG_COPY_BYTES = 64 * 1024 * 1024;
 
 export class RunningCopy {
   readonly #copy: Copy;
@@ -27,6 +28,8 @@ export class RunningCopy {
   #filesCopiedAt: number | undefined;
   /** The rate at which files and volumes changed between their last two copies. */
   #fileBytesPerMs = 0;
+  /** Files and volumes were large, and have been copied only once. */
+  #hasLongFirstCopy = false;
 
   constructor(copy: Copy, parts: Parts) {
     this.#copy = copy;
@@ -41,6 +44,7 @@ export class RunningCopy {
     const [bytes, nowMs] = [files.trees.bytes + volumes.bytes - bytesBefore, performance.now()];
     if (this.#filesCopiedAt === undefined) this.#copy.pilot.copiedFiles?.(bytes, nowMs - beganAt);
     else this.#fileBytesPerMs = bytes / (nowMs - this.#filesCopiedAt);
+    this.#hasLongFirstCopy = this.#filesCopiedAt === undefined && bytes > LONG_COPY_BYTES;
     this.#filesCopiedAt = nowMs;
     this.#copy.progress.figures(this.figures());
     // Memory that is copied while the target fetches its image would be out of date by the end of that.
@@ -106,7 +110,9 @@ export class RunningCopy {
   async #round(): Promise<void> {
     const { pilot, progress, sender } = this.#copy;
     const memory = this.#parts["private memory"];
-    if (this.#unsentFileBytes() > WORTH_A_PASS_BYTES) await this.copyFiles();
+    // Memory would converge in vain before the files have caught up with their long first copy.
+    const isBehind = memory.rounds.rounds === 1 && this.#hasLongFirstCopy;
+    if (isBehind || this.#unsentFileBytes() > WORTH_A_PASS_BYTES) await this.copyFiles();
     const beganAt = performance.now();
     const shared = await this.#parts["shared memory"].copy();
     const round = await memory.copy();
