@@ -34,7 +34,7 @@ await cluster.must(..."run --node n3 --stop-signal KILL client postgres -- sleep
 const ROWS: Rows = {
   "PostgreSQL, 128 MB, on a volume": () => postgres(cluster, 128),
   "PostgreSQL, 1 GB, on a volume": () => postgres(cluster, 1024),
-  "PostgreSQL, 1 GB, on a volume with XFS": () => postgres(cluster, 1024, { fileSystem: "xfs" }),
+  "PostgreSQL, 1 GB, on a volume with btrfs": () => postgres(cluster, 1024, { fileSystem: "btrfs" }),
   "PostgreSQL, 1 GB, without a volume": () => postgres(cluster, 1024, { hasVolume: false }),
   "PostgreSQL, 4 GB, on a volume": () => postgres(cluster, 4096),
   "PostgreSQL, 128 MB, a process for each transaction": () => postgres(cluster, 128, { flags: "-C" }),
