@@ -41,6 +41,7 @@ export class Laboratory implements AsyncDisposable {
   #harm = "";
   /** True if a host of the cluster is gone for good. */
   isSpent = false;
+  #mayLackAgent = false;
   #agentDeaths = new Map<string, number>();
 
   readonly #hasVolume: boolean;
@@ -75,6 +76,10 @@ export class Laboratory implements AsyncDisposable {
    */
   async ready(megabytes = KEYS_MB): Promise<{ source: string; target: string }> {
     if (this.#client !== undefined) {
+      // A row can end before its killed agent is back, which would then call off the next row's move.
+      if (this.#mayLackAgent)
+        await until("its agent", () => this.cluster.must("logs", "--tail", "1", CONTAINER));
+      this.#mayLackAgent = false;
       const { node } = await this.cluster.info(CONTAINER);
       const isShort = this.#appendedBytes(node) < (megabytes + APPENDED_MB) * 1024 * 1024;
       if (megabytes === this.#megabytes && isShort) return around(node);
@@ -264,6 +269,7 @@ export class Laboratory implements AsyncDisposable {
 
   /** Records that an agent was killed on purpose. */
   agentDied(node: string): void {
+    this.#mayLackAgent = true;
     this.#agentDeaths.set(node, (this.#agentDeaths.get(node) ?? 0) + 1);
   }
 
