@@ -134,6 +134,7 @@ const NAMES_THE_ROOT = new Set([
   "agent/criu/watches.ts", // folderInside
   "agent/volumes/other-names.ts", // mountedInside
   "agent/sleep/remap-links.ts", // mountedInside
+  "agent/sleep/volume-holds.ts", // readlink
 ]);
 
 test("a container's root path is used only by the source files listed here", () => {

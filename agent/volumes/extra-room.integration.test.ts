@@ -50,12 +50,14 @@ test.for(FILE_SYSTEMS)(
     expect(transfer.signal.aborted).toBe(false);
     // Files that have outgrown the size can still be copied, and do not keep that room.
     sh(volume, write(90));
-    await fill(volume);
+    // XFS has allocated blocks beyond the file's end, also from the advance.
+    const grownBytes = (await fill(volume)) * MIB;
+    expect(grownBytes).toBeLessThan(2 * sizeBytes);
     await volume.files.keepOnly([await takeSnapshot(volume, "replica")]);
     await volume.files.freeRoom();
     await expect
       .poll(() => volume.files.sync().then(() => volume.disk.usedBytes()), { timeout: 60_000 })
-      .toBeLessThan(100 * MIB);
+      .toBeLessThan(grownBytes + 10 * MIB);
     sh(volume, "rm file");
     expect(await fill(volume)).toBeCloseTo(64, -0.9);
   },

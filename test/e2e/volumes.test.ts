@@ -217,13 +217,12 @@ test("a new volume gets the image's files, holds its size, moves when it is full
     ) / MIB;
   expect(await fill()).toBeCloseTo(100, -0.6);
   await move("full n2");
+  const freeMib = async (): Promise<number> =>
+    Number(await cluster.sh("full", "df -m /etc | awk 'END {print $4}'"));
+  await until("the move's slack to be taken back", async () => (await freeMib()) < 4);
   expect(await refusal("volume resize full 80m")).toContain("delete files");
   await godwit("volume resize full 300m");
-  await until(
-    "the volume to grow",
-    async () =>
-      Number(await cluster.sh("full", "df -m /etc | awk 'END {print $4}'")) < 204 && (await fill()) > 290,
-  );
+  await until("the volume to grow", async () => (await freeMib()) < 204 && (await fill()) > 290);
   expect(await fill()).toBeLessThan(306);
 });
 
