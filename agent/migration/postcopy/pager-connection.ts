@@ -83,7 +83,8 @@ export class PagerConnection implements Disposable {
     this.#news = Promise.withResolvers();
   }
 
+  /** The pager closes the socket when it has read everything. If it missed an arrival, it would wait for that page for ever. */
   [Symbol.dispose](): void {
-    this.#socket.destroy();
+    this.#socket.end().unref();
   }
 }
