@@ -63,7 +63,7 @@ export interface Sleep {
   readonly mostCpus?: number;
   /** The CheckpointDescription of its dump, in base64. */
   readonly description: string;
-  /** Who may use its shared volumes meanwhile. */
+  /** This says who may use its shared volumes meanwhile. */
   readonly tolerance?: Tolerance;
   /** A restore has been begun, and the container has not run. */
   readonly wasTried?: true;

@@ -25,7 +25,7 @@ export async function estimateTree(tree: Tree, writers: Writers, signal: AbortSi
   const open = new OpenInTree(tree, statSync(folder).dev, writers);
   const sample = new FileSample();
   let [files, comparedBytes, watchableBytes] = [0, 0, 0];
-  // The copy waits for this, so files are counted while their folder is listed, which takes a fifth of the time.
+  // The copy waits for this, so files are counted while their folder is listed, which needs no stamp for each.
   const countFile = (path: string, parent: number, name: string): boolean => {
     const file = sizeOfFile(parent, name);
     if (file === undefined) return false;

@@ -23,7 +23,7 @@ const SAMPLE_PAGES = 4_096;
 const PAGES_PER_TURN = 256;
 /** Pages compressed to estimate the compressed size, 1 MiB in all. */
 const COMPRESSED_PAGES = 256;
-/** Of a small container, only one page in this many is compressed: more would cost as much as sending them all. */
+/** The sample of a small container compresses only one page in this many: more would cost as much as sending them all. */
 const COMPRESSED_EVERY = 13;
 
 interface SampledPage {

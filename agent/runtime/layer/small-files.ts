@@ -1,6 +1,6 @@
 /**
  * Copies the small files of a folder in batches, which agent/c/bulk/small-files.c reads and writes. A member of the tar
- * for each would cost ten times as much as its system calls.
+ * for each would cost more than its system calls.
  *
  * A batch is one member with the folder's name. Its body has the number of files (4 bytes), a `struct file` for each, their
  * contents, and their names. Numbers are little-endian.

@@ -42,7 +42,7 @@ const MIN_REST_MS = 5_000;
 /** A container that has not used a higher share gets no other move for one within this time. */
 const SATED_MS = 86_400_000;
 
-/** What a move is for: less waiting, memory that lasts, or a higher share of full CPUs. */
+/** A move is made for less waiting, memory that lasts, or a higher share of full CPUs. */
 type Aim = "relief" | "rescue" | "share";
 
 /** The order of targets for each aim, the lowest first. */
