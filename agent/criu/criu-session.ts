@@ -1,11 +1,10 @@
 /** Starts CRIU processes and speaks their RPC protocol (`criu swrk`). */
 
-import { spawn, type ChildProcess } from "node:child_process";
-import { closeSync, existsSync, writeFileSync } from "node:fs";
-import { once } from "node:events";
+import { closeSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
 import { type Options, Request, RequestType, Response } from "../../proto/gen/criu/rpc.ts";
+import { Program } from "../native/program.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
 import { beginPlan, type Plan } from "./plan.ts";
 import { toolsFolder } from "../native/own-tools.ts";
@@ -44,18 +43,16 @@ export type CriuNotification = (script: string, pid: number) => Promise<void>;
  */
 export class CriuSession implements AsyncDisposable {
   readonly pid: number;
-  readonly #child: ChildProcess;
+  readonly #child: Program;
   readonly #socket: number;
-  readonly #exited: Promise<void>;
   readonly #killedIn: string | undefined;
   #closed = false;
 
-  private constructor(child: ChildProcess, pid: number, socket: number, killedIn: string | undefined) {
+  private constructor(child: Program, socket: number, killedIn: string | undefined) {
     this.#child = child;
-    this.pid = pid;
+    this.pid = child.pid;
     this.#socket = socket;
     this.#killedIn = killedIn;
-    this.#exited = new Promise((resolve) => child.once("exit", () => resolve()));
   }
 
   static async start(options: CriuSessionOptions): Promise<CriuSession> {
@@ -64,22 +61,9 @@ export class CriuSession implements AsyncDisposable {
     forgetReport(options.plan.imagesDir);
     const [ours, theirs] = openPacketPair();
     try {
-      const child = spawn(options.criuPath, ["swrk", "3"], {
-        stdio: ["ignore", "ignore", "ignore", theirs, ...(options.inherit ?? [])],
-        cwd: "/",
-        // With a group given, Node drops the supplementary ones. A restored process that had none would keep CRIU's,
-        // and an agent that was started from a login has root's.
-        gid: process.getgid?.(),
-        env: environmentOf(options.plan),
-      });
-      const spawned = once(child, "spawn");
-      try {
-        await spawned;
-      } catch (cause) {
-        throw new GodwitError("unavailable", `CRIU could not be started (${options.criuPath})`, { cause });
-      }
+      const child = startCriu(options, theirs);
       for (const file of options.cgroupProcs ?? []) writeFileSync(file, String(child.pid));
-      return new CriuSession(child, child.pid as number, ours, options.killedIn);
+      return new CriuSession(child, ours, options.killedIn);
     } catch (error) {
       closeSync(ours);
       throw error;
@@ -137,13 +121,13 @@ export class CriuSession implements AsyncDisposable {
     this.#closed = true;
     shutdownSocket(this.#socket);
     const patience = setTimeout(() => this.#kill(), END_MS);
-    await this.#exited;
+    await this.#child.exited;
     clearTimeout(patience);
     closeSync(this.#socket);
   }
 
   #kill(): void {
-    this.#child.kill("SIGKILL");
+    this.#child.kill();
     if (this.#killedIn === undefined) return;
     try {
       writeFileSync(this.#killedIn, String(this.pid));
@@ -151,6 +135,20 @@ export class CriuSession implements AsyncDisposable {
       // The process has ended in the meantime.
       if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
     }
+  }
+}
+
+function startCriu({ criuPath, inherit = [], plan }: CriuSessionOptions, socket: number): Program {
+  try {
+    // A restored process without supplementary groups would keep CRIU's, and an agent that was started from a login has root's.
+    if (/^Groups:\s*\d/m.test(readFileSync("/proc/self/status", "utf8"))) process.setgroups?.([]);
+    return new Program(
+      [criuPath, "swrk", "3"],
+      ["ignore", "ignore", "ignore", socket, ...inherit],
+      environmentOf(plan),
+    );
+  } catch (cause) {
+    throw new GodwitError("unavailable", `CRIU could not be started (${criuPath})`, { cause });
   }
 }
 

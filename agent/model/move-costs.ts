@@ -41,6 +41,8 @@ export interface StoredSize extends Pick<MoveSize, "files" | "volumes"> {
   /** These count the files in the volumes of each file system. */
   readonly btrfsFiles?: number;
   readonly xfsFiles?: number;
+  /** See `slowdownOf`. It is 1 by default. */
+  readonly slowdown?: number;
 }
 
 const MEGABYTE = 1e6;
@@ -119,8 +121,8 @@ const SCAN_PRIOR: Prior = [
 const FILES_PRIOR: Prior = [
   { weight: 30, deviation: 40 },
   { weight: 150, deviation: 150 }, // each volume
-  { weight: 4, deviation: 3 }, // each MB
-  { weight: 0.04, deviation: 0.04 }, // each file outside volumes
+  { weight: 6, deviation: 3 }, // each MB
+  { weight: 0.08, deviation: 0.05 }, // each file outside volumes
   { weight: 0.25, deviation: 0.2 }, // each file on btrfs
   { weight: 0.005, deviation: 0.05 }, // each file on XFS
 ];
@@ -223,12 +225,27 @@ const filesMeasures = ({
   btrfsFiles = 0,
   files = 0,
   filesystemBytes,
+  slowdown = 1,
   volumes = 0,
   xfsFiles = 0,
-}: StoredSize): number[] => [1, volumes, filesystemBytes / MEGABYTE, files, btrfsFiles, xfsFiles];
+}: StoredSize): number[] =>
+  [1, volumes, filesystemBytes / MEGABYTE, files, btrfsFiles, xfsFiles].map((measure) => measure * slowdown);
 
 export const filesMs = (costs: MoveCosts, size: StoredSize): number =>
   expectedCost(costs.files, filesMeasures(size));
+
+/**
+ * Returns how many times as long a copy takes beside the host's busy containers. It wants two cores, and on a full host
+ * the kernel gives the agent as much time as all containers together.
+ */
+export const slowdownOf = (busyCores: number, cores: number): number =>
+  1 / Math.max(1 / 2, Math.min(1, (cores - busyCores) / Math.min(2, cores)));
+
+/** A link's rate was most likely measured on a quiet host. A busy one copies memory no faster than it would copy files. */
+export function rateWhenBusy(costs: MoveCosts, bytesPerSecond: number, slowdown = 1): number {
+  const megabyteMs = filesMs(costs, { filesystemBytes: MEGABYTE }) - filesMs(costs, { filesystemBytes: 0 });
+  return Math.min(bytesPerSecond, Math.max(bytesPerSecond, (1000 * MEGABYTE) / megabyteMs) / slowdown);
+}
 
 export const learnFiles = (costs: MoveCosts, size: StoredSize, measuredMs: number): MoveCosts => ({
   ...costs,

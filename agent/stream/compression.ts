@@ -28,9 +28,11 @@ const SAMPLE_ABOVE = 0.85;
 /** Compression levels of zstd. */
 const LEVELS: Readonly<Record<CompressedForm, number>> = { light: -5, dense: 1, denser: 3 };
 
+let sizer: zstd.CCtx | undefined;
+
 /** Returns how many bytes the data takes in the given form. */
 export function sizeIn(form: CompressedForm, bytes: Uint8Array): number {
-  return new zstd.CCtx().compress(
+  return (sizer ??= new zstd.CCtx()).compress(
     Buffer.allocUnsafeSlow(zstd.compressBound(bytes.byteLength)),
     bytes,
     LEVELS[form],

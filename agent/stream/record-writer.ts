@@ -41,6 +41,13 @@ export class RecordWriter {
     if (body.byteLength > 0) await this.#sender.write(body);
   }
 
+  /** Writes one record whose body is all of the pieces. */
+  async writeTogether(kind: RecordKind, pieces: readonly Uint8Array[], name: string): Promise<void> {
+    const length = pieces.reduce((sum, { byteLength }) => sum + byteLength, 0);
+    for (const piece of [encodeRecordHeader({ kind, length, name }), ...pieces])
+      await this.#sender.write(piece);
+  }
+
   writePieces(kind: RecordKind, pieces: Body, name = ""): Promise<number> {
     return writePieces(this, kind, pieces, name);
   }

@@ -20,6 +20,8 @@ const ANSWER_WITHIN_MS = 30_000;
 
 /** A slow stream is flushed this often, so that the receiver does not time out. */
 const FLUSH_MS = 2_000;
+/** A pipe gives small pieces, and the receiver has work for each record. */
+const RECORD_BYTES = 2 ** 20;
 
 /**
  * Returns the names of the snapshots that another host has, for the volume of each id. A wrong answer can only make the
@@ -83,7 +85,7 @@ export class VolumeSender {
 
   /** Sends the round's snapshots. Returns their size in bytes. */
   async send({ first, plan }: Round, signal: AbortSignal): Promise<number> {
-    const { files, order } = this.volume;
+    const { files } = this.volume;
     // Snapshots that this host no longer has would only take up room there.
     if (this.#told === undefined)
       await this.end(
@@ -93,8 +95,7 @@ export class VolumeSender {
     let bytes = 0;
     for (const [at, { name, parent }] of plan.sends.entries()) {
       await using output = (at === 0 ? first : undefined) ?? files.send(name, parent, signal);
-      const pieces = this.#flushing(output);
-      bytes += await this.#writer.writePieces(RecordKind.VOLUME_SNAPSHOT, pieces, `${order.id}:${name}`);
+      bytes += await this.#write(name, output);
     }
     return bytes;
   }
@@ -102,21 +103,33 @@ export class VolumeSender {
   /** Sends a pass over the volume's image, after which the other host needs none of its snapshots. Returns its size in bytes. */
   async sendImage(name: string, pass: AsyncIterable<Buffer>): Promise<number> {
     if (this.#told === undefined) await this.end([], 0);
-    return await this.#writer.writePieces(
-      RecordKind.VOLUME_SNAPSHOT,
-      this.#flushing(pass),
-      `${this.volume.order.id}:${name}`,
-    );
+    return await this.#write(name, pass);
   }
 
-  async *#flushing(output: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    let flushedAtMs = performance.now();
+  /** Returns the size in bytes. */
+  async #write(name: string, output: AsyncIterable<Buffer>): Promise<number> {
+    const pieces: Buffer[] = [];
+    let [bytes, sentBytes, flushedAtMs] = [0, 0, performance.now()];
+    const send = (): Promise<void> => {
+      sentBytes = bytes;
+      return this.#writer.writeTogether(
+        RecordKind.VOLUME_SNAPSHOT,
+        pieces.splice(0),
+        `${this.volume.order.id}:${name}`,
+      );
+    };
     for await (const piece of output) {
-      yield piece;
-      if (performance.now() - flushedAtMs < FLUSH_MS) continue;
+      pieces.push(piece);
+      bytes += piece.length;
+      const isDue = performance.now() - flushedAtMs >= FLUSH_MS;
+      if (bytes - sentBytes >= (isDue ? 1 : RECORD_BYTES)) await send();
+      if (!isDue) continue;
       await this.#stream.flush();
       flushedAtMs = performance.now();
     }
+    if (bytes > sentBytes) await send();
+    await send(); // an empty record ends the snapshot
+    return bytes;
   }
 
   /** Ends a round; see VolumeRound. */

@@ -22,6 +22,7 @@ import { CommandProcess } from "../e2e/command-process.ts";
 import { checkCompose, deployCompose } from "./compose-application.ts";
 import { checkDeploy, deploy } from "./deploy-script.ts";
 import { Parts } from "./parts.ts";
+import { setUpRelease } from "./released-tools.ts";
 import { checkWakes, putToSleep, SLEEPERS } from "./sleepers.ts";
 import { checkStoredData, storeData } from "./stored-data.ts";
 
@@ -59,6 +60,7 @@ await using old = await checkOut(release);
 // Extend the timeouts of 'dev up' in the first release. They are not tested here, and too short for a busy
 // machine.
 if (isFirst) await old.patch("services/dev/up.ts", /(_TIMEOUT_MS = )\d+_000/g, "$1300_000");
+const oldTools = { GODWIT_PREFIX: await setUpRelease(old) };
 const oldCli = join(old.folder, "services/cli/main.ts");
 const scratch = await mkdtemp(join(tmpdir(), "godwit-upgrade-"));
 await using cleanUp = new AsyncDisposableStack();
@@ -68,7 +70,7 @@ cleanUp.defer(async () => void (await devDown(DATA)));
 say(
   `a cluster of ${release.name} (${release.commit}): three hosts, ${SCHEDULERS} schedulers and nats-servers`,
 );
-const env = { ...process.env, GODWIT_DEV_DATA: DATA };
+const env = { ...process.env, ...oldTools, GODWIT_DEV_DATA: DATA };
 const up = ["dev", "up", "--no-announce", "--schedulers", SCHEDULERS, "--lease-ms", String(LEASE_MS)];
 await run(process.execPath, [oldCli, ...up], { env });
 const dev = DevCluster.open(DATA);
@@ -311,7 +313,7 @@ for (const state of ["on", "off"]) {
 }
 
 say("host n1 is of the old version again");
-await parts.restartHost("n1", old.folder);
+await parts.restartHost("n1", old.folder, oldTools);
 await allReady();
 await move("cache", "n1");
 await move("cache", "n2");

@@ -29,7 +29,7 @@ const SHIM_FLAGS = ["--max-old-space-size=32", "--max-semi-space-size=1"];
 /** Message of a scheduler that finds entries written by a later version. */
 const NEWER_LOG = "does not know: run the version that wrote it";
 
-type Order = Pick<LaunchOrder, "argv" | "groups" | "place">;
+type Order = Pick<LaunchOrder, "argv" | "groups" | "place"> & Partial<LaunchOrder>;
 
 export class Parts {
   readonly #dev: DevCluster;
@@ -73,7 +73,7 @@ export class Parts {
   }
 
   /** Restarts a host's shim, and with it the agent. */
-  async restartHost(name: string, tree: string): Promise<void> {
+  async restartHost(name: string, tree: string, variables: Record<string, string> = {}): Promise<void> {
     const { dataDir } = this.#dev;
     // On a real host, the namespaces do not depend on the agent. Here, a process must keep them.
     const holder = this.#dev.exec(name, ["sleep", "infinity"], { stdio: "ignore" });
@@ -87,6 +87,7 @@ export class Parts {
         argv: [process.execPath, ...SHIM_FLAGS, shim, "--config", config],
         groups: ownGroups(this.#record, name),
         place: { kind: "inside", pid },
+        environment: { ...daemonEnvironment(), ...variables },
       };
       await this.#start(name, order, "the agent is up");
     } finally {

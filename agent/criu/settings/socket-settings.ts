@@ -1,11 +1,11 @@
 /** Saves and restores socket options that CRIU leaves out, with the program agent/c/sockets/sockets.c. */
 
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { Program } from "../../native/program.ts";
+import { textOf } from "../../native/run-tool.ts";
 import { DumpRefused } from "../dump-refused.ts";
 
 /** File that holds the options. It travels with the dump; agent/c/sockets/sockets.c describes its format. */
@@ -29,34 +29,21 @@ interface Processes {
 const DEADLINE_MS = 60_000;
 
 /** One run of the program. It waits for lines of pids. */
-class Run implements AsyncDisposable {
-  readonly child: ChildProcessWithoutNullStreams;
-  readonly exited: Promise<unknown[]>;
-  #stderr = "";
+class Run extends Program {
+  complaints: string[] = [];
+  readonly #stderr = textOf(this.pipe(2));
 
   constructor(program: string, verb: "save" | "restore", imagesDir: string) {
-    this.child = spawn(program, [verb, fileIn(imagesDir)], { stdio: "pipe", cwd: "/" });
-    this.exited = once(this.child, "close");
-    this.exited.catch(() => undefined); // `finish` awaits it
-    this.child.stdin.on("error", () => undefined); // the exit code reports failures
-    this.child.stdout.resume();
-    this.child.stderr.on("data", (text: Buffer) => (this.#stderr += String(text)));
-  }
-
-  get complaints(): string[] {
-    return this.#stderr.split("\n").filter((line) => line !== "");
+    super([program, verb, fileIn(imagesDir)], ["pipe", "pipe", "pipe"]);
+    this.pipe(1).resume();
   }
 
   /** Sends the last line, and returns the exit code. */
-  async finish({ initPid, pids }: Processes): Promise<unknown> {
-    this.child.stdin.end(inLine(pids(), initPid));
-    using _deadline = setTimeout(() => this.child.kill("SIGKILL"), DEADLINE_MS);
-    return (await this.exited)[0];
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.child.kill("SIGKILL");
-    await this.exited.catch(() => undefined);
+  async finish({ initPid, pids }: Processes): Promise<number> {
+    this.pipe(0).end(inLine(pids(), initPid));
+    using _deadline = setTimeout(() => this.kill(), DEADLINE_MS);
+    this.complaints = (await this.#stderr).split("\n").filter((line) => line !== "");
+    return await this.exited;
   }
 }
 
@@ -79,7 +66,7 @@ export class SocketSettings implements AsyncDisposable {
    * each yield, and may thaw it at the next one. A container with few sockets needs no turn.
    */
   async *turns(): AsyncGenerator<void> {
-    const { stdin, stdout } = this.#run.child;
+    const [stdin, stdout] = [this.#run.pipe(0), this.#run.pipe(1)];
     const lines = createInterface(stdout);
     stdin.write(inLine(this.#processes.pids(), this.#processes.initPid));
     for await (const line of lines) {

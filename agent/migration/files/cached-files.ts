@@ -1,7 +1,10 @@
 /** Tells the target of a move which parts of the container's files are cached here; see runtime/container/cache-warming.ts. */
 
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
-import { outputOf } from "../../../shared/programs/piped-command.ts";
+import { addAbortListener } from "node:events";
+
+import { Program } from "../../native/program.ts";
+import { textOf } from "../../native/run-tool.ts";
 import { MAX_LIST_BYTES, WARM_PROGRAM, warmTreesOf } from "../../runtime/container/cache-warming.ts";
 import type { Copy } from "../source/copy-job.ts";
 
@@ -49,11 +52,14 @@ export class CachedFiles implements Disposable {
     let bytes = 0;
     try {
       const words = ["list", ...warmTreesOf(record.spec, runtime.paths)];
-      await using output = outputOf(WARM_PROGRAM, words, AbortSignal.any([signal, this.#stop.signal]));
-      for await (const piece of output) {
+      await using lister = new Program([WARM_PROGRAM, ...words], ["ignore", "pipe", "pipe"]);
+      using _ = addAbortListener(AbortSignal.any([signal, this.#stop.signal]), () => lister.kill());
+      const complaint = textOf(lister.pipe(2));
+      for await (const piece of lister.pipe(1) as AsyncIterable<Buffer>) {
         if ((bytes += piece.length) > MAX_LIST_BYTES) throw new RangeError("the list is too long");
         pieces.push(piece);
       }
+      if ((await lister.exited) !== 0) throw new Error((await complaint) || "the lister was killed");
     } catch (err) {
       if (this.#list !== undefined && !signal.aborted)
         host.logger.warn({ err, migration: order.id }, "could not list all cached files; some arrive cold");

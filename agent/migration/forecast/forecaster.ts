@@ -14,6 +14,7 @@ import {
   arrivalMs,
   bytesPerSecondTo,
   cappedRate,
+  rateWhenBusy,
   unmeasuredRate,
   verificationMs,
 } from "../../model/move-costs.ts";
@@ -65,7 +66,11 @@ export async function moveToForecast(
     subject,
     costs: book.costs,
     arrivalMs: peer?.arrivalMs ?? arrivalMs(book.costs, size),
-    bytesPerSecond: cappedRate(uncapped, bandwidthBytesPerSecond, subject.compressedShare),
+    bytesPerSecond: cappedRate(
+      rateWhenBusy(book.costs, uncapped, subject.slowdown),
+      bandwidthBytesPerSecond,
+      subject.compressedShare,
+    ),
     frozenBytesPerSecond: uncapped,
     linkBytesPerSecond: cappedRate(probed ?? uncapped, bandwidthBytesPerSecond, 1),
     mode,

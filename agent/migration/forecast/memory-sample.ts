@@ -19,12 +19,15 @@ import { COMPRESSED_FORMS } from "../../stream/form-choice.ts";
  * takes about 15 ms.
  */
 const SAMPLE_PAGES = 4_096;
+/** A small container has one page in this many sampled, but at least FEWEST_PAGES: reading all would cost as much as a round. */
+const SAMPLED_EVERY = 8;
+const FEWEST_PAGES = 200;
 /** Pages read before the event loop gets a turn. */
 const PAGES_PER_TURN = 256;
 /** Pages compressed to estimate the compressed size, 1 MiB in all. */
 const COMPRESSED_PAGES = 256;
 /** The sample of a small container compresses only one page in this many: more would cost as much as sending them all. */
-const COMPRESSED_EVERY = 13;
+const COMPRESSED_EVERY = 5;
 
 interface SampledPage {
   /** A pid, or a segment of shared memory. */
@@ -97,6 +100,8 @@ export class MemorySample {
       await setImmediate();
       signal.throwIfAborted();
     }
+    const keptShare = Math.max(FEWEST_PAGES, counts.memoryPages / SAMPLED_EVERY) / pages.length;
+    pages = pages.filter(() => Math.random() < keptShare);
     const sample = new MemorySample({ ...counts, pids, segments }, pages);
     await sample.#read(signal);
     return sample;

@@ -1,12 +1,15 @@
 /** Measures a running container in the background for a forecast of its move. */
 
+import { availableParallelism } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { clearBits, markedPages } from "../../memory/tracking/soft-dirty.ts";
 import { type Amounts, type MoveSubject, sumOf } from "../../model/forecast.ts";
+import { slowdownOf } from "../../model/move-costs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import { PARTS } from "../parts/all.ts";
 import type { Subject } from "../parts/part.ts";
 import { MemorySample } from "./memory-sample.ts";
@@ -23,6 +26,7 @@ export class SubjectSampler implements Disposable {
   #sample: MemorySample | undefined;
   readonly #amounts: Amounts[] = [];
   #markedPages = 0;
+  #slowdown = 1;
   #takenAtMs = 0;
   #isCopied = false;
   /** Resolves after the first look, when there is enough to make a forecast from. */
@@ -52,6 +56,8 @@ export class SubjectSampler implements Disposable {
     looked: () => void,
   ): Promise<void> {
     const { host, runtime } = subject;
+    const containers = host.cgroups.container(CONTAINERS_CGROUP);
+    const usedUsec = containers.cpuUsageUsec();
     const sample = await MemorySample.take(runtime.cgroup.processes(), signal);
     const marked = host.writeTracking.kind === "soft-dirty" ? runtime.cgroup.processes() : [];
     signal.throwIfAborted();
@@ -64,6 +70,8 @@ export class SubjectSampler implements Disposable {
       await this.#lookAfter(lookMs, signal);
       // The rounds clear the marks.
       if (!this.#isCopied) this.#markedPages = await markedPages(marked, fairTurns(signal));
+      const busyCores = (containers.cpuUsageUsec() - usedUsec) / 1000 / (performance.now() - this.beganAt);
+      this.#slowdown = Math.max(this.#slowdown, slowdownOf(busyCores, availableParallelism()));
       looked();
     }
   }
@@ -86,6 +94,7 @@ export class SubjectSampler implements Disposable {
     const { dirty, compressedShare } = this.#sample;
     return {
       ...sumOf([...this.#amounts, { comparedBytes: this.#markedPages * PAGE_BYTES }]),
+      slowdown: this.#slowdown,
       dirty,
       compressedShare,
     };

@@ -57,6 +57,7 @@ export class MemoryRounds {
   readonly #recording: Recording | undefined;
   /** The CPU time that each process had used when the last round began that left none of its pages in doubt. */
   readonly #copiedAtNs = new WeakMap<TrackedProcess, bigint | undefined>();
+  /** It serves one dump only. */
   #last: LastRound | undefined;
   rounds = 0;
   /** Pages that were sent as references to the target's cache, in all rounds. */

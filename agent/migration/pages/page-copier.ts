@@ -7,6 +7,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS, hashBlocksNow, isDigest, readAndHashPages } from "../../native/block-hash.ts";
 import { BULK_THREADS, type BulkThreads } from "../../native/bulk-threads.ts";
 import { addressOf } from "../../native/sockets.ts";
+import { Spares } from "../../stream/spares.ts";
 import type { CacheIndex } from "../page-cache/cache-index.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { PageLedger } from "./page-ledger.ts";
@@ -32,6 +33,8 @@ export class PageBuffer {
   readonly address = addressOf(this.bytes);
 }
 
+export const pageBuffers = new Spares(() => new PageBuffer());
+
 /** Returns the name of a process's address space; see SPACE_NAME in page-run.ts. */
 export function spaceOf(memory: ProcessMemory): string {
   return spaceOfProcess(memory.innerPid);
@@ -47,8 +50,6 @@ export class PageCopier {
   inherits = false;
   readonly #cached: CacheIndex | undefined;
   readonly #threads: BulkThreads;
-  /** Allocated when it is first needed, and then reused. */
-  #buffer: PageBuffer | undefined;
 
   /**
    * @param cached pages in the target's cache since the container's last stay there
@@ -105,11 +106,12 @@ export class PageCopier {
     const space = spaceOf(memory);
     const threads = this.#threads;
     const begun: Batch[] = [];
+    const buffer = pageBuffers.take();
     let count = 0;
     try {
       for await (const batch of batchesOf(runs, fairTurns(signal))) {
         const offset = (count++ % BATCHES) * BATCH_BYTES;
-        const bytes = (this.#buffer ??= new PageBuffer()).bytes.subarray(offset, offset + BATCH_BYTES);
+        const bytes = buffer.bytes.subarray(offset, offset + BATCH_BYTES);
         // A worker thread helps only if there is an earlier batch to send meanwhile. Most freezes have one batch.
         const wantsThread = begun.length > 0;
         const digests = readAndHashPages(memory.descriptor, batch, bytes, { threads, wantsThread });
@@ -121,6 +123,7 @@ export class PageCopier {
     } finally {
       // The threads must end first: the caller closes the descriptor, and the buffer is used again.
       await Promise.allSettled(begun.map(async ({ digests }) => await digests));
+      pageBuffers.giveBack(buffer);
     }
     signal.throwIfAborted();
     return unread;

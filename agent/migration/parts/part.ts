@@ -31,7 +31,7 @@ export type Described = Partial<CheckpointDescription>;
 
 /** A running container whose move is to be forecast. */
 export interface Subject {
-  readonly host: Pick<MigrationHost, "config" | "crowdProgram" | "volumes" | "writeTracking">;
+  readonly host: Pick<MigrationHost, "cgroups" | "config" | "crowdProgram" | "volumes" | "writeTracking">;
   readonly runtime: ContainerRuntime;
   readonly spec: ContainerSpec | undefined;
   readonly to: string;

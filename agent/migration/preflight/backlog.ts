@@ -1,6 +1,7 @@
 /** Reads the socket tables of a container's network namespace. */
 
-import { linesOf } from "../../../shared/linux/proc.ts";
+import { linesOf, readText } from "../../../shared/linux/proc.ts";
+import { SocketQueues } from "../../native/socket-queues.ts";
 
 /** States of a complete connection: ESTABLISHED, and CLOSE_WAIT, in which the other end will send nothing more. */
 const COMPLETE = new Set(["01", "08"]);
@@ -25,14 +26,9 @@ export interface SocketTables {
  */
 export async function readSockets(pid: number, turn: () => Promise<void>): Promise<SocketTables> {
   const waiting = new Set<string>();
-  let usesIpv6 = false;
-  for (const table of ["tcp", "tcp6", "udp6"]) {
-    let isFirst = true;
+  const usesIpv6 = /^(TCP|UDP)6: inuse [1-9]/m.test(readText(`/proc/${pid}/net/sockstat6`));
+  for (const table of hasWaiting(pid) ? ["tcp", "tcp6"] : []) {
     for (const lines of linesOf(`/proc/${pid}/net/${table}`)) {
-      usesIpv6 ||= table !== "tcp" && lines.length > (isFirst ? 1 : 0);
-      isFirst = false;
-      // A single socket shows that IPv6 is used.
-      if (table === "udp6") break;
       for (const line of lines) {
         const connection = waitingIn(line);
         if (connection !== undefined && waiting.size < MAX_WAITING) waiting.add(connection);
@@ -41,6 +37,16 @@ export async function readSockets(pid: number, turn: () => Promise<void>): Promi
     }
   }
   return { waiting, usesIpv6 };
+}
+
+/** This asks only the listeners. To list a container's connections, the kernel walks the table of the whole host. */
+function hasWaiting(pid: number): boolean {
+  try {
+    using queues = SocketQueues.openIn(`/proc/${pid}/ns/net`);
+    return queues.connections() > 0;
+  } catch {
+    return true; // the tables will tell, unless the process has ended
+  }
 }
 
 /** Returns both ends of a connection if the line describes a complete one that belongs to no process. Pure. */

@@ -24,6 +24,7 @@ import {
   sizeOf,
 } from "../../model/forecast.ts";
 import {
+  filesMs,
   learnDeparture,
   learnFiles,
   learnRate,
@@ -212,9 +213,17 @@ export class CopyPilot implements Disposable {
   copiedFiles(bytes: number, tookMs: number): void {
     if (this.#move === undefined) return;
     const { linkBytesPerSecond = Infinity, subject } = this.#move;
-    if (bytes < subject.filesystemBytes / 4 || linkMs(subject, linkBytesPerSecond) > LINK_BOUND * tookMs)
-      return;
-    this.#inputs.host.costs.learn((costs) => learnFiles(costs, subject, tookMs));
+    const { host, order } = this.#inputs;
+    if (bytes < subject.filesystemBytes / 4) return;
+    const linkShare = linkMs(subject, linkBytesPerSecond) / tookMs;
+    // A probe underestimates a fast link, and this copy may have shown that.
+    if (linkShare > 1)
+      host.costs.probed(
+        order.peerNode,
+        linkBytesPerSecond * linkShare * Math.min(1, bytes / subject.filesystemBytes),
+      );
+    if (linkShare <= LINK_BOUND || tookMs < filesMs(host.costs.costs, subject))
+      host.costs.learn((costs) => learnFiles(costs, subject, tookMs));
   }
 
   add(round: RoundFigures): void {
@@ -342,7 +351,9 @@ export class CopyPilot implements Disposable {
   #frozenRate(): number {
     const { bytesPerSecond: capped = 0, frozenBytesPerSecond: uncapped = 0 } = this.#move ?? {};
     const rate = this.#rate();
-    return capped < uncapped && rate >= capped / 2 ? Math.max(rate, uncapped) : rate;
+    return bandwidthOf(this.#inputs) > 0 && capped < uncapped && rate >= capped / 2
+      ? Math.max(rate, uncapped)
+      : rate;
   }
 
   #rate(): number {

@@ -9,8 +9,8 @@ import { chmodSync, writeFileSync } from "node:fs";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
 import { readText } from "../../../shared/linux/proc.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { stage } from "../guest/staging.ts";
 import { BOOT_ID } from "./bundle.ts";
 import type { ContainerPaths } from "./paths.ts";
@@ -35,7 +35,7 @@ export async function renewBootId(
   bindProgram: string | undefined,
 ): Promise<void> {
   write(paths, bindProgram === undefined ? "" : `${randomUUID()}\n`);
-  if (bindProgram !== undefined) await mustRun(bindProgram, [String(initPid), paths.bootId, BOOT_ID]);
+  if (bindProgram !== undefined) await runTool(bindProgram, [String(initPid), paths.bootId, BOOT_ID]);
 }
 
 /** Creates an empty file from which CRIU can bind-mount the boot id of an incoming container. */

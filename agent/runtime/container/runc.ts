@@ -5,9 +5,11 @@ import { readFile, rm, rmdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { type CommandResult, mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { isAlive, processStat } from "../../../shared/linux/process.ts";
 import type { InitProcess } from "../../model/record.ts";
+import { Program } from "../../native/program.ts";
+import { inTime } from "../../native/run-tool.ts";
 import { openPipe } from "../../native/sockets.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
 
@@ -65,7 +67,6 @@ export class Runc {
     signal: AbortSignal,
     launcher: readonly string[] = [],
   ): Promise<number> {
-    const [program, ...leading] = [...launcher, this.path];
     const pidFile = `${bundle}/init.pid`;
     // On a full disk runc leaves its temporary pid file behind, and would then refuse every further start.
     await rm(`${bundle}/.init.pid`, { force: true });
@@ -73,17 +74,23 @@ export class Runc {
     // do the same, but it is not among the container's mounts, and a checkpoint could not find it again.
     const [inputDescriptor, writeEnd] = openPipe();
     closeSync(writeEnd);
-    let result: CommandResult;
-    try {
-      result = await runCommand(
-        program,
-        [...leading, ...this.globalArguments, "create", "--bundle", bundle, "--pid-file", pidFile, id],
-        { inputDescriptor, outputDescriptors: descriptors, signal },
-      );
-    } finally {
-      closeSync(inputDescriptor);
-    }
-    if (result.code !== 0) throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);
+    using input = new DisposableStack();
+    const runc = new Program(
+      [
+        ...launcher,
+        this.path,
+        ...this.globalArguments,
+        "create",
+        "--bundle",
+        bundle,
+        "--pid-file",
+        pidFile,
+        id,
+      ],
+      [input.adopt(inputDescriptor, closeSync), ...descriptors],
+    );
+    if ((await inTime("runc create", runc, runc.exited, { signal })) !== 0)
+      throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);
     const pid = Number(await readFile(pidFile, "utf8"));
     // runc identifies the init by its start time, which it has read inside the time namespace; correct that.
     if (launcher.length > 0)

@@ -9,6 +9,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { NETLINK_NETFILTER } from "../../../shared/linux/kernel-constants.ts";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { ensureZone } from "./firewalld/zone.ts";
 import { type Chain, forwardChains, isOfFirewalld, openingOf } from "./forward-chains.ts";
 import { BRIDGE } from "./names.ts";
@@ -70,7 +71,7 @@ export class HostFirewalls implements Disposable {
   async #look(): Promise<void> {
     this.#looking = true;
     try {
-      const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
+      const stdout = await runTool("nft", ["-j", "list", "chains"]);
       if (![HOST_TABLE, LINK_TABLE].every((name) => stdout.includes(`"${name}"`))) this.#onOwnRulesLost();
       const chains = forwardChains(stdout, HOST_TABLE);
       await this.#openNftables(chains.filter((chain) => !isOfFirewalld(chain)));

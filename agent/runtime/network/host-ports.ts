@@ -3,7 +3,7 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { lastHostPortOf } from "../../../proto/contract/network.ts";
 import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+import { runTool } from "../../native/run-tool.ts";
 import { protocolOf } from "./rules/ports.ts";
 
 interface Listener {
@@ -14,7 +14,7 @@ interface Listener {
 
 /** Sockets that listen on both IPv4 and IPv6 have the address "*". Those with only IPv6 are left out. */
 export async function listeners(): Promise<Listener[]> {
-  const { stdout } = await mustRun("ss", ["--no-header", "--listening", "--tcp", "--udp", "--numeric"]);
+  const stdout = await runTool("ss", ["--no-header", "--listening", "--tcp", "--udp", "--numeric"]);
   return Array.from(
     stdout.matchAll(/^(tcp|udp) +\S+ +\d+ +\d+ +(\S+):(\d+) /gm),
     ([, protocol = "", address = "", port]) => ({

@@ -2,9 +2,10 @@
 
 import { closeSync } from "node:fs";
 
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
 import { readText } from "../../../shared/linux/proc.ts";
+import { runTool } from "../../native/run-tool.ts";
+import { hostIndexOf, LinkGroup } from "./container-links.ts";
 import {
   addressFact,
   type Fact,
@@ -60,13 +61,14 @@ export interface Survey {
 
 /** Returns the hosts to which the tunnel sends broadcasts; none if there is no tunnel. */
 export async function floodedHosts(): Promise<string[]> {
-  const { stdout } = await runCommand("bridge", ["fdb", "show", "dev", TUNNEL, "state", "permanent"]);
+  if (hostIndexOf(TUNNEL) === 0) return [];
+  const stdout = await runTool("bridge", ["fdb", "show", "dev", TUNNEL, "state", "permanent"]);
   return Array.from(stdout.matchAll(new RegExp(`^${FLOOD} dst (\\S+)`, "gm")), ([, host = ""]) => host);
 }
 
 /** @param names names of facts; those that are settings of the kernel are read too */
 export async function survey(names: Iterable<string>): Promise<Survey> {
-  const { stdout } = await mustRun("ip", ["-json", "-Numeric", "-batch", "-"], {
+  const stdout = await runTool("ip", ["-json", "-Numeric", "-batch", "-"], {
     input: ["address show", ...QUESTIONS.map(([command]) => command)].join("\n"),
   });
   const [first = "", ...answers] = stdout.split("\n");

@@ -60,6 +60,7 @@ export class Stage {
       "--whole",
     );
     for (const { ms, name } of steps) console.log(`${ms.toFixed(0).padStart(9)} ms  ${name}`);
+    console.log(await this.godwit(`migrations ${move.id} --trace`), move.predicted); //DBG
     const sizes = [move.memoryBytes, move.filesystemBytes, move.sentBytes].map((bytes) =>
       Math.round(bytes / 1e6),
     );
