@@ -18,6 +18,8 @@ import { type CopiedRound, type CopyDecision, decideAfterRound, HOT_AFTER_MS } f
 const MAX_ROUNDS = 100;
 /** The first round is simulated in this many steps. */
 const SLICES = 32;
+/** On a full host, each round takes this long for each process. That keeps the last round of a busy database from becoming short. */
+const BUSY_PROCESS_MS = 20;
 
 /** Measurements of a running container. */
 export interface MoveSubject extends StoredSize {
@@ -151,6 +153,7 @@ export function forecastMove(terms: MoveToForecast): Forecast {
     bytesPerSecond: terms.frozenBytesPerSecond ?? bytesPerSecond,
   });
   const rounds: CopiedRound[] = [];
+  const lookingMs = BUSY_PROCESS_MS * subject.processes * ((subject.slowdown ?? 1) - 1);
   let cpuPercent = 100;
   const isPostcopy = terms.mode === "postcopy";
   let decision: CopyDecision = {
@@ -169,7 +172,8 @@ export function forecastMove(terms: MoveToForecast): Forecast {
         before === undefined
           ? memoryPages - hotPages
           : curve.pagesAfter((before.tookMs * (before.cpuPercent ?? 100)) / 100);
-      const tookMs = scanMs(costs, memoryBytes) + ((changedPages * PAGE_BYTES) / bytesPerSecond) * 1000;
+      const tookMs =
+        scanMs(costs, memoryBytes) + lookingMs + ((changedPages * PAGE_BYTES) / bytesPerSecond) * 1000;
       rounds.push({ pages: memoryPages, changedPages, hotPages, tookMs, cpuPercent });
     }
   }

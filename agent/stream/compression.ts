@@ -71,7 +71,7 @@ export class ChunkMaker {
     const bytes = fields.rawLength;
     if (CONTENT_OFFSET + bytes + AES_GCM_TAG_BYTES > buffer.byteLength)
       throw new RangeError("the buffer is too small for the chunk");
-    const threads = Math.max(1, this.#threads.count);
+    const threads = this.#threads.count;
     const form = chooseForm({ ...surroundings, bytes, costs: this.#book.costs, threads, before: this.#form });
     this.#form = form;
     const trial = this.#book.trial(bytes, this.#nowMs());

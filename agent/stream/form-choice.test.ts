@@ -29,6 +29,7 @@ describe("the form of a chunk", () => {
     ["a link of 10 MB/s", { linkMsPerByte: ms(10) }, "dense"],
     ["a link of 100 MB/s", { linkMsPerByte: ms(100) }, "dense"],
     ["a link of 400 MB/s", { linkMsPerByte: ms(400) }, "dense"],
+    ["a link of 400 MB/s, with no thread to spare", { threads: 0, linkMsPerByte: ms(400) }, "stored"],
     ["a link of 700 MB/s", { linkMsPerByte: ms(700) }, "light"],
     ["a link of 10 GB/s", { linkMsPerByte: ms(10_000) }, "stored"],
     ["a link of 1 GB/s with a large backlog", { linkMsPerByte: ms(1_000), backlogBytes: 4 * MB }, "dense"],

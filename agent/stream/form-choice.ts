@@ -26,7 +26,7 @@ export type FormCosts = Readonly<Record<CompressedForm, FormCost>>;
 export interface Outlook {
   readonly bytes: number;
   readonly costs: FormCosts;
-  /** Number of chunks that are compressed at a time; at least one. */
+  /** Number of threads that compress. With none, compression holds up the reading, and gets no TOLERANCE. */
   readonly threads: number;
   /** Time that the link takes for a byte; undefined means not known yet. */
   readonly linkMsPerByte: number | undefined;
@@ -61,7 +61,7 @@ function arrivalMs(
 ): number {
   // In a sequence of chunks the threads share the work; for a single urgent chunk the whole time of one
   // thread counts.
-  const compressMs = (bytes * msPerByte) / (urgent ? 1 : threads);
+  const compressMs = (bytes * msPerByte) / (urgent ? 1 : Math.max(1, threads));
   return Math.max(backlogBytes * linkMsPerByte, compressMs) + bytes * ratio * linkMsPerByte;
 }
 
@@ -77,7 +77,7 @@ export function chooseForm(outlook: Outlook): Form {
     return { form, ...cost, step: sizeStep(cost.ratio), arrivalMs: arrivalMs(outlook, cost) };
   });
   const quickestMs = Math.min(...forms.map((one) => one.arrivalMs));
-  const limitMs = quickestMs * (outlook.urgent ? 1 : TOLERANCE);
+  const limitMs = quickestMs * (outlook.urgent || outlook.threads === 0 ? 1 : TOLERANCE);
   const inTime = forms.filter((one) => one.arrivalMs <= limitMs * (one.form === before ? HYSTERESIS : 1));
   return inTime.reduce((best, one) =>
     one.step < best.step || (one.step === best.step && one.msPerByte < best.msPerByte) ? one : best,

@@ -8,7 +8,7 @@ import { MOVES_PER_TARGET } from "./move-limits.ts";
 /** A live move that takes longer than this and one pass over its bytes spends the rest on files and further rounds. */
 const MOST_OVERHEAD_MS = 1_500;
 /** Until a drain has shown otherwise, this part of a move's overhead is taken to be work that hosts do in turn. */
-const IN_TURN = 0.3;
+const IN_TURN = 0.6;
 /** A drain with fewer moves says little about how they overlap. */
 const TELLING_MOVES = 4;
 

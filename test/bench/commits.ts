@@ -28,7 +28,11 @@ export async function startCommitter(cluster: TestCluster, name: string, options
     chownSync(folder, POSTGRES_ID, POSTGRES_ID);
   }
   const mount = options === undefined ? `shared:/${name}:${HOME}` : `${name}:${HOME}:${options}`;
-  const run = `run --node n1 --memory 1g -u postgres -e PGDATA=${HOME}/data --volume ${mount} ${name} postgres -- sh -c`;
+  await runCommitter(cluster, name, `--volume ${mount}`);
+}
+
+export async function runCommitter(cluster: TestCluster, name: string, flags: string): Promise<void> {
+  const run = `run --node n1 --memory 1g -u postgres -e PGDATA=${HOME}/data ${flags} ${name} postgres -- sh -c`;
   await cluster.must(...run.split(" "), "initdb -A trust && exec postgres");
   await until("PostgreSQL to answer", () => cluster.sh(name, "psql -c 'select 1'"));
   await cluster.sh(name, "pgbench -iq -s 4 && psql -c checkpoint");

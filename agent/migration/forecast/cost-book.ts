@@ -19,7 +19,7 @@ import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 const PROBE_HOLDS_MS = 600_000;
 /** A probe sends more bytes than a small container has, so the forecasts and moves of this time share one. */
-const PROBE_EVERY_MS = 10_000;
+const PROBE_EVERY_MS = 60_000;
 /** A probe is short and runs cold code, so a stream may be this many times as fast. */
 const PROBE_SHORTFALL = 3;
 /**

@@ -22,12 +22,10 @@ import type { RehearsalOutcome } from "../../model/rehearsal-course.ts";
 import { inspect } from "../preflight/inspect.ts";
 import { forecastMessage, moveToForecast } from "./forecaster.ts";
 import { serveProbes } from "./peer-probe.ts";
-import { SubjectSampler } from "./subject-sampler.ts";
+import { SMALL_PAGES, SubjectSampler } from "./subject-sampler.ts";
 
 /** Limits concurrent forecasts: each one measures a container for about a second. */
 const MAX_AT_A_TIME = 8;
-/** A round over this many pages (16 MiB) takes no longer than the first look at them, so later looks add little. */
-const BRIEF_PAGES = 4_096;
 
 export interface RunningContainer {
   readonly initPid: number;
@@ -118,7 +116,7 @@ async function forecast(
   const rehearsal = request.rehearse ? toldOf(await container.rehearse(request.blackoutBudgetMs)) : undefined;
   using sampler = new SubjectSampler({ host, runtime, spec, to: request.to }, signal);
   await sampler.first;
-  if (!request.brief || (sampler.subject()?.memoryPages ?? 0) > BRIEF_PAGES) await sampler.done;
+  if (!request.brief || (sampler.subject()?.memoryPages ?? 0) > SMALL_PAGES) await sampler.done;
   const subject = sampler.subject();
   if (subject === undefined || subject.processes === 0)
     throw new GodwitError("refused", "the container has ended");

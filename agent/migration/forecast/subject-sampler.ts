@@ -19,6 +19,9 @@ const LOOKS_MS = [100, 300, 900];
 /** During a long first round, later looks tell whether the writes go to the same pages or to ever new ones. */
 const LATER_LOOKS_MS = [2_700, 8_100, 24_300];
 
+/** A round over this many pages (16 MiB) takes no longer than the first look at them, so nothing needs to wait for a look. */
+export const SMALL_PAGES = 4_096;
+
 export class SubjectSampler implements Disposable {
   /** A move begins to measure when it is ordered. This is that moment, by performance.now(). */
   readonly beganAt = performance.now();
@@ -29,7 +32,7 @@ export class SubjectSampler implements Disposable {
   #slowdown = 1;
   #takenAtMs = 0;
   #isCopied = false;
-  /** Resolves after the first look, when there is enough to make a forecast from. */
+  /** Resolves when there is enough to make a forecast from. */
   readonly first: Promise<void>;
   /**
    * Resolves after all looks. Rejects with the reason why the container cannot be measured, `cancelled` when
@@ -66,6 +69,7 @@ export class SubjectSampler implements Disposable {
     for (const part of Object.values(PARTS))
       this.#amounts.push(await part.estimate({ ...subject, sample, signal }));
     this.#sample = sample;
+    if (sample.memoryPages <= SMALL_PAGES && marked.length === 0) looked();
     for (const lookMs of LOOKS_MS) {
       await this.#lookAfter(lookMs, signal);
       // The rounds clear the marks.

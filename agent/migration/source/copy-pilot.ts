@@ -93,6 +93,7 @@ export class CopyPilot implements Disposable {
   readonly #cpuAtBegin: number;
   #bytesPerSecond: number | undefined;
   #cpuPercent = 100;
+  #slowdown = 1;
   /** Measured by the last round. Until there is one, the sample's values are used. */
   #measured: Pick<MoveSubject, "comparedBytes" | "hashedBytes"> = {};
   #unsentFileBytes = 0;
@@ -120,8 +121,9 @@ export class CopyPilot implements Disposable {
 
   #makeForecast(move: MoveToForecast): void {
     const { progress, sampler } = this.#inputs;
-    const dirty = sampler.subject()?.dirty ?? [];
-    this.#forecast = forecastMove({ ...move, subject: { ...move.subject, dirty } });
+    const { dirty = [], slowdown = 1 } = sampler.subject() ?? {};
+    this.#slowdown = slowdown;
+    this.#forecast = forecastMove({ ...move, subject: { ...move.subject, dirty, slowdown } });
     progress.forecast(forecastMessage(move, this.#forecast));
     progress.estimate(this.#forecast.copiedBytes);
   }
@@ -212,7 +214,8 @@ export class CopyPilot implements Disposable {
   /** Learns from the first copy of files and volumes, unless the link has set its pace or the target had most of them. */
   copiedFiles(bytes: number, tookMs: number): void {
     if (this.#move === undefined) return;
-    const { linkBytesPerSecond = Infinity, subject } = this.#move;
+    const { linkBytesPerSecond = Infinity } = this.#move;
+    const subject = { ...this.#move.subject, slowdown: this.#slowdown };
     const { host, order } = this.#inputs;
     if (bytes < subject.filesystemBytes / 4) return;
     const linkShare = linkMs(subject, linkBytesPerSecond) / tookMs;
@@ -256,8 +259,8 @@ export class CopyPilot implements Disposable {
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
       const measured = changedBytes / (Math.max(tookMs - trackingMs - looking, tookMs * MIN_SENDING) / 1000);
       this.#bytesPerSecond = measured;
-      // A move with a bandwidth cap does not show what the link can do.
-      if (bandwidthOf(this.#inputs) === 0)
+      // A move with a bandwidth cap does not show what the link can do, and neither do the scattered pages of a later round.
+      if (bandwidthOf(this.#inputs) === 0 && changedPages >= pages / 4)
         host.costs.learn((costs) => learnRate(costs, order.peerNode, measured));
     } else if (this.#rounds.length > 1) {
       const sendingMs = (changedBytes / this.#rate()) * 1000;

@@ -1,8 +1,9 @@
 /** Makes and removes the network namespaces of containers. */
 
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
+import { tryDetachMount } from "../../../shared/linux/process.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import {
   DOCKER_RESOLVER_ADDRESS,
@@ -12,6 +13,7 @@ import {
 } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
 import { runTool } from "../../native/run-tool.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
 import { HAS_IPV6, NO_LINK_LOCAL, routerOf } from "./ipv6.ts";
 
@@ -149,7 +151,10 @@ async function makeLink(attachment: Attachment, address: AttachmentAddress, isAg
     ...(address.addresses?.lan?.address6 === undefined ? [] : LAN6_SETTINGS),
     // When the link is recreated, set only eth0's sysctls: a running container may have changed the others.
   ].filter((setting) => !isAgain || setting.includes(".eth0."));
-  await runTool("sysctl", ["-q", "-w", ...settings], { network });
+  withinNetwork(network, () => {
+    for (const [name = "", value = ""] of settings.map((setting) => setting.split("=")))
+      writeFileSync(`/proc/sys/${name.replaceAll(".", "/")}`, value);
+  });
   await runTool("ip", ["-batch", "-"], {
     network,
     input: [
@@ -184,6 +189,7 @@ async function removeLink(attachment: Attachment): Promise<void> {
 export async function removeAttachment(attachment: Attachment): Promise<void> {
   await attemptAll([
     () => removeLink(attachment),
-    () => existsSync(attachment.namespacePath) && runTool("ip", ["netns", "del", attachment.namespace]),
+    () =>
+      tryDetachMount(attachment.namespacePath).then(() => rmSync(attachment.namespacePath, { force: true })),
   ]);
 }

@@ -30,6 +30,27 @@ const MAX_DATAGRAMS = 1_000;
 /** Largest length of `fault` in characters, because it is sent with every report. */
 const MAX_FAULT = 300;
 
+/** These are the numbers of two notifications, and the offset of the table's name in all but the second. */
+const [NFT_MSG_DELTABLE, NFT_MSG_NEWGEN, TABLE_NAME_AT] = [2, 15, 24];
+
+/** The agent itself edits its tables for each container that comes or goes. */
+function isForeignChange(datagram: Buffer): boolean {
+  for (
+    let at = 0;
+    at + TABLE_NAME_AT < datagram.length;
+    at += Math.max(TABLE_NAME_AT, datagram.readUInt32LE(at))
+  ) {
+    const type = datagram[at + 4];
+    const table = datagram.toString("latin1", at + TABLE_NAME_AT, datagram.indexOf(0, at + TABLE_NAME_AT));
+    if (
+      type === NFT_MSG_DELTABLE ||
+      (type !== NFT_MSG_NEWGEN && table !== HOST_TABLE && table !== LINK_TABLE)
+    )
+      return true;
+  }
+  return false;
+}
+
 export class HostFirewalls implements Disposable {
   /** Why containers may be cut off. Empty when no reason is known. */
   fault = "";
@@ -63,7 +84,7 @@ export class HostFirewalls implements Disposable {
     for (let count = 0; count < MAX_DATAGRAMS; count += 1) {
       const datagram = pollNetlink(this.#descriptor, this.#buffer);
       if (datagram === "none") break;
-      changed = true;
+      changed ||= datagram === "lost" || isForeignChange(datagram);
     }
     return changed;
   }

@@ -35,7 +35,7 @@ const ANSWER_WITHIN_MS = 3_000;
 /** A blackout delays a report for no longer than this. */
 const QUIET_MS = 200;
 /** Measuring the host's use reads the cgroup of each container, and a move causes a dozen reports within this time. */
-const USE_HOLDS_MS = 500;
+const USE_HOLDS_MS = 900;
 
 interface Use {
   readonly atMs: number;

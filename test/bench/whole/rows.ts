@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { mkdtempDisposableSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { REDIS_COMMAND } from "../../e2e/cluster.ts";
+import { REDIS_COMMAND, until } from "../../e2e/cluster.ts";
 import { slowLinkTo } from "../../e2e/slow-link.ts";
-import { commitsPerSecond, startCommitter } from "../commits.ts";
+import { commitsPerSecond, runCommitter, startCommitter } from "../commits.ts";
 import { postgres, redis } from "../database-subjects.ts";
 import { enginesOf, firstOutputMs, hostForEngines } from "../engines.ts";
 import { feltIn } from "../requests.ts";
@@ -34,6 +34,14 @@ while True:
         began, start = time.time(), random.randrange(3 * M)
         memory[at * M:(at + 1) * M] = noise[start:start + M]
         time.sleep(max(0, began + 0.005 - time.time()))`;
+/** Writes and syncs for five seconds, and prints the milliseconds of the longest call. */
+const LONGEST_WRITE = `import os, time
+file, end, longest = os.open("/data/log", os.O_CREAT | os.O_WRONLY | os.O_DSYNC), time.time() + 5, 0
+while (began := time.time()) < end:
+    os.write(file, bytes(512))
+    longest = max(longest, time.time() - began)
+    time.sleep(0.005)
+print(longest * 1000)`;
 
 const forecasts = ({ blackoutMs, predicted, totalMs }: Move): Figure[] => [
   ["ms, forecast", totalMs, predicted.totalMs],
@@ -149,9 +157,30 @@ const drain: Row = async function* (stage, times) {
     yield ["ms, forecast", drainMs, (await draining).expectedMs];
     const moves = await stage.cluster.json<Move[]>("migrations", "--limit", `${DRAINED}`);
     yield ["ms of blackout, U", median(moves.map(({ blackoutMs }) => blackoutMs)), pauseMs];
+    await stage.trace(moves[DRAINED / 2]);
     await stage.godwit("rm -f", ...names);
     await stage.godwit("node uncordon n1");
   }
+};
+
+const manyFiles: Row = async function* (stage, times) {
+  const pauseMs = await unitMs(stage);
+  await stage.use("python");
+  await stage.godwit(`run --node n1 --stop-signal KILL ${VOLUME}db python -- sleep 9999`);
+  await stage.godwit("exec db -- python3 -c", MAKE_FILES, "/data", "100000", "100");
+  await stage.settle();
+  for (let at = 0; at < times; at += 1)
+    yield ["ms of blackout, U", (await stage.move(at % 2 === 0 ? "n2" : "n1")).blackoutMs, pauseMs];
+  const longestWriteMs = async (): Promise<number> =>
+    Number(await stage.godwit("exec db -- python3 -c", LONGEST_WRITE));
+  await stage.settle();
+  const aloneMs = await longestWriteMs();
+  await stage.godwit("volume copies db 2");
+  await until("the replica", async () => / [0-2]s old/.test(await stage.godwit("volume ls")), 300_000);
+  await stage.settle();
+  for (let at = 0; at < times; at += 1)
+    yield ["longest write in ms with a replica, without", await longestWriteMs(), aloneMs];
+  await stage.clear();
 };
 
 const commits: Row = async function* (stage, times) {
@@ -159,14 +188,17 @@ const commits: Row = async function* (stage, times) {
   await stage.use("postgres");
   await startCommitter(cluster, "db", "size=20g");
   await startCommitter(cluster, "folder");
+  await runCommitter(cluster, "disk", "--disk 4g");
   await stage.settle();
-  for (let at = 0; at < times; at += 1)
-    yield [
-      "a second, folder",
+  for (let at = 0; at < times; at += 1) {
+    const [onVolume, inFolder] = [
       await commitsPerSecond(cluster, "db"),
       await commitsPerSecond(cluster, "folder"),
     ];
-  await stage.godwit("rm -f folder");
+    yield ["on a volume, in a folder", onVolume, inFolder];
+    yield ["with --disk, in a folder", await commitsPerSecond(cluster, "disk"), inFolder];
+  }
+  await stage.godwit("rm -f folder disk");
   await stage.clear();
 };
 
@@ -183,7 +215,7 @@ const start: Row = async function* ({ cluster }, times) {
 
 export const ROWS: Readonly<Record<string, Row>> = {
   "start to first output": start,
-  "commits on a default volume": commits,
+  "commits a second": commits,
   "a drain of 30 small containers": drain,
   "1 GB in large files, volume": files(VOLUME, 16, 2 ** 26),
   "50,000 small files, volume": files(VOLUME, 50_000, 2_000),
@@ -191,4 +223,5 @@ export const ROWS: Readonly<Record<string, Row>> = {
   "1 GB of memory": memory,
   "400 MB rewritten, 1 Gbit/s": rewriter,
   "busy PostgreSQL, 1 Gbit/s": busyPostgres,
+  "100,000 files, volume": manyFiles,
 };

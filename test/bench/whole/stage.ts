@@ -50,9 +50,14 @@ export class Stage {
     await this.shell("sync");
   }
 
-  async move(): Promise<Move> {
-    const move = await this.cluster.json<Move>("move", "db", "n2");
-    if (!this.#traces) return move;
+  async move(to = "n2"): Promise<Move> {
+    const move = await this.cluster.json<Move>("move", "db", to);
+    await this.trace(move);
+    return move;
+  }
+
+  async trace(move: Move | undefined): Promise<void> {
+    if (!this.#traces || move === undefined) return;
     const steps = await this.cluster.json<{ ms: number; name: string }[]>(
       "migrations",
       move.id,
@@ -60,12 +65,10 @@ export class Stage {
       "--whole",
     );
     for (const { ms, name } of steps) console.log(`${ms.toFixed(0).padStart(9)} ms  ${name}`);
-    console.log(await this.godwit(`migrations ${move.id} --trace`), move.predicted); //DBG
     const sizes = [move.memoryBytes, move.filesystemBytes, move.sentBytes].map((bytes) =>
       Math.round(bytes / 1e6),
     );
     console.log(`  MB of memory, of files, and on the wire: ${sizes.join(", ")}`);
-    return move;
   }
 
   async clear(): Promise<void> {
