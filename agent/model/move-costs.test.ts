@@ -10,6 +10,9 @@ import {
   learnArrival,
   learnDeparture,
   learnRate,
+  learnScan,
+  scanMs,
+  slowdownOf,
   startingCosts,
   unmeasuredRate,
 } from "./move-costs.ts";
@@ -120,7 +123,7 @@ test.each([
 test("the rate of a link is smoothed, and kept for each of up to 256 peers", () => {
   let costs = learnRate(startingCosts(), "n2", 100e6);
   costs = learnRate(costs, "n2", 200e6);
-  expect(bytesPerSecondTo(costs, "n2")).toBeCloseTo(130e6);
+  expect(bytesPerSecondTo(costs, "n2")).toBeCloseTo(150e6);
   expect(bytesPerSecondTo(costs, "n3")).toBeUndefined();
   expect(learnRate(costs, "n2", Infinity)).toBe(costs);
   for (let peer = 0; peer < 300; peer += 1) costs = learnRate(costs, `p${peer}`, 1e6);
@@ -162,4 +165,21 @@ test.each([4, 7, 8])("costs that an older agent learnt with %i measures are stil
   expect(arrivalMs({ ...read, hasReceived: true }, { memoryBytes: 0, processes: 1 })).toBe(777);
   expect(read.departure.weights).toEqual([777, ...costs.departure.weights.slice(1)]);
   expect(decodeCosts(encodeCosts(read))).toEqual(read);
+});
+
+test("slow rounds of small containers in a drain say nothing about a large one", () => {
+  let costs = startingCosts();
+  for (let move = 0; move < 30; move += 1) costs = learnScan(costs, 3e6, move % 2 === 0 ? 20 : 200);
+  expect(scanMs(costs, 1e9)).toBe(scanMs(startingCosts(), 1e9));
+});
+
+test("busy containers slow a copy down only once they leave it less than two cores", () => {
+  expect([0, 30, 30.4, 32, 33].map((busy) => slowdownOf(busy, 32))).toEqual([
+    1,
+    1,
+    expect.closeTo(1.25),
+    2,
+    2,
+  ]);
+  expect([0, 1].map((busy) => slowdownOf(busy, 1))).toEqual([1, 2]);
 });

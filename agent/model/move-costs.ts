@@ -132,7 +132,7 @@ const OVERHEAD_PRIOR: Prior = [{ weight: 700, deviation: 500 }];
 /** Assumed rate of memory through hashing, compression and one NATS server, until it has been measured. */
 const UNMEASURED_BYTES_PER_SECOND = 200e6;
 /** Weight of the newest measurement in the average rate of a link. */
-const NEWEST = 0.3;
+const NEWEST = 0.5;
 const MAX_PEERS = 256;
 
 export interface MoveCosts {
@@ -291,10 +291,13 @@ export const learnArrival = (costs: MoveCosts, size: MoveSize, measuredMs: numbe
   arrival: learn(costs.arrival, arrivalMeasures(costs, size), measuredMs, ARRIVAL_PRIOR),
 });
 
-export const learnScan = (costs: MoveCosts, memoryBytes: number, measuredMs: number): MoveCosts => ({
-  ...costs,
-  scan: learn(costs.scan, [1, memoryBytes / MEGABYTE], Math.max(0, measuredMs), SCAN_PRIOR),
-});
+/** With less memory, a slow round has waited for something. Learning from it would add seconds to the forecast for gigabytes. */
+const MEASURES_SCAN_BYTES = 64e6;
+
+export const learnScan = (costs: MoveCosts, memoryBytes: number, measuredMs: number): MoveCosts =>
+  memoryBytes < MEASURES_SCAN_BYTES
+    ? costs
+    : { ...costs, scan: learn(costs.scan, [1, memoryBytes / MEGABYTE], Math.max(0, measuredMs), SCAN_PRIOR) };
 
 export const learnOverhead = (costs: MoveCosts, measuredMs: number): MoveCosts => ({
   ...costs,
