@@ -164,7 +164,10 @@ export function segmentsOf(
   if (path === undefined) return undefined;
   return new IncomingSegments({
     path,
-    cgroupProcs: runtime.cgroup.procsFiles,
+    // Cgroups and namespaces exist only once the image has arrived.
+    get cgroupProcs() {
+      return runtime.cgroup.procsFiles;
+    },
     rootId: rootIdOf(record.spec),
     get ipcNamespace() {
       return `/proc/${place().placeholderPid}/ns/ipc`;
