@@ -4,8 +4,8 @@ import type { Logger } from "pino";
 
 import type { LayerAnswer } from "../../proto/gen/godwit/v1/commit.ts";
 import type { Errand } from "../model/errand.ts";
-import { rootIdOf } from "../model/guest.ts";
 import type { ContainerRecord } from "../model/record.ts";
+import { storedRootOf } from "../model/user-ids.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { removeUnchangedEtc } from "../runtime/container/etc-files.ts";
 import { packLayer, Pieces } from "../runtime/layer/pack.ts";
@@ -39,7 +39,7 @@ export async function* committedLayer(
     removeUnchangedEtc(folder, record);
     const tar = packLayer(folder, "all", { signal, tolerateVanished: false });
     const pieces = new Pieces();
-    for await (const bytes of ociLayerOf(tar, rootIdOf(record.spec), signal))
+    for await (const bytes of ociLayerOf(tar, storedRootOf(record.spec), signal))
       for (const piece of pieces.add(bytes)) yield { blackoutMs, data: Buffer.from(piece) };
     for (const piece of pieces.end()) yield { blackoutMs, data: Buffer.from(piece) };
   } finally {

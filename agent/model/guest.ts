@@ -5,14 +5,11 @@ import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 export const isGuest = (spec: ContainerSpec): boolean => spec.sandbox?.system === true;
 
 /**
- * The host's id for root in a guest; the guest's user N is GUEST_ROOT + N. Writable layers and checkpoints
+ * The host's id for root in a guest that is not isolated; the guest's user N is GUEST_ROOT + N. Writable layers and checkpoints
  * store these ids, so the range is the same on every host and must never change.
  */
 export const GUEST_ROOT = 1_000_000_000;
 export const GUEST_IDS = 1_000_000_000;
-
-/** Returns the host's id of the container's root user and group. */
-export const rootIdOf = (spec: ContainerSpec): number => (isGuest(spec) ? GUEST_ROOT : 0);
 
 /** reboot(2) in a pid namespace ends its init as if by SIGHUP for a reboot, and by SIGINT for a halt. */
 export const GuestExit = { reboot: 128 + 1, halt: 128 + 2 } as const;

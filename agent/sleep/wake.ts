@@ -89,7 +89,7 @@ async function makePlace({ host, record, runtime }: Subject, signal: AbortSignal
   await endPlaceholder();
   await host.runc.forget(runtime.id);
   runtime.cgroup.thaw();
-  using pipes = new OutputPipes();
+  using pipes = new OutputPipes(record.spec);
   try {
     return (await makeSurroundings(host, runtime, record, pipes, signal)).admission;
   } finally {

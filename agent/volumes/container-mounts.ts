@@ -5,15 +5,15 @@ import { mkdirSync, opendirSync } from "node:fs";
 import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import { hasUserNamespace } from "../model/user-ids.ts";
 import type { VolumeHost } from "./volume-host.ts";
-import { isGuest } from "../model/guest.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
 import { reachablePath, stage } from "../runtime/guest/staging.ts";
 import { statEntry } from "../runtime/layer/scan.ts";
-import { bind } from "./bind.ts";
+import { bind, placeOf } from "./bind.ts";
 import { claim, isTaken } from "./claim.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { mountSubpath } from "./subpath.ts";
@@ -36,7 +36,7 @@ export async function prepareVolumeFolders(host: VolumeHost, { paths, spec }: Co
     if (!isVolume(wanted)) continue;
     const target = volumeFolder(paths, index);
     mkdirSync(target, { recursive: true });
-    if (isGuest(spec)) stage(paths, target);
+    if (hasUserNamespace(spec)) stage(paths, target);
     const volume = host.volumes.all.find(
       ({ order }) => order.name === wanted.name && order.role === VolumeRole.ARRIVING,
     );
@@ -55,7 +55,7 @@ export async function mountVolumes(host: VolumeHost, container: Container): Prom
     const volume = host.volumes.find(wanted, VolumeRole.HOME, VolumeRole.ARRIVING);
     await volume.change(async () => {
       claim(volume, target, wanted);
-      bind(volume.files.live, { target, paths: container.paths, isGuest: isGuest(container.spec) });
+      bind(volume.files.live, placeOf(container.spec, container.paths, target));
       if (wanted.subpath !== undefined) await mountSubpath(container.spec, container.paths, index);
       else if (volume.notes?.isUnused === true || (wanted.shared && !container.wakes && isStillEmpty(volume)))
         await fillFromImage(volume, wanted, target, container);
@@ -81,7 +81,8 @@ async function fillFromImage(
   if (statEntry(Buffer.from(paths.rootfs + path))?.isDirectory() === true) {
     const [from, to] = [reachablePath(spec, paths, paths.rootfs) + path, reachablePath(spec, paths, target)];
     const [words, limit] = [["-a", `${from}/.`, to], { timeoutMs: COPY_MS }];
-    if (isGuest(spec)) await mustRun("nsenter", [`--user=${paths.userNamespace}`, "cp", ...words], limit);
+    if (hasUserNamespace(spec))
+      await mustRun("nsenter", [`--user=${paths.userNamespace}`, "cp", ...words], limit);
     else await mustRun("cp", words, limit);
     await volume.files.sync();
   }

@@ -6,10 +6,10 @@ import { GodwitError } from "../../shared/error.ts";
 import { isVolume } from "../../proto/contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import type { AgentConfig } from "../config.ts";
-import { isGuest } from "../model/guest.ts";
 import { mountPointsBelow } from "../../shared/linux/mountinfo.ts";
 import { listFolder } from "../../shared/linux/proc.ts";
 import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
+import { placeOf } from "./bind.ts";
 import { askStorage, runOnStorage } from "./storage-process.ts";
 
 /** A storage counts as silent when a call has waited for it this long. */
@@ -40,7 +40,7 @@ export class ContainerStorage {
       const root = Object.hasOwn(storage, name) ? storage[name] : undefined;
       if (root === undefined) throw new GodwitError("unavailable", `${node} has no storage ${name}`);
       mkdirSync(target, { recursive: true });
-      const place = { target, paths: this.#paths, isGuest: isGuest(spec) };
+      const place = placeOf(spec, this.#paths, target);
       await this.#await(
         name,
         askStorage("mount", { ...place, node, root, folder, isReadOnly: readOnly }, { signal }),

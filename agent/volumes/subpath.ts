@@ -7,7 +7,7 @@ import { lstatSync, mkdirSync, rmdirSync, statSync, unlinkSync, writeFileSync } 
 
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { isGuest } from "../model/guest.ts";
+import { hasUserNamespace } from "../model/user-ids.ts";
 import { bindMount } from "../native/bind-mount.ts";
 import { entryOfVolume } from "../native/read-inside.ts";
 import { unmountBelow } from "../native/remove-tree.ts";
@@ -39,7 +39,7 @@ export async function mountSubpath(spec: ContainerSpec, paths: ContainerPaths, i
   else writeFileSync(target, "", { flag: "wx" });
   // The descriptor leads to what was checked, whatever another container has done to the path since.
   bindMount(entry.path, target, {});
-  if (isGuest(spec)) stage(paths, target);
+  if (hasUserNamespace(spec)) stage(paths, target);
 }
 
 /** The next host finds each subpath by its name. Another container of the volume may have given that to another file. */

@@ -7,6 +7,7 @@ export const Feature = {
   /** The agent follows ContainerSpec.sandbox. Earlier ones would ignore it. */
   sandbox: "sandbox",
   system: "system-containers",
+  isolated: "isolated",
   lxcfs: "lxcfs",
   nameServers: "name-servers",
   volumes: "volumes",
@@ -93,6 +94,7 @@ export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
     : [
         Feature.sandbox,
         ...(sandbox.system ? [Feature.system] : []),
+        ...(sandbox.isolated === true ? [Feature.isolated] : []),
         ...(sandbox.lxcfs ? [Feature.lxcfs] : []),
         ...(sandbox.nameServers.length > 0 ? [Feature.nameServers] : []),
         ...(hasRelay(sandbox) ? [Feature.relay] : []),

@@ -68,9 +68,10 @@ const checkDevices = ({ capAdd, devices, system }: Sandbox): void => {
     throw invalid("/dev/fuse is of use only to a container that may mount: add --system --cap-add SYS_ADMIN");
 };
 
-export const checkUnconfined = ({ capAdd, seccompUnconfined, system }: Sandbox): void => {
+export const checkUnconfined = ({ capAdd, isolated, seccompUnconfined, system }: Sandbox): void => {
   if (seccompUnconfined !== true) return;
   if (system) throw invalid("a system container needs its seccomp filter: leave out seccomp=unconfined");
+  if (isolated) throw invalid("an isolated container needs its seccomp filter: leave out seccomp=unconfined");
   const name = capAdd.find((one) => CAPABILITIES_NEEDING_FILTER.includes(one));
   if (name !== undefined)
     throw invalid(
@@ -103,6 +104,7 @@ const checkNames = ({ extraHosts, groupAdd }: Sandbox): void => {
 export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpec): void => {
   if (sandbox === undefined) return;
   const { init, sysctls, system, tmpfs, ulimits } = sandbox;
+  if (sandbox.idSlot !== undefined) throw invalid("the cluster chooses a container's ids: leave out idSlot");
   checkCapabilities(sandbox);
   checkUnconfined(sandbox);
   checkDevices(sandbox);

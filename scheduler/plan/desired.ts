@@ -119,9 +119,14 @@ export const orderedImage = (cluster: Cluster, spec: ContainerSpec): Image | und
   return image === undefined ? undefined : { ...image, name: spec.image, importedAtMs: 0 };
 };
 
+const withSlot = (spec: ContainerSpec | undefined, { idSlot }: Container): ContainerSpec | undefined =>
+  spec?.sandbox?.isolated === true
+    ? { ...ContainerSpec.fromPartial(spec), sandbox: { ...spec.sandbox, idSlot } }
+    : spec;
+
 /** An agent gets the names of the container's own volumes, and need not know how services name theirs. */
 const orderedSpec = (container: Container): ContainerSpec | undefined => {
-  const spec = specWithDefaults(container);
+  const spec = withSlot(specWithDefaults(container), container);
   if (container.service === "" || spec?.volumes[0] === undefined) return spec;
   const volumes = spec.volumes.map((mount) =>
     isVolume(mount) ? { ...mount, name: volumeNameOf(container, mount) } : mount,

@@ -87,6 +87,8 @@ interface ClusterIndex {
   readonly nodesWithoutSandboxes: Set<string>;
   /** Nodes whose agents are too old for ContainerSpec.networking. */
   readonly nodesWithoutNetworks: Set<string>;
+  /** The ids of the containers that have each slot of user ids. */
+  readonly idSlots: Map<string, Set<string>>;
   readonly draining: Set<string>;
   /** Nodes that are getting back what was evacuated from them. */
   readonly returning: Set<string>;
@@ -261,6 +263,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
     countContainerTies(cluster, container, sign);
     if (spec.ports.length > 0) countClaims(index.ports, publisherOf(container), spec, sign);
   }
+  if (container.idSlot !== undefined) put(index.idSlots, `${container.idSlot}`, id);
   cluster.relisted.containers.add(id);
   if (container.addresses !== undefined) indexAddresses(index.addresses, id, container.addresses, sign);
   if (container.service !== "") {
@@ -486,6 +489,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     state,
     index: {
       idByName: new Map(),
+      idSlots: new Map(),
       onNode: new Map(),
       arriving: new Map(),
       leaving: new Map(),

@@ -28,6 +28,7 @@ type Exceptional = Required<
     | "lastBackup"
     | "addresses"
     | "sleepRequests"
+    | "idSlot"
   >
 >;
 
@@ -50,6 +51,7 @@ const ORDINARY: Readonly<Exceptional> = Object.freeze({
   lastBackup: undefined,
   addresses: undefined,
   sleepRequests: undefined,
+  idSlot: undefined,
 });
 const KEYS = Object.keys(ORDINARY) as (keyof Exceptional)[];
 
@@ -209,6 +211,12 @@ export class CompactContainer implements Container {
   }
   set addresses(value) {
     this.#set("addresses", value);
+  }
+  get idSlot(): Exceptional["idSlot"] {
+    return this.#exceptional.idSlot;
+  }
+  set idSlot(value) {
+    this.#set("idSlot", value);
   }
   get sleepRequests(): Exceptional["sleepRequests"] {
     return this.#exceptional.sleepRequests;

@@ -176,6 +176,7 @@ const LACKS: ReadonlyMap<string, string> = new Map([
     Feature.system,
     "cannot run system containers: they need Linux 6.1, user namespaces and a mounted cgroup v2 hierarchy",
   ],
+  [Feature.isolated, `cannot isolate containers, which needs Linux 6.1, user namespaces and ${UPGRADED}`],
   [Feature.lxcfs, "has no lxcfs, which the container needs: start that service there, and restart the agent"],
   [Feature.bootId, `cannot keep the container's boot id, which needs ${UPGRADED}: upgrade it, or ${RESTART}`],
   [Feature.cgroupV1, OTHER_CGROUPS],

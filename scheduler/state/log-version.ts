@@ -127,6 +127,7 @@ export const checkKnownToAll = (
   const isOfV0_4 =
     hasNewerMounts({ ...rest, sandbox, volumes }) ||
     (sandbox && hasNewerSettings(sandbox)) ||
+    sandbox?.isolated !== undefined ||
     limits?.diskOnXfs !== undefined ||
     (rest.sleepAfterSeconds !== undefined && hasSharedVolume({ volumes }));
   if (isOfV0_4) checkUpgraded(logVersion, SINCE.v0_4);

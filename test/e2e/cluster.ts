@@ -27,6 +27,9 @@ export const REDIS_COMMAND = ["redis-server", "--bind", "0.0.0.0", "--protected-
 /** A benchmark's moves are not verified, and its hosts write to this machine's disk without a loop device in between. */
 export const AS_IN_PRODUCTION = { ownFileSystems: false, verifyMoves: false } as const;
 
+/** With GODWIT_ISOLATED=1, the containers of all tests and benchmarks are isolated. */
+export const IS_ISOLATED = process.env["GODWIT_ISOLATED"] === "1";
+
 export class TestCluster extends ClusterUser implements AsyncDisposable {
   readonly dev: DevCluster;
   /** A test adds the names of containers here whose processes share memory that CRIU is known not to share again. */
@@ -77,6 +80,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       ownFileSystems: true,
       // Several clusters share two cores, and tests pause daemons for seconds.
       leaseMs: LONG_LEASE_MS,
+      ...(IS_ISOLATED ? { apiMain: `${repo}test/e2e/isolating-api.ts` } : {}),
       ...options,
       agentSettings,
     });

@@ -71,9 +71,9 @@ export class Admission {
     const own = { nice: hardLimit("nice priority"), realtime: hardLimit("realtime priority") };
     const attributes = `/proc/${labelledPid}/attr`;
     const label = labelIn(readText(`${attributes}/apparmor/current`) || readText(`${attributes}/current`));
-    const isGuest = config.linux.namespaces.some(({ type }) => type === "user");
+    const isStaged = config.linux.namespaces.some(({ type }) => type === "user");
     // The agent mounts this one itself, so runc's configuration lacks it.
-    const source = isGuest ? stagedPath(paths, paths.bootId) : paths.bootId;
+    const source = isStaged ? stagedPath(paths, paths.bootId) : paths.bootId;
     const mounts = [
       ...config.mounts,
       ...lateMountsOf(spec, paths).map((mount) => ({ ...mount, type: "bind" })),

@@ -2,8 +2,8 @@
 
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Amounts } from "../../model/forecast.ts";
-import { isGuest } from "../../model/guest.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { hasUserNamespace } from "../../model/user-ids.ts";
 import { capabilitiesOf } from "../../runtime/container/confinement.ts";
 import { OutgoingSegments } from "../segments/outgoing-segments.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH } from "../segments/segment-watch.ts";
@@ -17,7 +17,7 @@ const OPENERS = new Set(["CAP_SYS_ADMIN", "CAP_CHECKPOINT_RESTORE"]);
 const canWatch = ({ writeTracking }: Subject["host"], spec: Subject["spec"]): boolean =>
   writeTracking.kind === "write-protect" &&
   spec !== undefined &&
-  (isGuest(spec) || !capabilitiesOf(spec).some((name) => OPENERS.has(name)));
+  (hasUserNamespace(spec) || !capabilitiesOf(spec).some((name) => OPENERS.has(name)));
 
 export class SharedMemory implements Part {
   /** Undefined if one of the two ends cannot copy shared memory ahead. */

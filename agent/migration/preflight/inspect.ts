@@ -178,7 +178,7 @@ class Look {
   #semaphores: { readonly pid: number; readonly descriptors: ReadonlySet<number> } | undefined;
   /** Pipes from which a process can read. */
   readonly #pipes = new Set<string>();
-  readonly #isGuest: boolean;
+  readonly #hasUserNamespace: boolean;
   /** One process for each mount namespace; undefined if the container may not mount. */
   readonly #mountNamespaces: Map<string, number> | undefined;
   readonly #provided: readonly string[];
@@ -194,8 +194,9 @@ class Look {
     this.#initPid = initPid;
     this.#inside = new Set(pids);
     this.#namespaces = NAMESPACES.map((name) => readLink(`/proc/${initPid}/ns/${name}`));
-    this.#isGuest = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
-    this.#mountNamespaces = this.#isGuest && hasCapability(initPid, "SYS_ADMIN") ? new Map() : undefined;
+    this.#hasUserNamespace = !this.#namespaces.includes(readLink("/proc/self/ns/user"));
+    this.#mountNamespaces =
+      this.#hasUserNamespace && hasCapability(initPid, "SYS_ADMIN") ? new Map() : undefined;
     const places = ["/", "/dev", "/dev/pts"];
     this.#devices = new Set(places.map((place) => statOf(`/proc/${initPid}/root${place}`)?.dev ?? -1));
     this.#mayRaisePriority = hasCapability(initPid, "SYS_NICE");
@@ -232,8 +233,8 @@ class Look {
       return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()], provided));
     for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {
       if (!provided.includes(mount.mountPoint) && !isBoundFile(mount)) this.add(mountBlocker(mount, MASKED));
-      // A system container sees the same kind of cgroups on every host.
-      if (mount.mountPoint === CGROUP_MOUNT && !this.#isGuest)
+      // A system container may write to its cgroups, and sees the same kind on every host.
+      if (mount.mountPoint === CGROUP_MOUNT && (!this.#hasUserNamespace || mount.options.includes("ro")))
         this.needs.add(mount.fileSystem === "cgroup2" ? Feature.cgroupV2 : Feature.cgroupV1);
     }
   }

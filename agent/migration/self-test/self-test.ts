@@ -210,7 +210,7 @@ class Trial {
     const it = this.#it;
     await using session = await this.#startRestore();
     completePlan(this.#images, settingsIn(this.#images), this.#notes, { memfds: this.#memfds });
-    if (it.rootId !== 0) await shareDump(this.#images);
+    if (it.rootId !== 0) await shareDump(this.#images, it.rootId);
     await using criu = new Paused<"mounted" | "ready" | "resuming">((pause) =>
       restore({
         ...{

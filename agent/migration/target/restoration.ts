@@ -9,6 +9,7 @@ import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
 import { markResumption } from "../../criu/resumption.ts";
+import { hasUserNamespace, idRangeOf, rootIdOf } from "../../model/user-ids.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
 import { type FilledSegments, completePlan } from "../../criu/restore-plan.ts";
@@ -105,7 +106,7 @@ export class Restoration implements AsyncDisposable {
     const { record, runtime, signal } = this.#inputs;
     if (this.#options.isMounted !== true) await runtime.mountRootfs(record, signal);
     if (hasRootVolume(record.spec) && !isGuest(record.spec))
-      this.#place.pipes.giveTo(userOf(record, runtime.paths.rootfs).uid);
+      this.#place.pipes.giveTo(rootIdOf(record.spec) + userOf(record, runtime.paths.rootfs).uid);
     await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
   }
@@ -143,7 +144,7 @@ export class Restoration implements AsyncDisposable {
     // The tasks that CRIU builds would wait for ever for the pages of a dead pager.
     pagerDied?.throwIfAborted();
     pagerDied?.addEventListener("abort", this.#abort, { once: true });
-    let cgroupsMade: Promise<EnterCgroups> | undefined;
+    let cgroupsMade: Promise<EnterCgroups | undefined> | undefined;
     this.#criu = new Paused((pause) =>
       restore({
         rootfs: reachablePath(record.spec, runtime.paths, runtime.paths.rootfs),
@@ -161,7 +162,7 @@ export class Restoration implements AsyncDisposable {
         work: () =>
           isWake || runtime.cgroup.isFrozen() ? undefined : runtime.cgroup.cpuUsageUsec() || undefined,
         onInit: (pid) => {
-          if (isGuest(record.spec)) checkInside(runtime.paths.userNamespace, pid);
+          if (hasUserNamespace(record.spec)) checkInside(runtime.paths.userNamespace, pid);
           this.#init = runtime.initProcess(pid);
           this.#attached = runtime.attachOutput(record, pipes, this.#init, {
             o: partialStdout,
@@ -177,9 +178,11 @@ export class Restoration implements AsyncDisposable {
       }),
     );
     // CRIU reads the dump meanwhile. It waits for this process before it starts the container's first task.
-    if (isGuest(record.spec)) {
-      const { cgroup, paths } = runtime;
-      cgroupsMade = shareDump(paths.images).then(() => restoreCgroups(cgroup.v2Folder, paths.images));
+    if (hasUserNamespace(record.spec)) {
+      const [{ cgroup, paths }, ids] = [runtime, idRangeOf(record.spec)];
+      cgroupsMade = shareDump(paths.images, ids.root).then(() =>
+        isGuest(record.spec) ? restoreCgroups(cgroup.v2Folder, paths.images, ids) : undefined,
+      );
       cgroupsMade.catch(() => undefined); // `onMounted` reports it, unless CRIU fails first
     }
     try {

@@ -3,11 +3,11 @@
 import { closeSync, openSync } from "node:fs";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
+import { hasUserNamespace, rootIdOf } from "../../model/user-ids.ts";
 import { Admission } from "../admission/admission.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { SocketSetter } from "../../criu/settings/socket-settings.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
-import { isGuest, rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import type { ContainerRecord } from "../../model/record.ts";
@@ -48,7 +48,7 @@ export class RestorePlace implements AsyncDisposable {
     needsImage?: () => void,
   ): Promise<RestorePlace> {
     using opened = new DisposableStack();
-    const pipes = opened.use(new OutputPipes());
+    const pipes = opened.use(new OutputPipes(record.spec));
     const { admission, placeholderPid } = await makeSurroundings(
       host,
       runtime,
@@ -74,7 +74,7 @@ export class RestorePlace implements AsyncDisposable {
     admission: Admission,
   ): Promise<RestorePlace> {
     using opened = new DisposableStack();
-    const pipes = opened.use(new OutputPipes());
+    const pipes = opened.use(new OutputPipes(record.spec));
     const session = await RestorePlace.#startCriu(host, runtime, record, pipes);
     opened.move();
     return new RestorePlace(host, runtime, session, pipes, undefined, admission);
@@ -100,7 +100,7 @@ export class RestorePlace implements AsyncDisposable {
       text: userNamespace,
       faultDevice: CriuSession.inheritedAs(inherit.length),
     } as const;
-    if (isGuest(record.spec)) inherit.push(lend("/dev/userfaultfd"));
+    if (hasUserNamespace(record.spec)) inherit.push(lend("/dev/userfaultfd"));
     // Containers of version 0.1 have no sandbox, and no cgroup namespace.
     const without = [
       ...(host.config.withoutShortcuts ?? []),
@@ -108,7 +108,7 @@ export class RestorePlace implements AsyncDisposable {
     ];
     return await CriuSession.start({
       criuPath: host.criuPath,
-      plan: { imagesDir, without, entries: isGuest(record.spec) ? [restore, guest] : [restore] },
+      plan: { imagesDir, without, entries: hasUserNamespace(record.spec) ? [restore, guest] : [restore] },
       inherit,
       cgroupProcs: runtime.cgroup.procsFiles,
       // When the lease ends, these processes are frozen too. By the time it is renewed, the cluster may

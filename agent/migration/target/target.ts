@@ -11,12 +11,12 @@ import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { CROWD_KINDS } from "../../criu/changes.ts";
+import { rootIdOf } from "../../model/user-ids.ts";
 import { endFilling, filled, forgetFilling, isUnfinished, LazyPages } from "../../pager/lazy-pages.ts";
 import { withCrowd } from "../../model/crowd-size.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
 import { dropMemoryMounts } from "../../runtime/container/memory-mounts.ts";
-import { rootIdOf } from "../../model/guest.ts";
 import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import { learnArrival } from "../../model/move-costs.ts";

@@ -8,8 +8,8 @@ import { randomUUID } from "node:crypto";
 import { chmodSync, writeFileSync } from "node:fs";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isGuest } from "../../model/guest.ts";
 import { readText } from "../../../shared/linux/proc.ts";
+import { hasUserNamespace } from "../../model/user-ids.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { stage } from "../guest/staging.ts";
 import { BOOT_ID } from "./bundle.ts";
@@ -41,7 +41,7 @@ export async function renewBootId(
 /** Creates an empty file from which CRIU can bind-mount the boot id of an incoming container. */
 export function expectBootId(spec: ContainerSpec, paths: ContainerPaths): void {
   write(paths, "");
-  if (isGuest(spec)) stage(paths, paths.bootId);
+  if (hasUserNamespace(spec)) stage(paths, paths.bootId);
 }
 
 /** Keeps the boot id that came with a dump. Call `expectBootId` first. */

@@ -4,7 +4,8 @@ import { shortName } from "../../../proto/contract/full-names.ts";
 import { hasRelay, RELAY_PROGRAM } from "../../../proto/contract/sandbox.ts";
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { signalNumber } from "../../../shared/linux/signals.ts";
-import { GUEST_IDS, GUEST_ROOT, isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
+import { isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
+import { hasUserNamespace, idRangeOf, rootIdOf } from "../../model/user-ids.ts";
 import { capabilitiesOf, devicesOf, seccompProfile } from "./confinement.ts";
 
 /** Where a container sees its own cgroups. */
@@ -46,7 +47,6 @@ export interface Rlimit {
 }
 
 const SIGTERM = 15;
-const GUEST_ID_MAP = [{ containerID: 0, hostID: GUEST_ROOT, size: GUEST_IDS }];
 /** This tells an init that it runs in a container. */
 const GUEST_ENVIRONMENT = ["container=godwit"];
 const DEFAULT_PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -117,6 +117,7 @@ export function ociConfig(inputs: BundleInputs): object {
   const { spec, image } = inputs;
   const { limits, sandbox } = spec;
   const capabilities = capabilitiesOf(spec);
+  const ids = [{ containerID: 0, hostID: rootIdOf(spec), size: idRangeOf(spec).count }];
   return {
     ociVersion: "1.0.2",
     process: {
@@ -163,9 +164,9 @@ export function ociConfig(inputs: BundleInputs): object {
         { type: "mount" },
         { type: "network", path: inputs.netnsPath },
         ...(sandbox === undefined ? [] : [{ type: "cgroup" }]),
-        ...(isGuest(spec) ? [{ type: "user", path: inputs.usernsPath }] : []),
+        ...(hasUserNamespace(spec) ? [{ type: "user", path: inputs.usernsPath }] : []),
       ],
-      ...(isGuest(spec) ? { uidMappings: GUEST_ID_MAP, gidMappings: GUEST_ID_MAP } : {}),
+      ...(hasUserNamespace(spec) ? { uidMappings: ids, gidMappings: ids } : {}),
       sysctl: Object.fromEntries((sandbox?.sysctls ?? []).map(({ name, value }) => [name, value])),
       ...(sandbox?.seccompUnconfined === true ? {} : { seccomp: seccompProfile(spec) }),
       maskedPaths: MASKED_PATHS,

@@ -8,8 +8,8 @@ import { createHash } from "node:crypto";
 import { lstatSync, readdirSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 
 import { RESOLVER_ADDRESS } from "../../../proto/contract/network.ts";
-import { rootIdOf } from "../../model/guest.ts";
 import type { ContainerRecord } from "../../model/record.ts";
+import { rootIdOf } from "../../model/user-ids.ts";
 import { getAttribute } from "../../native/files.ts";
 import { fillInside, type FolderInside, folderInside, readInside } from "../../native/read-inside.ts";
 import { OPAQUE_ATTRIBUTE } from "../layer/attributes.ts";

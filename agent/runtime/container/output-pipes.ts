@@ -2,6 +2,9 @@
 
 import { closeSync, fchownSync } from "node:fs";
 
+import { isIsolated } from "../../../proto/contract/isolation.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { rootIdOf } from "../../model/user-ids.ts";
 import { openPipe } from "../../native/sockets.ts";
 
 /**
@@ -13,17 +16,19 @@ export class OutputPipes implements Disposable {
   readonly writeStderr: number;
   #readers: readonly [stdout: number, stderr: number] | undefined;
 
-  constructor() {
+  constructor(spec?: ContainerSpec) {
     const [readStdout, writeStdout] = openPipe();
     const [readStderr, writeStderr] = openPipe();
     this.writeStdout = writeStdout;
     this.writeStderr = writeStderr;
     this.#readers = [readStdout, readStderr];
+    // In a user namespace, runc can pass on only what belongs to one of its users.
+    if (spec !== undefined && isIsolated(spec)) this.giveTo(rootIdOf(spec), rootIdOf(spec));
   }
 
   /** Lets this user open /dev/stdout and /dev/stderr. runc does so for the user that it starts a command as. */
-  giveTo(uid: number): void {
-    for (const descriptor of [this.writeStdout, this.writeStderr]) fchownSync(descriptor, uid, -1);
+  giveTo(uid: number, gid = -1): void {
+    for (const descriptor of [this.writeStdout, this.writeStderr]) fchownSync(descriptor, uid, gid);
   }
 
   /** Returns the reading ends. The caller closes them. */

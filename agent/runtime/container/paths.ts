@@ -19,6 +19,8 @@ export interface ContainerPaths {
   readonly cgroupMounts: string;
   /** These four exist only for system containers; see ../guest. */
   readonly userNamespace: string;
+  /** An isolated container has this second user namespace, which no process enters; see `storedMapOf`. */
+  readonly storedNamespace: string;
   readonly timeNamespace: string;
   readonly mappedLayers: string;
   readonly staging: string;
@@ -66,6 +68,7 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     tmpfs: `${dir}/tmpfs`,
     cgroupMounts: `${dir}/cgroups`,
     userNamespace: `${dir}/user-namespace`,
+    storedNamespace: `${dir}/stored-namespace`,
     timeNamespace: `${dir}/time-namespace`,
     mappedLayers: `${dir}/layers`,
     staging: `/run/godwit-guests/${containerId}`,

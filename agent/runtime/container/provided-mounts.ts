@@ -8,9 +8,9 @@ import { mkdirSync } from "node:fs";
 import { isInVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isGuest } from "../../model/guest.ts";
-import { unmountBelow } from "../../native/remove-tree.ts";
+import { hasUserNamespace, rootIdOf } from "../../model/user-ids.ts";
 import { delegateCgroup } from "../guest/cgroups.ts";
-import { reachablePath, stage } from "../guest/staging.ts";
+import { beginStaging, reachablePath, stage } from "../guest/staging.ts";
 import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { LXCFS, LXCFS_FILES } from "./lxcfs.ts";
@@ -33,7 +33,7 @@ function cgroupMountsOf(spec: ContainerSpec, { cgroup, paths }: Place): Provided
   return [
     {
       destination: CGROUP_MOUNT,
-      source: folders.length === 0 ? cgroup.v2Folder : paths.cgroupMounts,
+      source: folders.length === 0 ? cgroup.v2Folder : reachablePath(spec, paths, paths.cgroupMounts),
       options,
     },
     ...folders.map(([controller, source]) => ({
@@ -80,12 +80,11 @@ export function providedMountsOf(spec: ContainerSpec, place: Place): ProvidedMou
 
 /** Creates the sources of the provided mounts. The container's tmpfs mounts must exist. */
 export async function prepareProvidedMounts(spec: ContainerSpec, { cgroup, paths }: Place): Promise<void> {
-  if (isGuest(spec)) {
-    await unmountBelow(paths.staging);
-    for (const { folder } of memoryTreesOf(spec, paths)) stage(paths, folder);
-    delegateCgroup(cgroup.v2Folder);
-  } else if (spec.sandbox !== undefined) {
-    for (const controller of cgroup.v1LimitFolders.keys())
-      mkdirSync(`${paths.cgroupMounts}/${controller}`, { recursive: true });
-  }
+  if (isGuest(spec)) delegateCgroup(cgroup.v2Folder, rootIdOf(spec));
+  const controllers = isGuest(spec) || spec.sandbox === undefined ? [] : [...cgroup.v1LimitFolders.keys()];
+  for (const controller of controllers) mkdirSync(`${paths.cgroupMounts}/${controller}`, { recursive: true });
+  if (!hasUserNamespace(spec)) return;
+  await beginStaging(spec, paths);
+  for (const { folder } of memoryTreesOf(spec, paths)) stage(paths, folder);
+  if (controllers.length > 0) stage(paths, paths.cgroupMounts);
 }

@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { hasUserNamespace } from "../../model/user-ids.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
@@ -25,7 +26,7 @@ import type { AttachRequest } from "../../shim/protocol.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf } from "../network/attachment.ts";
 import { withMappedLayers } from "../guest/layers.ts";
-import { makeGuestNamespaces } from "../guest/namespaces.ts";
+import { makeUserNamespaces } from "../guest/namespaces.ts";
 import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
 import { prepareSystemd } from "../guest/systemd.ts";
 import { enforceLimits } from "../limits/container-limits.ts";
@@ -174,7 +175,7 @@ export class ContainerRuntime {
     await this.writeBundle(record, this.paths.rootfs, boundFilesOf(spec, this.paths));
     signal.throwIfAborted();
     this.startStage = "waiting for runc and the shim";
-    using pipes = new OutputPipes();
+    using pipes = new OutputPipes(spec);
     const launcher = isGuest(spec) ? ["nsenter", `--time=${this.paths.timeNamespace}`] : [];
     const pid = await this.#host.runc
       .create(this.id, this.paths.bundle, [pipes.writeStdout, pipes.writeStderr], signal, launcher)
@@ -284,8 +285,8 @@ export class ContainerRuntime {
   ): Promise<() => void> {
     const { lowerDirs } = await this.#host.images.ensure(image, signal);
     const overlay = { ...folders, lower: lowerDirs, allowsSetuid: allowsSetuid(spec) };
-    if (!isGuest(spec)) return await prepareOverlay(overlay);
-    const mountIt = await prepareOverlay(await withMappedLayers(overlay, this.paths));
+    if (!hasUserNamespace(spec)) return await prepareOverlay(overlay);
+    const mountIt = await prepareOverlay(await withMappedLayers(overlay, spec, this.paths));
     return () => {
       mountIt();
       stage(this.paths, folders.target);
@@ -325,8 +326,8 @@ export class ContainerRuntime {
     this.#dropPlug();
     this.sleeper.stopListening();
     await this.#host.network.attach(record, async (name) => {
-      await (isGuest(record.spec)
-        ? makeGuestNamespaces(this.paths, name)
+      await (hasUserNamespace(record.spec)
+        ? makeUserNamespaces(record.spec, this.paths, name)
         : runTool("ip", ["netns", "add", name]));
       onNamespace?.();
     });

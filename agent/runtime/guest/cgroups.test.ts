@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 
 import { expect, test } from "vitest";
 
-import { GUEST_ROOT } from "../../model/guest.ts";
+import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
 import { temporaryFolder } from "../layer/testing/tree.ts";
 import { CGROUPS_FILE, restoreCgroups } from "./cgroups.ts";
 
@@ -19,9 +19,9 @@ test.each([
   const right = { path: "a", uid: GUEST_ROOT, gid: GUEST_ROOT, pids: [1] };
   mkdirSync(`${folder.path}/own`);
   writeFileSync(`${folder.path}/${CGROUPS_FILE}`, JSON.stringify([right, { ...right, ...wrong }]));
-  await expect(restoreCgroups(`${folder.path}/own`, folder.path)).rejects.toThrow(
-    "list of cgroups is invalid",
-  );
+  await expect(
+    restoreCgroups(`${folder.path}/own`, folder.path, { root: GUEST_ROOT, count: GUEST_IDS }),
+  ).rejects.toThrow("list of cgroups is invalid");
   expect(new Set(readdirSync(folder.path, { recursive: true, encoding: "utf8" }))).toEqual(
     new Set(["own", CGROUPS_FILE]),
   );

@@ -9,8 +9,8 @@ import { writeFile } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
 import { innerId } from "../../../shared/linux/proc.ts";
+import type { IdRange } from "../../model/user-ids.ts";
 
 /** Name of the file with the cgroups. It travels with CRIU's dump files. */
 export const CGROUPS_FILE = "godwit-cgroups.json";
@@ -29,12 +29,11 @@ interface GuestCgroup {
 }
 
 /** Lets a container's root user make cgroups below `folder`. The limits in the folder itself stay the host's. */
-export function delegateCgroup(folder: string): void {
+export function delegateCgroup(folder: string, rootId: number): void {
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/cgroup.max.descendants`, String(MAX_CGROUPS));
   writeFileSync(`${folder}/cgroup.max.depth`, String(MAX_LEVELS));
-  for (const name of [".", "cgroup.procs", "cgroup.threads"])
-    chownSync(`${folder}/${name}`, GUEST_ROOT, GUEST_ROOT);
+  for (const name of [".", "cgroup.procs", "cgroup.threads"]) chownSync(`${folder}/${name}`, rootId, rootId);
 }
 
 /** Lists the cgroups below `folder`, parents first. */
@@ -56,10 +55,9 @@ export function saveCgroups(folder: string, imagesDir: string): void {
   writeFileSync(`${imagesDir}/${CGROUPS_FILE}`, JSON.stringify(cgroups), { mode: 0o600 });
 }
 
-const isGuestId = (id: unknown): boolean =>
-  Number.isInteger(id) && Number(id) >= GUEST_ROOT && Number(id) < GUEST_ROOT + GUEST_IDS;
-
-function isCgroup(value: unknown): value is GuestCgroup {
+function isCgroup(value: unknown, { count, root }: IdRange): value is GuestCgroup {
+  const isGuestId = (id: unknown): boolean =>
+    Number.isInteger(id) && Number(id) >= root && Number(id) < root + count;
   const { gid, path, pids, uid } = (value ?? {}) as Record<string, unknown>;
   const isBelow = typeof path === "string" && path.split("/").every((name) => !/^\.{0,2}$/.test(name));
   return isBelow && isGuestId(uid) && isGuestId(gid) && Array.isArray(pids) && pids.every(Number.isInteger);
@@ -74,9 +72,9 @@ export type EnterCgroups = (pids: readonly number[]) => Promise<void>;
  *
  * @throws GodwitError `refused` when the list names anything that is not the container's own
  */
-export async function restoreCgroups(folder: string, imagesDir: string): Promise<EnterCgroups> {
+export async function restoreCgroups(folder: string, imagesDir: string, ids: IdRange): Promise<EnterCgroups> {
   const cgroups: unknown = JSON.parse(readFileSync(`${imagesDir}/${CGROUPS_FILE}`, "utf8"));
-  if (!Array.isArray(cgroups) || cgroups.length > MAX_CGROUPS || !cgroups.every(isCgroup))
+  if (!Array.isArray(cgroups) || cgroups.length > MAX_CGROUPS || !cgroups.every((one) => isCgroup(one, ids)))
     throw new GodwitError("refused", "this host rejects the dump: its list of cgroups is invalid");
   // An earlier attempt to restore it may have left some.
   for (const path of pathsBelow(folder).toReversed()) rmdirSync(`${folder}/${path}`);

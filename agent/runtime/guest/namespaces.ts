@@ -1,18 +1,20 @@
-/** Makes the user namespace of a system container, and the network and time namespaces that belong to it. */
+/** Makes the user namespace of a system or isolated container, and the network and time namespaces that belong to it. */
 
-import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
+import { once } from "node:events";
 import { statSync, writeFileSync } from "node:fs";
 import { uptime } from "node:os";
 
+import { isIsolated } from "../../../proto/contract/isolation.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+import { GUEST_IDS, GUEST_ROOT, isGuest } from "../../model/guest.ts";
 import { mount, MountFlag } from "../../../shared/linux/process.ts";
+import { idRangeOf, ownerOf, storedMapOf } from "../../model/user-ids.ts";
+import { Program } from "../../native/program.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
+import { inTime, runTool, textOf } from "../../native/run-tool.ts";
 import type { ContainerPaths } from "../container/paths.ts";
-
-const TIMEOUT_MS = 30_000;
 
 /**
  * Picks a user of the host, above all those of guests, to own a user namespace. The kernel counts the inotify instances,
@@ -28,41 +30,46 @@ function ownClocks(): string[] {
   return ["--time", `--boottime=${back(uptime())}`, `--monotonic=${back(process.hrtime()[0])}`];
 }
 
+/** A process with threads cannot make a user namespace, so a child does, and holds it until the stack is disposed. */
+async function hold(stack: AsyncDisposableStack, argv: readonly string[], map: string): Promise<number> {
+  const holder = stack.use(new Program([...argv, "cat"], ["pipe", "pipe", "pipe"]));
+  // The echo shows that the namespaces exist.
+  holder.pipe(0).write("\n");
+  const end = Promise.race([once(holder.pipe(1), "data"), textOf(holder.pipe(2))]);
+  const answer = await inTime("unshare", holder, end, {});
+  if (typeof answer === "string")
+    throw new GodwitError("unavailable", `cannot make a user namespace: ${answer.trim()}`);
+  for (const name of ["uid_map", "gid_map"]) writeFileSync(`/proc/${holder.pid}/${name}`, map);
+  return holder.pid;
+}
+
+async function keep(pid: number, name: string, path: string): Promise<void> {
+  await unmountBelow(path);
+  writeFileSync(path, "");
+  mount(`/proc/${pid}/ns/${name}`, path, null, MountFlag.bind);
+}
+
 /**
- * The namespaces outlive this call as mounts, so that runc and CRIU can join them. A process with threads
- * cannot make a user namespace, so a child does, and holds it until its input ends.
+ * The namespaces outlive this call as mounts, so that runc and CRIU can join them.
  *
  * @param networkName Name of the network namespace for `ip netns`.
  */
-export async function makeGuestNamespaces(paths: ContainerPaths, networkName: string): Promise<void> {
+export async function makeUserNamespaces(
+  spec: ContainerSpec,
+  paths: ContainerPaths,
+  networkName: string,
+): Promise<void> {
+  await using holders = new AsyncDisposableStack();
+  const [owner, { count, root }] = [isIsolated(spec) ? ownerOf(spec) : newOwner(), idRangeOf(spec)];
   // The capability is for hosts that allow no user namespaces to ordinary users.
-  const asOwner = [`--reuid=${newOwner()}`, "--inh-caps=+sys_admin", "--ambient-caps=+sys_admin"];
-  using holder = spawn("setpriv", [...asOwner, "unshare", "--user", "--net", ...ownClocks(), "cat"], {
-    cwd: "/",
-    timeout: TIMEOUT_MS,
-  });
-  await new Promise((resolve, reject) => {
-    let complaint = "";
-    holder.stderr.setEncoding("utf8").on("data", (text: string) => (complaint += text));
-    holder.once("error", reject);
-    holder.once("close", () =>
-      reject(new GodwitError("unavailable", `cannot make a user namespace: ${complaint.trim()}`)),
-    );
-    // The echo shows that the namespaces exist. If the write fails, "close" has the reason.
-    holder.stdout.once("data", resolve);
-    holder.stdin.on("error", () => undefined).write("\n");
-  });
-  for (const map of ["uid_map", "gid_map"])
-    writeFileSync(`/proc/${holder.pid}/${map}`, `0 ${GUEST_ROOT} ${GUEST_IDS}\n`);
-  for (const [name, path] of Object.entries({
-    user: paths.userNamespace,
-    time_for_children: paths.timeNamespace,
-  })) {
-    await unmountBelow(path);
-    writeFileSync(path, "");
-    mount(`/proc/${holder.pid}/ns/${name}`, path, null, MountFlag.bind);
-  }
-  await mustRun("ip", ["netns", "attach", networkName, String(holder.pid)]);
+  const asOwner = ["setpriv", `--reuid=${owner}`, "--inh-caps=+sys_admin", "--ambient-caps=+sys_admin"];
+  const argv = [...asOwner, "unshare", "--user", "--net", ...(isGuest(spec) ? ownClocks() : [])];
+  const pid = await hold(holders, argv, `0 ${root} ${count}\n`);
+  await keep(pid, "user", paths.userNamespace);
+  if (isGuest(spec)) await keep(pid, "time_for_children", paths.timeNamespace);
+  if (isIsolated(spec))
+    await keep(await hold(holders, ["unshare", "--user"], storedMapOf(spec)), "user", paths.storedNamespace);
+  await runTool("ip", ["netns", "attach", networkName, String(pid)]);
 }
 
 /** Fails a restore whose first process is in another user namespace: the dump could then choose its uid mapping. */

@@ -1,5 +1,5 @@
 /**
- * Lets runc and CRIU reach the folders of a system container. Both build its mounts as the container's root
+ * Lets runc and CRIU reach the folders of a container with a user namespace. Both build its mounts as the container's root
  * user, who may not enter the agent's folders. So these are mounted once more, in a folder below /run that only
  * that user and the host's root can enter.
  */
@@ -8,9 +8,12 @@ import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync, statSync, wri
 import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GUEST_ROOT, isGuest } from "../../model/guest.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { mount, MountFlag } from "../../../shared/linux/process.ts";
+import { hasUserNamespace, rootIdOf } from "../../model/user-ids.ts";
+import { unmountBelow } from "../../native/remove-tree.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 
 export const stagedPath = ({ staging }: ContainerPaths, folder: string): string =>
@@ -18,18 +21,32 @@ export const stagedPath = ({ staging }: ContainerPaths, folder: string): string 
 
 /** Returns the path by which runc and CRIU reach a mounted folder of any container. */
 export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
-  isGuest(spec) ? stagedPath(paths, folder) : folder;
+  hasUserNamespace(spec) ? stagedPath(paths, folder) : folder;
+
+/** Makes the folder anew. Its group also says that the container's ids are in use on this host. */
+export async function beginStaging(spec: ContainerSpec, { staging }: ContainerPaths): Promise<void> {
+  await unmountBelow(staging);
+  const [parent, rootId] = [dirname(staging), rootIdOf(spec)];
+  mkdirSync(staging, { recursive: true, mode: 0o700 });
+  const hasSameIds = (id: string): boolean =>
+    id !== basename(staging) && statSync(`${parent}/${id}`, { throwIfNoEntry: false })?.gid === rootId;
+  // The scheduler keeps them apart, but it may already have given up one that this host has yet to remove.
+  if (isIsolated(spec) && readdirSync(parent).some(hasSameIds))
+    throw new GodwitError(
+      "unavailable",
+      `another container of this host still has the user ids of ${spec.name}`,
+    );
+  chmodSync(parent, 0o711);
+  chownSync(staging, 0, rootId);
+  chmodSync(staging, 0o710);
+}
 
 /** Bind-mounts one of the container's folders or files at its `stagedPath`; recursively if `hasMounts` is set. */
 export function stage(paths: ContainerPaths, folder: string, hasMounts = false): void {
   const target = stagedPath(paths, folder);
   const isFile = statSync(folder).isFile();
-  mkdirSync(isFile ? paths.staging : target, { recursive: true, mode: 0o700 });
   if (isFile) writeFileSync(target, "");
-  for (const parent of [dirname(paths.staging), paths.staging]) {
-    chownSync(parent, 0, GUEST_ROOT);
-    chmodSync(parent, 0o710);
-  }
+  else mkdirSync(target, { recursive: true, mode: 0o700 });
   mount(folder, target, null, MountFlag.bind | (hasMounts ? MountFlag.recursive : 0));
   // On hosts with systemd the new mount would be a shared peer of the first, and propagate mounts to it.
   mount("none", target, null, MountFlag.private);
@@ -41,14 +58,14 @@ export function stage(paths: ContainerPaths, folder: string, hasMounts = false):
  *
  * The folder's own files are shared when this returns. Those of earlier rounds follow, which CRIU needs later.
  */
-export async function shareDump(folder: string): Promise<void> {
-  chownSync(folder, GUEST_ROOT, GUEST_ROOT);
+export async function shareDump(folder: string, rootId: number): Promise<void> {
+  chownSync(folder, rootId, rootId);
   const entries = readdirSync(folder, { withFileTypes: true });
   for (const entry of entries)
     if (!entry.isDirectory() && entry.name.endsWith(".img"))
-      lchownSync(`${folder}/${entry.name}`, GUEST_ROOT, GUEST_ROOT);
+      lchownSync(`${folder}/${entry.name}`, rootId, rootId);
   for (const { name } of entries.filter((entry) => entry.isDirectory())) {
     await setImmediate();
-    await shareDump(`${folder}/${name}`);
+    await shareDump(`${folder}/${name}`, rootId);
   }
 }

@@ -60,12 +60,14 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
 async function featuresOf(host: AgentContext): Promise<string[]> {
   const { cgroups, config, segmentsProgram } = host;
   const limits = await supportedLimits(cgroups, config.dataDir);
+  // Kernels that have /dev/userfaultfd also support idmapped mounts below an overlay.
+  const mapsIds = ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync);
   const has = {
     ipv6: HAS_IPV6,
     [Feature.lan6]: HAS_IPV6,
     [Feature.sandbox]: true,
-    // Kernels that have /dev/userfaultfd also support idmapped mounts below an overlay.
-    [Feature.system]: cgroups.mode !== "v1" && ["/dev/userfaultfd", "/proc/self/ns/user"].every(existsSync),
+    [Feature.system]: cgroups.mode !== "v1" && mapsIds,
+    [Feature.isolated]: mapsIds,
     [Feature.lxcfs]: hasLxcfs(),
     [Feature.cgroupV1]: cgroups.mode !== "v2",
     [Feature.cgroupV2]: cgroups.mode === "v2",

@@ -20,6 +20,7 @@ import { FIRST_HOST, hostOf, LAST_HOST, usableHost } from "../../model/network.t
 import { checkSpec } from "../../model/spec-check.ts";
 import { endBackupSeries } from "../../state/backup-series.ts";
 import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
+import { slotFor } from "../../state/id-slots.ts";
 import { imageOf } from "../../state/image-of.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
 import { abortMigrationOf, endMigration } from "../migrations/commands.ts";
@@ -134,6 +135,7 @@ export const containerCreated = (
   );
   if (keptCopy !== undefined) container.keptOrigin = { copy: keptCopy, epoch: nextEpoch(container) };
   container.addresses = takeAddresses(cluster, spec, container.address);
+  container.idSlot = slotFor(cluster, container);
   cluster.state.containers[id] = container;
   createVolumesOf(cluster, container, atMs);
   enter(cluster, container);

@@ -8,6 +8,7 @@ import { labelText } from "../../model/labels.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { changedSettings } from "../../model/spec-update.ts";
 import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
+import { slotFor } from "../../state/id-slots.ts";
 import { featuresOfSleep } from "../../state/sleep.ts";
 import { containerDesiredSet } from "./commands.ts";
 import { limitsOf, nameOf, publisherOf, reindex, type Cluster } from "../../state/cluster.ts";
@@ -113,6 +114,7 @@ export const containerUpdated = (
   reindex(cluster, container, () => {
     container.addresses = addresses;
     container.spec = cluster.index.templates.compact(after);
+    container.idSlot = slotFor(cluster, container);
   });
   if (!isWanted || !restart) return undefined;
   return containerDesiredSet(cluster, { id, desired, restartGeneration: restartGeneration + 1 }, context);

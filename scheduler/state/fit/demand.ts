@@ -20,6 +20,7 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { labelText, matchText } from "../../model/labels.ts";
+import { nodesWithSlot } from "../id-slots.ts";
 import { imageOf } from "../image-of.ts";
 import { limitsOf, roomOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
@@ -43,6 +44,8 @@ export interface Demand {
   readonly arch: string;
   readonly ports: readonly PublishedPort[];
   readonly portsOf: (node: string) => ReadonlyMap<number, string> | undefined;
+  /** Nodes on which another container has the same user ids. */
+  readonly sameIds: readonly string[];
   /** Labels of other containers that this one must not share a node with. */
   readonly apart: readonly LabelRule[];
   /** Own labels that the anti-affinity of other containers names. */
@@ -165,6 +168,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       const label = matchText(match);
       return { label, nodes: labelled.get(label) };
     }),
+    sameIds: container.idSlot === undefined ? [] : nodesWithSlot(cluster, container, container.idSlot),
     shunned,
     beside,
     // An unplaced container is started from its image, so it need not be compatible with an earlier node.

@@ -11,7 +11,7 @@ import { NO_CONTAINERS, type Demand, type Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";
 import { CPUSET } from "./cpuset.ts";
 import { HOST } from "./host.ts";
-import { AFFINITY, ANTI_AFFINITY, PORTS } from "./neighbours.ts";
+import { AFFINITY, ANTI_AFFINITY, OWN_IDS, PORTS } from "./neighbours.ts";
 import { NODE_STATE } from "./node-state.ts";
 import { ROOM } from "./room.ts";
 import { SPREAD } from "./spread.ts";
@@ -28,6 +28,7 @@ const FILTERS: readonly Filter[] = [
   CPUSET,
   VOLUMES,
   PORTS,
+  OWN_IDS,
   ANTI_AFFINITY,
   AFFINITY,
   SPREAD,

@@ -37,6 +37,7 @@ export function jointDemand(own: Demand, others: readonly Demand[]): Demand {
     arch: all.find(({ arch }) => arch !== "")?.arch ?? "",
     constraints: all.flatMap(({ constraints }) => constraints),
     ports: all.flatMap(({ ports }) => ports),
+    sameIds: all.flatMap(({ sameIds }) => sameIds),
     apart: all.flatMap(({ apart }) => apart),
     shunned: all.flatMap(({ shunned }) => shunned),
     // An affinity within the group holds wherever it goes, and no node spreads its containers better than another.

@@ -1,4 +1,4 @@
-/** Placement filters for the other containers on a node: published ports, affinity and anti-affinity. */
+/** Placement filters for the other containers on a node: published ports, user ids, affinity and anti-affinity. */
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -27,6 +27,18 @@ export const PORTS: Filter = {
         one: `has its port ${portText(port)} taken`,
         many: `have their port ${portText(port)} taken`,
       })),
+};
+
+export const OWN_IDS: Filter = {
+  kind: "ids",
+  concerns: ({ sameIds }) => sameIds.length > 0,
+  blocks: ({ sameIds }, { name }) => sameIds.includes(name),
+  obstacles: ({ sameIds }, { name }) => {
+    const what = "an isolated container with the same user ids";
+    return sameIds.includes(name)
+      ? [{ code: "refused", message: `node ${name} has ${what}`, one: `has ${what}`, many: `have ${what}` }]
+      : [];
+  },
 };
 
 const isApart = ({ apart, shunned }: Demand, { name, planned }: Spot): boolean => {

@@ -85,6 +85,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "container.env": "environment variables",
   "container.labels": "labels, which `affinity` and `antiAffinity` can ask for",
   "container.noNewPrivileges": "setuid programs and file capabilities have no effect",
+  "container.isolated": "it has user ids that no other container of its host has",
   "container.seccompUnconfined": "it has no filter of system calls; this needs the right `hosts`",
   "container.outbound": "false lets it open no connections to the outside",
   "container.cures":

@@ -106,12 +106,20 @@ const list = <T>(
   };
 };
 
-const SANDBOX: Table<Sandbox> = {
+const SANDBOX: Table<Omit<Sandbox, "idSlot">> = {
   system: toggle(
     "system",
     bareFlag(
       "--system",
       "boot it as a whole server, with its own init and a root user who has no rights on the host (default if its command is an init)",
+      true,
+    ),
+  ),
+  isolated: optionalToggle(
+    "isolated",
+    bareFlag(
+      "--isolated",
+      "give it user ids that no other container of its host has; its root has no rights on the host",
       true,
     ),
   ),

@@ -4,7 +4,7 @@
  */
 
 import { O_PATH } from "../../../../shared/linux/kernel-constants.ts";
-import { GUEST_ROOT } from "../../../model/guest.ts";
+import { isRootOfNamespace } from "../../../model/user-ids.ts";
 
 export interface Exception {
   readonly topic: "Processes" | "Time" | "Memory" | "Files" | "Sockets";
@@ -38,10 +38,10 @@ export const EXCEPTIONS: readonly Exception[] = [
     fields: /^status\.Speculation/, allows: (...both) => !both.every((value) => /^(thread|conditional) /.test(value)) },
   { topic: "Processes", words: "A host's AppArmor profiles attach to programs by their paths, also inside containers. A process keeps its profile if the new host has loaded one of that name. Otherwise it goes on without, as if it had been started there, and the agent logs the name." },
   { topic: "Processes", words: "A process is never safer from the OOM killer than the new host allows.", fields: /^oom_score_adj$/, allows: grows },
-  { topic: "Processes", words: "In a system container, a thread is at least as nice as its main thread.", fields: /^(nice|priority) in a system container$/, allows: grows },
-  { topic: "Processes", words: "In a system container, the files in `/proc` of a process that is not dumpable belong to `nobody` instead of root.",
-    fields: /^owner in \/proc$/, allows: (before, after) => before === `${GUEST_ROOT}` && after === "0" },
-  { topic: "Processes", words: "System V objects forget when and by whom they were last used, and name root as their creator; in a system container, segments of 64 KiB and more name `nobody`.",
+  { topic: "Processes", words: "In a system or isolated container, a thread is at least as nice as its main thread.", fields: /^(nice|priority) in a system container$/, allows: grows },
+  { topic: "Processes", words: "In a system or isolated container, the files in `/proc` of a process that is not dumpable belong to `nobody` instead of root.",
+    fields: /^owner in \/proc$/, allows: (before, after) => isRootOfNamespace(Number(before)) && after === "0" },
+  { topic: "Processes", words: "System V objects forget when and by whom they were last used, and name root as their creator; in a system or isolated container, segments of 64 KiB and more name `nobody`.",
     fields: /^ipc\.(\w*(time|pid)|c[ug]id|rss|swap|nattch)$/ },
   { topic: "Processes", words: "Lost: PR_SET_PTRACER, PR_SET_IO_FLUSHER, PR_FUTEX_HASH, ARCH_SET_CPUID, a child's exit signal other than SIGCHLD, and keys in kernel keyrings.", fields: /^stat\.exit_signal$/ },
 
@@ -65,8 +65,8 @@ export const EXCEPTIONS: readonly Exception[] = [
   { topic: "Files", words: "A descriptor of `/dev/tty` names the terminal's own device.", fields: /^name$/, allows: (before) => before === "/dev/tty" },
   { topic: "Files", words: "A file with O_ASYNC may signal once without news, and `si_fd` may name another descriptor. A lease that is being broken signals again, and one that signalled nobody now signals its process.",
     fields: /^receiver of signals$/, allows: (before) => before === "none" },
-  { topic: "Files", words: "In a system container, a pipe from the host, such as its standard input, belongs to root instead of `nobody`.",
-    fields: /^owner and mode$/, allows: (before, after) => before === "0:0 10600" && after === `${GUEST_ROOT}:${GUEST_ROOT} 10600` },
+  { topic: "Files", words: "In a system or isolated container, a pipe from the host, such as its standard input, belongs to root instead of `nobody`.",
+    fields: /^owner and mode$/, allows: (before, after) => before === "0:0 10600" && isRootOfNamespace(Number(/^(\d+):\1 10600$/.exec(after)?.[1])) },
   { topic: "Files", words: "A program that everybody may read, and that a process holds with O_PATH, can be read through that descriptor.",
     fields: /^flags of a public program$/, allows: (before, after) => (parseInt(before, 8) & ~O_PATH) === parseInt(after, 8) },
   { topic: "Files", words: "An edge-triggered epoll watch reports a file that is ready once more. A watch of a descriptor that was closed passes to a duplicate of it, or is lost.",

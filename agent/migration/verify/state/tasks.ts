@@ -3,8 +3,8 @@
 import { hash } from "node:crypto";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
+import { FIRST_ISOLATED_ID } from "../../../../proto/contract/isolation.ts";
 import { fieldsOfStat, innerId, readLink, readText } from "../../../../shared/linux/proc.ts";
-import { GUEST_ROOT } from "../../../model/guest.ts";
 import { Listing } from "../../../native/listing.ts";
 import { ioPriorityOf } from "../../../native/scheduling.ts";
 import { isCompared } from "./exceptions.ts";
@@ -103,7 +103,7 @@ export function addThread(facts: Facts, pid: number, tid: number, row: BigUint64
   else if (wordOf(row, "has saved signal mask") !== 0n)
     status.set("SigBlk", hex(wordOf(row, "saved signal mask")).padStart(16, "0"));
   addStatus(facts, status);
-  const isGuestsThread = tid !== pid && parseInt(status.get("Uid") ?? "", 10) >= GUEST_ROOT;
+  const isGuestsThread = tid !== pid && parseInt(status.get("Uid") ?? "", 10) >= FIRST_ISOLATED_ID;
   for (const [at, value] of fieldsOfStat(readText(`/proc/${pid}/task/${tid}/stat`).trim()).entries()) {
     const name = STAT[at] ?? `${at}`;
     if (isGuestsThread && ["nice", "priority"].includes(name))

@@ -1795,7 +1795,11 @@ export interface Container {
   releasedZone?: string | undefined;
   lastBackup?: LastBackup | undefined;
   addresses?: Addresses | undefined;
-  sleepRequests?: SleepRequests | undefined;
+  sleepRequests?:
+    | SleepRequests
+    | undefined;
+  /** Which of the hosts' user ids it has while it is isolated; see proto/contract/isolation.ts. */
+  idSlot?: number | undefined;
 }
 
 /** `epoch`: epoch of the allocation that begins with the files. */
@@ -19688,6 +19692,7 @@ function createBaseContainer(): Container {
     lastBackup: undefined,
     addresses: undefined,
     sleepRequests: undefined,
+    idSlot: undefined,
   };
 }
 
@@ -19776,6 +19781,9 @@ export const Container: MessageFns<Container> = {
     }
     if (message.sleepRequests !== undefined) {
       SleepRequests.encode(message.sleepRequests, writer.uint32(21602).fork()).join();
+    }
+    if (message.idSlot !== undefined) {
+      writer.uint32(29600).uint32(message.idSlot);
     }
     return writer;
   },
@@ -20017,6 +20025,14 @@ export const Container: MessageFns<Container> = {
             message.sleepRequests = SleepRequests.decode(reader, reader.uint32());
             continue;
           }
+          case 3700: {
+            if (tag !== 29600) {
+              break;
+            }
+
+            message.idSlot = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -20119,6 +20135,11 @@ export const Container: MessageFns<Container> = {
         : isSet(object.sleep_requests)
         ? SleepRequests.fromJSON(object.sleep_requests)
         : undefined,
+      idSlot: isSet(object.idSlot)
+        ? globalThis.Number(object.idSlot)
+        : isSet(object.id_slot)
+        ? globalThis.Number(object.id_slot)
+        : undefined,
     };
   },
 
@@ -20208,6 +20229,9 @@ export const Container: MessageFns<Container> = {
     if (message.sleepRequests !== undefined) {
       obj.sleepRequests = SleepRequests.toJSON(message.sleepRequests);
     }
+    if (message.idSlot !== undefined) {
+      obj.idSlot = Math.round(message.idSlot);
+    }
     return obj;
   },
 
@@ -20264,6 +20288,7 @@ export const Container: MessageFns<Container> = {
     message.sleepRequests = (object.sleepRequests !== undefined && object.sleepRequests !== null)
       ? SleepRequests.fromPartial(object.sleepRequests)
       : undefined;
+    message.idSlot = object.idSlot ?? undefined;
     return message;
   },
 };

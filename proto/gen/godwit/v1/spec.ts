@@ -872,6 +872,12 @@ export interface Sandbox {
   extraHosts: string[];
   /** Further groups of its processes: ids, or names that are looked up in the image. */
   groupAdd: string[];
+  /** It has a user namespace with ids that no other container of its host has. */
+  isolated?:
+    | boolean
+    | undefined;
+  /** Only orders have this; see Container.id_slot. */
+  idSlot?: number | undefined;
 }
 
 /** A file system in memory. It moves with the running container, and is empty after each start. */
@@ -3783,6 +3789,8 @@ function createBaseSandbox(): Sandbox {
     seccompUnconfined: undefined,
     extraHosts: [],
     groupAdd: [],
+    isolated: undefined,
+    idSlot: undefined,
   };
 }
 
@@ -3841,6 +3849,12 @@ export const Sandbox: MessageFns<Sandbox> = {
     }
     for (const v of message.groupAdd) {
       writer.uint32(28810).string(v!);
+    }
+    if (message.isolated !== undefined) {
+      writer.uint32(29600).bool(message.isolated);
+    }
+    if (message.idSlot !== undefined) {
+      writer.uint32(29608).uint32(message.idSlot);
     }
     return writer;
   },
@@ -4002,6 +4016,22 @@ export const Sandbox: MessageFns<Sandbox> = {
             message.groupAdd.push(reader.string());
             continue;
           }
+          case 3700: {
+            if (tag !== 29600) {
+              break;
+            }
+
+            message.isolated = reader.bool();
+            continue;
+          }
+          case 3701: {
+            if (tag !== 29608) {
+              break;
+            }
+
+            message.idSlot = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -4070,6 +4100,12 @@ export const Sandbox: MessageFns<Sandbox> = {
         : globalThis.Array.isArray(object?.group_add)
         ? object.group_add.map((e: any) => globalThis.String(e))
         : [],
+      isolated: isSet(object.isolated) ? globalThis.Boolean(object.isolated) : undefined,
+      idSlot: isSet(object.idSlot)
+        ? globalThis.Number(object.idSlot)
+        : isSet(object.id_slot)
+        ? globalThis.Number(object.id_slot)
+        : undefined,
     };
   },
 
@@ -4129,6 +4165,12 @@ export const Sandbox: MessageFns<Sandbox> = {
     if (message.groupAdd?.length) {
       obj.groupAdd = message.groupAdd;
     }
+    if (message.isolated !== undefined) {
+      obj.isolated = message.isolated;
+    }
+    if (message.idSlot !== undefined) {
+      obj.idSlot = Math.round(message.idSlot);
+    }
     return obj;
   },
 
@@ -4155,6 +4197,8 @@ export const Sandbox: MessageFns<Sandbox> = {
     message.seccompUnconfined = object.seccompUnconfined ?? undefined;
     message.extraHosts = object.extraHosts?.map((e) => e) || [];
     message.groupAdd = object.groupAdd?.map((e) => e) || [];
+    message.isolated = object.isolated ?? undefined;
+    message.idSlot = object.idSlot ?? undefined;
     return message;
   },
 };
