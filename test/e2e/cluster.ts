@@ -30,6 +30,9 @@ export const AS_IN_PRODUCTION = { ownFileSystems: false, verifyMoves: false } as
 /** With GODWIT_ISOLATED=1, the containers of all tests and benchmarks are isolated. */
 export const IS_ISOLATED = process.env["GODWIT_ISOLATED"] === "1";
 
+/** An id for tests of owners. It needs more than 16 bits, unless containers have no such ids. */
+export const HIGH_ID = IS_ISOLATED ? 65_535 : 70_000;
+
 export class TestCluster extends ClusterUser implements AsyncDisposable {
   readonly dev: DevCluster;
   /** A test adds the names of containers here whose processes share memory that CRIU is known not to share again. */

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { mainPathOf } from "../ci/main-path.ts";
-import { REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
+import { HIGH_ID, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -19,7 +19,7 @@ afterAll(async () => {
 
 const SLEEP = ["--", "sleep", "9999"];
 const CHANGE = String.raw`set -e; rm /bin/vi; rm -r /var; mkdir /var; cd /var
-  echo text >file; chown 33:70000 file; chmod 4750 file; ln file twin; ln -s file link; mkfifo pipe
+  echo text >file; chown 33:${HIGH_ID} file; chmod 4750 file; ln file twin; ln -s file link; mkfifo pipe
   echo odd >"$(printf '\377')"; echo data | dd of=sparse bs=1M seek=20; truncate -s 40M sparse`;
 const DESCRIBE = `ls /bin/vi 2>&1; cd /var; stat -c '%F %u:%g %a %h %s %Y' *; cat ?; md5sum sparse twin; du -m sparse`;
 
@@ -35,7 +35,7 @@ test.each([
   // Docker and podman apply the owner and mode of a hard link to its file.
   const list = `tar xf out.tar; for blob in blobs/*/*; do tar tvf $blob --numeric-owner 2>&1; done; true`;
   expect(execFileSync("sh", ["-c", list], { cwd: folder.path }).toString()).toMatch(
-    /^hrwsr-x--- 33\/70000 /m,
+    new RegExp(`^hrwsr-x--- 33/${HIGH_ID} `, "m"),
   );
   const form = name === "plain" ? "docker-archive" : "oci-archive";
   execFileSync("skopeo", [

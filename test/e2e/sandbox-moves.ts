@@ -2,7 +2,7 @@
 
 import { expect } from "vitest";
 
-import { until } from "./cluster.ts";
+import { HIGH_ID, IS_ISOLATED, until } from "./cluster.ts";
 import type { ClusterUser } from "./cluster-user.ts";
 
 const linesOf = (text: string): string[] =>
@@ -90,12 +90,14 @@ export async function expectSystemContainerMoves(cluster: ClusterUser, patienceM
   await until("redis to answer", () => cluster.sh("server", "redis-cli ping"), patienceMs);
   await cluster.sh(
     "server",
-    "yes | head -c 70000000 | redis-cli -x set large; touch /owned /run/owned; chown 33:70000 /owned /run/owned",
+    `yes | head -c 70000000 | redis-cli -x set large; touch /owned /run/owned; chown 33:${HIGH_ID} /owned /run/owned`,
   );
   await expectEverywhere(cluster, "server", {
-    "cat /proc/1/uid_map": "0 1000000000 1000000000",
+    ...(IS_ISOLATED
+      ? { "awk '{ print $1, $3 }' /proc/1/uid_map": "0 65536" }
+      : { "cat /proc/1/uid_map": "0 1000000000 1000000000" }),
     "stat -c %u:%g / /bin/busybox /etc/hosts /dev/null /tmp /sys/fs/cgroup/empty | sort -u": "0:0",
-    "stat -c %u:%g /owned /run/owned | sort -u": "33:70000",
+    "stat -c %u:%g /owned /run/owned | sort -u": `33:${HIGH_ID}`,
     "grep ^0: /proc/$(pidof redis-server)/cgroup": "0::/services/redis",
     "head -n 1 /proc/meminfo": "MemTotal: 262144 kB",
     "redis-cli bitcount large": "245000000",

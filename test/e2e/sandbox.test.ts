@@ -16,7 +16,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { longTest } from "../ci/test-if.ts";
 import { readBootId } from "../../shared/linux/proc.ts";
 import { mainPathOf } from "../ci/main-path.ts";
-import { REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
+import { HIGH_ID, IS_ISOLATED, REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 import { bootIdIn, expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
 
 let cluster: TestCluster;
@@ -123,7 +123,8 @@ test("a device can be opened only if it was asked for, also after a move", async
     "9999",
   );
   await cluster.must("move", "tunnel", "n2");
-  const script = "true <>/dev/net/tun && echo open; mknod /dev/fuse c 10 229; (true <>/dev/fuse) 2>&1; true";
+  const script =
+    "true <>/dev/net/tun && echo open; (mknod /dev/fuse c 10 229 && true <>/dev/fuse) 2>&1; true";
   expect(await cluster.sh("tunnel", script)).toMatch(/^open\n.*not permitted\n$/);
 });
 
@@ -201,7 +202,7 @@ describe("a system container that has moved there and back", () => {
     const users = cluster
       .processesOn(node, id)
       .map((pid) => /^Uid:\t(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
-    expect(new Set(users)).toEqual(new Set(["1000000000"]));
+    expect([...new Set(users)]).toEqual([IS_ISOLATED ? expect.stringMatching(/^\d{9}$/) : "1000000000"]);
   });
 
   // Files are only opened, so that nothing would happen if a guard were missing.
@@ -264,7 +265,7 @@ describe("a system container that has moved there and back", () => {
     await cluster.sh("server", String.raw`mkdir -p "$(printf '/sys/fs/cgroup/\377/\376')"`);
     await cluster.must("move", "server", "--mode", "cold");
     await answers();
-    expect(await cluster.sh("server", "stat -c %u:%g /owned /")).toBe("33:70000\n0:0\n");
+    expect(await cluster.sh("server", "stat -c %u:%g /owned /")).toBe(`33:${HIGH_ID}\n0:0\n`);
     const agent = await cluster.dev.node(node).agentPid();
     expect(readFileSync(`/proc/${agent}/mountinfo`, "utf8")).not.toContain(id);
   });

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-import type { TestCluster } from "../e2e/cluster.ts";
+import { IS_ISOLATED, type TestCluster } from "../e2e/cluster.ts";
 
 /** Files that a running container has in its two folders when nothing of a move is left. */
 const STATE_ENTRIES = new Set([
@@ -52,6 +52,10 @@ export function movers(cluster: TestCluster, node: string, containerId: string):
   );
 }
 
+/** An isolated container has these mounts too. */
+const OF_ISOLATION =
+  /\/(layers\/(\d+|top)|(stored|user)-namespace|godwit-guests\/\w+\/(root|dev|shm|cgroups|boot-id|volume-0))$/;
+
 /** Describes everything on the host that should not be there once the cluster has settled. */
 export function leftovers(
   cluster: TestCluster,
@@ -67,7 +71,14 @@ export function leftovers(
   const data = `${dataDir}/containers/${containerId}`;
   if (isHome) {
     for (const [folder, expected] of [
-      [state, new Set([...STATE_ENTRIES, ...volumes])],
+      [
+        state,
+        new Set([
+          ...STATE_ENTRIES,
+          ...volumes,
+          ...(IS_ISOLATED ? ["layers", "stored-namespace", "user-namespace"] : []),
+        ]),
+      ],
       [data, DATA_ENTRIES],
     ] as const)
       for (const entry of list(folder)) if (!expected.has(entry)) found.push(`${folder}/${entry}`);
@@ -85,7 +96,9 @@ export function leftovers(
         `/run/netns/gwc-${containerId}`,
       ]
     : [];
-  for (const path of mounts) if (!kept.includes(path)) found.push(`mount ${path}`);
+  for (const path of mounts)
+    if (!kept.includes(path) && !(isHome && IS_ISOLATED && OF_ISOLATION.test(path)))
+      found.push(`mount ${path}`);
   const doubled = mounts.filter((path, index) => mounts.indexOf(path) !== index);
   for (const path of doubled) found.push(`a second mount at ${path}`);
 

@@ -104,6 +104,8 @@ export class Laboratory implements AsyncDisposable {
       ...["--dir", FOLDER, "--appendonly", "yes"],
       ...["--auto-aof-rewrite-percentage", "0", "--appendfsync", "no"],
     );
+    const files = Number(process.env["GODWIT_FAULT_FILES"] ?? 0);
+    if (files > 0) await this.cluster.sh(CONTAINER, `cd ${FOLDER} && seq ${files} | xargs touch`);
     const { id, address } = await this.cluster.info(CONTAINER);
     this.#id = id;
     const argv = redisClientArgv(this.cluster, "n3", address, CLIENT_PAUSE_MS);

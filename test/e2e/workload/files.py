@@ -168,7 +168,8 @@ def attributes_of_files():
         os.chown(f"{root}/{name}", uid, gid)
         os.chmod(f"{root}/{name}", mode)
 
-    make("setuid", 0o4755), make("nobody", 0o600, 65534, 65534), make("high-ids", 0o640, 4_000_000, 3_000_000)
+    last_id = int(open("/proc/self/uid_map").read().split()[2]) - 1
+    make("setuid", 0o4755), make("nobody", 0o600, 65534, 65534), make("high-ids", 0o640, min(last_id, 4_000_000), min(last_id, 3_000_000))
     make("n" * 255), make("ünï code\n\t\\x"), make("hard-1")
     open(os.fsencode(root) + b"/\xff\xfe-no-utf8", "w").write("bytes")
     os.link(f"{root}/hard-1", f"{root}/hard-2")
