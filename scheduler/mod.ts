@@ -48,3 +48,4 @@ export { defaultCopies } from "./state/protection.ts";
 export { runsInit } from "./model/resolve-spec.ts";
 export { isPlainPath } from "./model/sandbox-check.ts";
 export { defaultFileSystem } from "./state/default-file-system.ts";
+export { ruleOf, underRule, withoutUnlimited } from "./state/isolation-rule.ts";

@@ -1,6 +1,6 @@
 /** Divides a part of the hosts' user and group ids among isolated containers. Dumps have these ids, so they must never change. */
 
-import type { ContainerSpec } from "../gen/godwit/v1/spec.ts";
+import { type ContainerSpec, Sandbox } from "../gen/godwit/v1/spec.ts";
 
 /** An isolated container has this many ids. */
 export const SLOT_IDS = 65_536;
@@ -10,3 +10,21 @@ export const FIRST_ISOLATED_ID = 2 ** 28;
 
 export const isIsolated = (spec: Partial<ContainerSpec> | undefined): boolean =>
   spec?.sandbox?.isolated === true;
+
+/** An isolated project begins with these limits for each container. Nodes reserve room for them. */
+export const USUAL_CONTAINER_LIMITS = {
+  containerMemoryBytes: 512 * 2 ** 20,
+  containerPids: 512,
+  containerDiskBytes: 2 * 2 ** 30,
+} as const;
+
+/** Returns the sandbox of a converted container. One without a sandbox has had no_new_privs, and keeps that. */
+export const withIsolation = (sandbox: Sandbox | undefined, isOn: boolean): Sandbox => ({
+  ...(sandbox ?? Sandbox.create({ noNewPrivileges: true })),
+  isolated: isOn || undefined,
+  seccompUnconfined: undefined,
+});
+
+/** Returns a spec that a host has had in its orders as the log needs it. */
+export const withoutSlot = (spec: ContainerSpec): ContainerSpec =>
+  spec.sandbox?.idSlot === undefined ? spec : { ...spec, sandbox: { ...spec.sandbox, idSlot: undefined } };

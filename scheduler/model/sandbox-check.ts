@@ -8,6 +8,7 @@ import {
   hasRelay,
   OPTIONAL_DEVICES,
 } from "../../proto/contract/sandbox.ts";
+import { SLOT_IDS } from "../../proto/contract/isolation.ts";
 import {
   type ContainerSpec,
   MigrationPolicy,
@@ -100,8 +101,28 @@ const checkNames = ({ extraHosts, groupAdd }: Sandbox): void => {
   if (group !== undefined) throw invalid(`${quoted(group)} is not the name or the id of a group`);
 };
 
+/** Names of users and groups are looked up on the host, so only numbers can be checked here. */
+const checkOwnIds = (
+  { secrets, user }: ContainerSpec,
+  { groupAdd, tmpfs }: Sandbox,
+  imageUser: string,
+): void => {
+  const check = (what: string, ids: readonly (number | string | undefined)[]): void => {
+    const id = ids.find((one) => /^\d+$/.test(`${one}`) && Number(one) >= SLOT_IDS);
+    if (id !== undefined)
+      throw invalid(
+        `an isolated container has the ids 0 to ${SLOT_IDS - 1}, so ${what} cannot have ${Number(id)}`,
+      );
+  };
+  check(user === "" ? "its image's user" : "its user", (user || imageUser).split(":"));
+  check("a further group", groupAdd);
+  for (const { gid, uid } of tmpfs) check("the owner of a tmpfs", [uid, gid]);
+  for (const { gid, uid } of secrets) check("the owner of a secret or config", [uid, gid]);
+};
+
 /** @throws GodwitError `invalid` with what is wrong */
-export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpec): void => {
+export const checkSandbox = (spec: ContainerSpec, imageUser = ""): void => {
+  const { migration, noCures, sandbox, user } = spec;
   if (sandbox === undefined) return;
   const { init, sysctls, system, tmpfs, ulimits } = sandbox;
   if (sandbox.idSlot !== undefined) throw invalid("the cluster chooses a container's ids: leave out idSlot");
@@ -110,6 +131,7 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
   checkDevices(sandbox);
   checkNameServers(sandbox);
   checkNames(sandbox);
+  if (sandbox.isolated) checkOwnIds(spec, sandbox, imageUser);
   checkList(
     ulimits.map(({ name }) => name),
     "ulimits",

@@ -5,6 +5,7 @@ import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
+import { underRule } from "../state/isolation-rule.ts";
 import { demandOf } from "../state/fit/demand.ts";
 import { firstBlocking, lastingFiltersFor, spotOf } from "../state/fit/fit.ts";
 import { command } from "./command.ts";
@@ -21,7 +22,10 @@ export const oneOnEachNode = (template: ContainerSpec, service: string): Contain
 /** Returns the nodes that are to have a container. A cordoned node keeps the one that it has, until it is drained. */
 export function nodesOfGlobal(cluster: Cluster, { name, template }: ServiceSpec): Set<string> {
   const { index, state } = cluster;
-  const demand = demandOf(cluster, Container.create({ spec: template, service: name }));
+  const demand = demandOf(
+    cluster,
+    Container.create({ spec: template && underRule(state, template), service: name }),
+  );
   const filters = lastingFiltersFor(demand).filter(({ kind }) => kind !== "node-state");
   const members = [...(index.ofService.get(name) ?? [])].flatMap((id) => state.containers[id] ?? []);
   const occupied = new Set(

@@ -9,7 +9,6 @@ import { updateRules } from "../model/service-policy.ts";
 import { creationCheck } from "../resources/containers/commands.ts";
 import { isAvailable } from "../state/availability.ts";
 import { byName, type Cluster, nameOf } from "../state/cluster.ts";
-import { mountsCheck } from "../state/volumes.ts";
 import { disruptionCheck, PlannedDisruptions } from "./disruption.ts";
 import type { Members } from "./service-members.ts";
 
@@ -42,7 +41,7 @@ export function creationRefusal(
 ): string | undefined {
   if (template === undefined) return undefined;
   const [name = ""] = freeNames(cluster, service);
-  return (creationCheck(cluster, template) ?? mountsCheck(cluster, { ...template, name }, service))?.message;
+  return creationCheck(cluster, { ...template, name }, service)?.message;
 }
 
 const first = (containers: readonly Container[]): Container | undefined =>

@@ -6,7 +6,7 @@ import { hostOf } from "../model/network.ts";
 import type { Cluster } from "./cluster.ts";
 
 /** Returns the nodes on which a container other than this one has the slot. One that moves counts on both of its nodes. */
-export function nodesWithSlot({ index, state }: Cluster, { id }: Container, slot: number): string[] {
+function nodesWithSlot({ index, state }: Cluster, { id }: Container, slot: number): string[] {
   return [...(index.idSlots.get(`${slot}`) ?? [])].flatMap((otherId) => {
     const other = otherId === id ? undefined : state.containers[otherId];
     const move = state.migrations[other?.migrationId ?? ""];
@@ -14,15 +14,28 @@ export function nodesWithSlot({ index, state }: Cluster, { id }: Container, slot
   });
 }
 
-/** The search begins at the container's address, so a slot that was given back rests for as long as an address does. */
+/** Returns the nodes that the container's slot keeps it from. Without a node or a checkpoint, it can still take another. */
+export function nodesWithSameIds(cluster: Cluster, container: Container): string[] {
+  const { allocation, id, idSlot } = container;
+  if (idSlot === undefined || (allocation === undefined && !cluster.index.checkpointsOf.has(id))) return [];
+  return nodesWithSlot(cluster, container, idSlot);
+}
+
+/**
+ * Returns the container's slot, or a new one if it has none that is free on its node. The search begins at its address,
+ * so a slot that was given back rests for as long as an address does.
+ */
 export function slotFor(cluster: Cluster, container: Container): number | undefined {
-  if (!isIsolated(container.spec) || container.idSlot !== undefined) return container.idSlot;
+  const { allocation, idSlot, spec } = container;
+  if (idSlot === undefined && !isIsolated(spec)) return undefined;
+  const isFreeHere = (slot: number): boolean =>
+    !nodesWithSlot(cluster, container, slot).includes(allocation?.node ?? "");
+  if (idSlot !== undefined && isFreeHere(idSlot)) return idSlot;
   const { idSlots } = cluster.index;
   const first = hostOf(container.address);
   const isGood = (slot: number): boolean =>
-    idSlots.size < SLOTS
-      ? !idSlots.has(`${slot}`)
-      : !nodesWithSlot(cluster, container, slot).includes(container.allocation?.node ?? "");
+    idSlots.size < SLOTS ? !idSlots.has(`${slot}`) : isFreeHere(slot);
   for (let at = first; at < first + SLOTS; at += 1) if (isGood(at % SLOTS)) return at % SLOTS;
-  return first % SLOTS;
+  // OWN_IDS keeps containers from a node that is so full, and an agent starts none without a slot.
+  return undefined;
 }

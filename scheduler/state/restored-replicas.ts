@@ -12,6 +12,7 @@ import type {
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "./cluster.ts";
 import { type Outcome, reject } from "./rejection.ts";
+import { isIsolated } from "../../proto/contract/isolation.ts";
 
 export const restoredCheck = ({ state }: Cluster, { expectedVersion, restored }: ServiceApplied): Outcome => {
   if (restored === undefined) return undefined;
@@ -52,11 +53,13 @@ export function asMadeOfTemplate(
   const isRestored = restored?.list.some(({ imageDigest }) => imageDigest === spec.imageDigest) === true;
   // A replica that was restarted by hand has later versions of its secrets than its revision.
   const hasVersions = spec.secrets[0]?.version !== undefined;
-  if (!isRestored && !hasVersions) return spec;
-  const made = hasVersions ? history.find(({ revision }) => revision === serviceRevision) : undefined;
+  if (!isRestored && !hasVersions && !isIsolated(spec)) return spec;
+  const made = history.find(({ revision }) => revision === serviceRevision)?.template;
   return {
     ...ContainerSpec.fromPartial(spec),
     imageDigest: isRestored ? restored.templateDigest : spec.imageDigest,
-    secrets: made?.template?.secrets ?? spec.secrets,
+    secrets: hasVersions && made ? made.secrets : spec.secrets,
+    // The rule of its project may have added to these.
+    ...(isIsolated(spec) && made && { limits: made.limits, sandbox: made.sandbox }),
   };
 }

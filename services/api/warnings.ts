@@ -38,6 +38,7 @@ export function warningsOf(
   return [
     ...warnings,
     ...scheduler.placement.portWarnings(),
+    ...scheduler.placement.ruleWarnings(),
     ...scheduler.services.warnings(),
     ...scheduler.jobs.warnings(),
     ...waiting,

@@ -418,3 +418,42 @@ test("a plan points out a folder in which the image keeps data, unless a volume 
     "db.unkept: its image keeps data in /other, which each update loses: mount a volume there",
   ]);
 });
+
+test("only an admin sets and lifts the rule of isolation, by the command or a file, and a backup has it", async () => {
+  const env = { GODWIT_TOKEN: await secured.token("tenant", "admin:let") };
+  const run = async (line: string, options = {}): Promise<string> => {
+    const { code, stderr, stdout } = await secured.cli(line.split(" "), options);
+    return `${code} ${stdout}${stderr}`;
+  };
+  const member = (line: string) => run(line, { env });
+  expect(await member("run -d --name older redis")).toMatch(/^0/);
+  expect(await run("project set let --isolated --container-memory 16m")).toMatch(
+    /ISOLATED.*512 pids.*older.let yet/s,
+  );
+  expect(await member("status")).toContain("older.let yet");
+  expect(await member("update older --isolated --restart")).toMatch(/^0/);
+  expect(await member("inspect older")).toContain("isolated");
+  expect(await member("update older --disk none --restart")).toContain("must keep a disk quota");
+  expect(await member("update older --no-isolated --restart")).toContain("must keep user ids");
+  expect(await member("update older --pids 513")).toContain("above 512 processes");
+  expect(await member("run -d --pids 513 redis")).toContain("above 512 processes");
+
+  const file = `${cluster.folder}/let.yaml`;
+  await writeFile(file, "application: let\nproject: let\nquota: {isolated: false}\n");
+  for (const line of ["project set let --no-isolated", "project rm let", `apply -f ${file}`])
+    expect(await member(line)).toContain('"admin"');
+  const { projects } = cluster.scheduler.state();
+  const saved = projects["let"] ?? expect.unreachable();
+  expect(await run(`apply -f ${file}`)).toMatch(/^0/);
+  expect(await run("events")).toMatch(/isolated, by default with 16 MiB.*no longer isolated/s);
+  expect(await member(`apply -f ${file}`)).toMatch(/^0/);
+
+  await run("project rm let");
+  const source = {
+    stored: { id: "saved" },
+    definitions: Definitions.create({ projects: [saved] }),
+  } as Source;
+  const restoring = { scheduler: cluster.scheduler, ...progress } as Restoring;
+  await Array.fromAsync(restoreDefinitions(restoring, [source], { ofCluster: "", ofRepository: "" }));
+  expect(projects["let"]).toEqual(saved);
+});

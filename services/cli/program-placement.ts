@@ -2,11 +2,13 @@
 
 import type { Command } from "commander";
 import { type CallLimits, DEFAULT_CALL_LIMITS } from "../../proto/contract/call-limits.ts";
+import { USUAL_CONTAINER_LIMITS } from "../../proto/contract/isolation.ts";
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount, parseCpuMillis } from "./quantity.ts";
 import { fromFlags, optionsOf } from "./settings/field.ts";
 import { RATE_LIMITS } from "./settings/limits.ts";
+import { sizeText } from "./settings/plain.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import { parseStrategy } from "./shape/words.ts";
 
@@ -24,6 +26,10 @@ interface ProjectFlags extends Common, Partial<CallLimits> {
   readonly volumes?: number;
   readonly volumeSize?: number;
   readonly outbound?: boolean;
+  readonly isolated?: boolean;
+  readonly containerMemory?: number;
+  readonly containerPids?: number;
+  readonly containerDisk?: number;
 }
 
 export function addPlacementVerbs(program: Command): void {
@@ -75,7 +81,27 @@ function addProjectVerbs(project: Command): void {
     )
     .option("--volume-size <size>", "total size of its volumes, such as 100g", parseBytes)
     .option("--outbound", "let its containers open connections to the outside (default)")
-    .option("--no-outbound", "let none of them do that");
+    .option("--no-outbound", "let none of them do that")
+    .option(
+      "--isolated",
+      "isolate each new container and give it limits; recommended if other people have roles in it",
+    )
+    .option("--no-isolated", "lift that rule; its containers stay as they are")
+    .option(
+      "--container-memory <size>",
+      `if isolated: default memory limit of a container (at first ${sizeText(USUAL_CONTAINER_LIMITS.containerMemoryBytes)})`,
+      parseBytes,
+    )
+    .option(
+      "--container-pids <number>",
+      `if isolated: default limit of processes, and the highest that members may set (at first ${USUAL_CONTAINER_LIMITS.containerPids})`,
+      (text: string) => parseCount(text, "number of processes"),
+    )
+    .option(
+      "--container-disk <size>",
+      `if isolated: default disk quota of a container (at first ${sizeText(USUAL_CONTAINER_LIMITS.containerDiskBytes)})`,
+      parseBytes,
+    );
   for (const option of optionsOf(RATE_LIMITS)) set.addOption(option);
   for (const [flag, what, byDefault] of [
     ["--call-rate", "calls of the API each second", DEFAULT_CALL_LIMITS.callRate],
@@ -105,13 +131,17 @@ function addProjectVerbs(project: Command): void {
         imageBytes: flags.imageSize,
         volumes: flags.volumes,
         volumeBytes: flags.volumeSize,
+        isolated: flags.isolated,
+        containerMemoryBytes: flags.containerMemory,
+        containerPids: flags.containerPids,
+        containerDiskBytes: flags.containerDisk,
         ...(flags.outbound === undefined ? {} : { noOutbound: !flags.outbound }),
       };
       await setProject(request, flags);
     });
   project
     .command("rm")
-    .description("remove a project's limits; its containers keep running")
+    .description("remove a project's limits and rules; its containers keep running")
     .argument("<project>")
     .addOption(apiOption())
     .action(async (name: string, _: unknown, self: Command) => {

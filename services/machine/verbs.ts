@@ -138,6 +138,7 @@ export async function init(flags: SetUpFlags): Promise<void> {
   say(
     `The web UI is at https://${own.address}:${PORTS.webUi}, and 'godwit token create' makes a token for it.`,
   );
+  remark("Before other people get a role in a project, run 'godwit project set NAME --isolated'.");
   sayInvitation(await invite());
 }
 

@@ -163,7 +163,7 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "voters.set": "The nodes changed that hosts ask whether they may go on without a scheduler.",
     "access.set": "A token, certificate, user or group was given roles.",
     "access.removed": "Its roles were removed.",
-    "project.set": "A project was created, or its quota changed.",
+    "project.set": "A project was created, or its quota or its rule of isolation changed.",
     "project.port-withheld":
       "A port that it publishes no longer leads to it, because another project had it first.",
     "project.removed": "A project was removed.",

@@ -15,6 +15,7 @@ import { imageOf } from "../../state/image-of.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";
+import { changeCheck } from "../../state/isolation-rule.ts";
 
 /** The files in a checkpoint are changes to the container's present image. */
 export const imageChangeCheck = ({ index }: Cluster, container: Container): Outcome =>
@@ -43,7 +44,11 @@ export const revertCheck = (cluster: Cluster, container: Container, epoch: numbe
     return reject("refused", `${name} belongs to a service, which decides its image: restore its volumes`);
   if (cluster.state.nodes[container.allocation?.node ?? ""]?.state !== NodeState.READY)
     return reject("refused", `${name} is on no node that is ready`);
-  return imageChangeCheck(cluster, container) ?? replaceCheck(cluster, container, epoch);
+  return (
+    changeCheck(cluster, container) ??
+    imageChangeCheck(cluster, container) ??
+    replaceCheck(cluster, container, epoch)
+  );
 };
 
 export const containerReverted = (

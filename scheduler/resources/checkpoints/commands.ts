@@ -41,6 +41,8 @@ import { verificationOf } from "../../state/verification.ts";
 import { closeRequest } from "../../state/sleep.ts";
 import { isDown } from "../../state/power.ts";
 import { conditionCheck } from "../../state/conditions.ts";
+import { changeCheck } from "../../state/isolation-rule.ts";
+import { slotFor } from "../../state/id-slots.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -302,6 +304,8 @@ export const containerRestored = (
   const container = cluster.state.containers[containerId];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   const refused =
+    // After the loss of its node, the checkpoint is all that is left of it, and a conversion would need that removed.
+    (cluster.index.unplaced.has(containerId) ? undefined : changeCheck(cluster, container)) ??
     replaceCheck(cluster, container, epoch) ??
     restoreCheck(cluster, containerId, checkpointId, node) ??
     (checksRoom ? roomCheck(cluster, containerId, node) : undefined);
@@ -344,5 +348,6 @@ export const beginOn = (
       ...(restoreFrom === undefined ? {} : { restoreFrom }),
     };
     settleLimits(cluster, container);
+    container.idSlot = slotFor(cluster, container);
     endWaiting(cluster, container, atMs);
   });

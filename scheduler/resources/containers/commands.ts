@@ -55,6 +55,7 @@ import { presentVersion, withVersions } from "../../state/secret-versions.ts";
 import { closeRequest } from "../../state/sleep.ts";
 import { observeSleep } from "../sleep/commands.ts";
 import { conditionCheck } from "../../state/conditions.ts";
+import { isolationCheck, underRule } from "../../state/isolation-rule.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
 
@@ -76,13 +77,18 @@ const hasHost = ({ state }: Cluster): boolean =>
  * Returns why there cannot be one more container like this, apart from room on a node; undefined means that
  * there can.
  */
-export const creationCheck = (cluster: Cluster, spec: ContainerSpec): Outcome => {
+export const creationCheck = (cluster: Cluster, given: ContainerSpec, service: string): Outcome => {
+  const spec = underRule(cluster.state, given);
   if (imageOf(cluster, spec) === undefined)
     return reject("not-found", `there is no image ${spec.image}: "godwit image ls" lists them`);
-  const refused = quotaCheck(cluster, spec) ?? addressesCheck(cluster, spec) ?? secretsCheck(cluster, spec);
+  const refused =
+    isolationCheck(cluster, given) ??
+    quotaCheck(cluster, spec) ??
+    addressesCheck(cluster, spec) ??
+    secretsCheck(cluster, spec);
   if (refused !== undefined) return refused;
   return hasHost(cluster)
-    ? undefined
+    ? mountsCheck(cluster, spec, service)
     : reject("exhausted", "all addresses of the container network are in use: remove containers first");
 };
 
@@ -104,8 +110,7 @@ export const newContainerCheck = (
       `there is a container named ${spec.name} already: remove it or choose another name`,
     );
   return (
-    creationCheck(cluster, spec) ??
-    mountsCheck(cluster, spec, service) ??
+    creationCheck(cluster, spec, service) ??
     (checksPorts ? portsCheck(cluster, { kind: "container", id }, spec) : undefined)
   );
 };
@@ -116,9 +121,10 @@ export const containerCreated = (
   { atMs }: ApplyContext,
   membership?: { readonly service: string; readonly revision: number },
 ): Outcome => {
-  const { id, keptCopy, spec } = created;
+  const { id, keptCopy } = created;
   const refused = newContainerCheck(cluster, created, membership?.service);
-  if (refused !== undefined || spec === undefined) return refused;
+  if (refused !== undefined || created.spec === undefined) return refused;
+  const spec = underRule(cluster.state, created.spec);
   const host = takeHost(cluster) ?? FIRST_HOST;
   const container = new CompactContainer(
     {
@@ -302,6 +308,7 @@ export const allocationPlaced = (
       ...(checkpointId === "" ? {} : { restoreFrom: checkpointId }),
     };
     settleLimits(cluster, container);
+    container.idSlot = slotFor(cluster, container);
     endWaiting(cluster, container, atMs);
   });
   takeOverReplicas(cluster, volumes, placed.node);

@@ -28,6 +28,7 @@ import {
 import { withoutVersions } from "../../state/secret-versions.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
 import { isAsleep } from "../../state/sleep.ts";
+import { breaksRule, requestCheck, underRule } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownImage, unknownNode, knownContainer } from "../unknown.ts";
 import {
@@ -42,6 +43,7 @@ import {
 import { events } from "./events.ts";
 import { containerPauseSet, signalsCheck } from "./pause.ts";
 import { containerUpdated } from "./update.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 
 /**
  * Examines nodes with containers first. Usually one of them is large enough, which avoids checking all
@@ -103,7 +105,7 @@ export class ContainerOperations extends Operations {
         "exists",
         `a container named ${given.name} already exists: remove it or choose another name`,
       );
-    this.#checkEverFits(given);
+    this.#checkEverFits(underRule(state, given));
     const failoverSaid = given.failover === FailoverPolicy.AUTO;
     const connected = withNetworking({ ...given, failoverSaid }, this.cluster, this.logVersion);
     const spec = resolveSpec(
@@ -112,7 +114,8 @@ export class ContainerOperations extends Operations {
       hasSandboxes(this.cluster, this.logVersion),
     );
     const withFiles = withSecretFiles(withoutVersions(spec), this.cluster, this.logVersion);
-    const created = { id, spec: withLxcfs(withFiles, state.nodes), checksPorts: true };
+    allow(requestCheck(this.cluster, withFiles));
+    const created = { id, spec: underRule(state, withLxcfs(withFiles, state.nodes)), checksPorts: true };
     allow(newContainerCheck(this.cluster, created));
     return created;
   }
@@ -201,6 +204,10 @@ export class ContainerOperations extends Operations {
     allow(portsCheck(this.cluster, publisherOf(knownContainer(this.cluster, id)), after));
     const failoverSaid =
       after.failover === before.failover ? before.failoverSaid : after.failover === FailoverPolicy.AUTO;
+    const { state } = this.cluster;
+    // The project's limits are added only for a new start, because they could kill a running container.
+    const startsAnew = restart || knownContainer(this.cluster, id).desired !== DesiredState.RUNNING;
+    const joinsRule = startsAnew && isIsolated(after) && breaksRule(state, before);
     // Clients need not know the quota's file system, and cannot change it.
     const diskOnXfs = knownContainer(this.cluster, id).spec?.limits?.diskOnXfs;
     const onItsDisk = (spec: ContainerSpec): ContainerSpec =>
@@ -211,7 +218,7 @@ export class ContainerOperations extends Operations {
       command("containerUpdated", {
         id,
         before: onItsDisk(before),
-        after: { ...onItsDisk(after), failoverSaid },
+        after: { ...onItsDisk(joinsRule ? underRule(state, after) : after), failoverSaid },
         restart,
         checksPorts: true,
       }),

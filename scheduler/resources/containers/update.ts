@@ -2,6 +2,8 @@
 
 import { featuresOfNetworking, interfaceFeature } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import { type Container, type ContainerUpdated, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../../model/labels.ts";
@@ -15,13 +17,14 @@ import { limitsOf, nameOf, publisherOf, reindex, type Cluster } from "../../stat
 import { CPUSET } from "../../state/fit/cpuset.ts";
 import { demandOf, hasLabel } from "../../state/fit/demand.ts";
 import { spotOf } from "../../state/fit/fit.ts";
-import { ANTI_AFFINITY, PORTS } from "../../state/fit/neighbours.ts";
+import { ANTI_AFFINITY, OWN_IDS, PORTS } from "../../state/fit/neighbours.ts";
 import { ROOM } from "../../state/fit/room.ts";
 import { missingFeatures } from "../../state/host-match.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { conditionCheck } from "../../state/conditions.ts";
+import { changeCheck, isolationCheck } from "../../state/isolation-rule.ts";
 
 const specCheck = ({ index }: Cluster, before: ContainerSpec, after: ContainerSpec): Outcome => {
   const invalid = outcomeOf(() => checkSpec(after));
@@ -47,6 +50,7 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
   const external = cluster.state.networks[after.networking?.lan?.network ?? ""]?.external;
   const needs = [
     ...featuresFor(after.limits),
+    ...(isIsolated(after) ? [Feature.isolated] : []),
     ...featuresOfNetworking(after),
     ...(after.sleepAfterSeconds === undefined ? [] : featuresOfSleep(after)),
     ...(external ? [interfaceFeature(external)] : []),
@@ -67,8 +71,9 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
       .filter(([, id]) => id !== container.id),
   );
   const ports = { ports: after.ports, portsOf: () => othersPorts };
-  const demand = { ...demandOf(cluster, container), limits, ...ports, shunned, apart: [] };
-  const [obstacle] = [ROOM, CPUSET, PORTS, ANTI_AFFINITY].flatMap((filter) =>
+  const needsIds = isIsolated(after) && container.idSlot === undefined;
+  const demand = { ...demandOf(cluster, container), limits, ...ports, shunned, apart: [], needsIds };
+  const [obstacle] = [ROOM, CPUSET, PORTS, OWN_IDS, ANTI_AFFINITY].flatMap((filter) =>
     filter.obstacles(demand, spotOf(cluster, name, node)),
   );
   return obstacle === undefined
@@ -76,10 +81,10 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
     : reject(obstacle.code, `${obstacle.message}: move ${nameOf(container)} first`);
 };
 
-const networksCheck = (cluster: Cluster, { id }: Container, after: ContainerSpec): Outcome =>
+const checkpointsCheck = (cluster: Cluster, id: string, after: ContainerSpec, what: string): Outcome =>
   cluster.index.checkpointsOf.has(id)
-    ? reject("refused", `the checkpoints of ${after.name} depend on its networks: remove them first`)
-    : addressesCheck(cluster, after, id);
+    ? reject("refused", `the checkpoints of ${after.name} depend on its ${what}: remove them first`)
+    : undefined;
 
 export const containerUpdated = (
   cluster: Cluster,
@@ -96,9 +101,14 @@ export const containerUpdated = (
   const refused =
     conditionCheck(cluster, container, "update") ??
     specCheck(cluster, before, after) ??
+    changeCheck(cluster, container, after) ??
+    isolationCheck(cluster, after) ??
     quotaCheck(cluster, after, before) ??
     (checksPorts ? portsCheck(cluster, publisherOf(container), after) : undefined) ??
-    (hasOtherNetworks ? networksCheck(cluster, container, after) : undefined) ??
+    (hasOtherNetworks
+      ? (checkpointsCheck(cluster, id, after, "networks") ?? addressesCheck(cluster, after, id))
+      : undefined) ??
+    (atStart.includes("isolated") ? checkpointsCheck(cluster, id, after, "user ids") : undefined) ??
     nodeCheck(cluster, container, after);
   if (refused !== undefined) return refused;
   const { desired, restartGeneration } = container;

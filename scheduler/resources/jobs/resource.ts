@@ -23,6 +23,7 @@ import { command } from "../../plan/command.ts";
 import type { JobClock } from "../../plan/jobs.ts";
 import { isOpen } from "../../state/jobs.ts";
 import {
+  checkKnownToAll,
   hasSandboxes,
   SINCE,
   withDiskQuota,
@@ -30,6 +31,7 @@ import {
   withSecretFiles,
 } from "../../state/log-version.ts";
 import { presentVersion, withVersions } from "../../state/secret-versions.ts";
+import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import {
@@ -66,6 +68,7 @@ export class JobOperations extends Operations {
     const { cluster, logVersion } = this;
     const { name, schedule, timeZone } = given;
     checkJobSpec(given);
+    checkKnownToAll(given.template ?? {}, logVersion);
     const fault = schedule && (scheduleFault(schedule) ?? (timeZone && timeZoneFault(timeZone)));
     if (fault) throw new GodwitError("invalid", `the schedule of ${name}: ${fault}`);
     const wanted = withVersions(
@@ -89,6 +92,7 @@ export class JobOperations extends Operations {
     const before = cluster.state.jobs[name]?.spec?.template?.limits;
     if (before?.diskEnforced && template.limits?.diskEnforced)
       template.limits = { ...template.limits, diskOnXfs: before.diskOnXfs };
+    allow(requestCheck(cluster, template));
     return JobSpec.fromPartial({ ...given, template });
   }
 

@@ -10,6 +10,7 @@ import { targetCheck } from "../../state/move-check.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";
 import { volumesOf } from "../../state/sharing.ts";
+import { changeCheck } from "../../state/isolation-rule.ts";
 
 const DEFAULT_SECONDS = 7 * 86_400;
 const LONGEST_SECONDS = 3_650 * 86_400;
@@ -44,6 +45,7 @@ export const keptCopyRestored = (
     return reject("not-found", `the image of these files, ${imageDigest}, was removed`);
   const isThere = container.allocation?.node === node;
   const refused =
+    changeCheck(cluster, container) ??
     replaceCheck(cluster, container, epoch) ??
     (image === undefined ? undefined : imageChangeCheck(cluster, container)) ??
     (checksRoom ? roomCheck(cluster, containerId, node) : undefined) ??

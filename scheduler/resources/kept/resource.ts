@@ -13,6 +13,7 @@ import { Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
 import { keepSeconds, keepSet, keptCopyRestored } from "./commands.ts";
 import { events } from "./events.ts";
+import { withoutSlot } from "../../../proto/contract/isolation.ts";
 
 export class KeptOperations extends Operations {
   get keepSeconds(): number {
@@ -29,7 +30,7 @@ export class KeptOperations extends Operations {
    * its id.
    */
   async createFrom(copy: string, node: string, given: ContainerSpec): Promise<string> {
-    const spec = { ...withoutVersions(given), node };
+    const spec = { ...withoutSlot(withoutVersions(given)), node };
     checkSpec(spec);
     // The kept files are changes to this image, not to a later one of the same name.
     if (imageOf(this.cluster, spec) === undefined)

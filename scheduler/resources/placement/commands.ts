@@ -10,18 +10,21 @@ import type {
   ContainerPreempted,
   NodeLabelsSet,
   PlacementDefaultSet,
+  Project,
   ProjectRemoved,
   ProjectSet,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { PreemptionPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { quoted } from "../../model/invalid.ts";
 import { nodeLabelsFault } from "../../model/report-check.ts";
+import { limitsFault } from "../../model/limits-check.ts";
 import { nameOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { priorityOf } from "../../state/placement-index.ts";
 import { whenStopped } from "../../state/resting.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { rememberZone } from "../../state/zones.ts";
 import { isAsleep } from "../../state/sleep.ts";
+import { NODE_PIDS } from "../../state/capacity.ts";
 
 export const nodeLabelsSet = (cluster: Cluster, { node: name, set, remove }: NodeLabelsSet): Outcome => {
   const node = cluster.state.nodes[name];
@@ -37,13 +40,28 @@ export const nodeLabelsSet = (cluster: Cluster, { node: name, set, remove }: Nod
   return undefined;
 };
 
+/** Returns what is wrong with the limits that the project gives each of its containers. */
+const containerLimitsFault = (project: Project): string | undefined => {
+  const { containerDiskBytes: diskBytes, containerMemoryBytes: memoryBytes, containerPids: pids } = project;
+  if (project.isolated !== true)
+    return (diskBytes ?? memoryBytes ?? pids) === undefined
+      ? undefined
+      : "only an isolated project gives limits to each container: add --isolated";
+  if (!diskBytes || !memoryBytes || !pids)
+    return "the containers of an isolated project need limits for memory, processes and disk: none can be 0";
+  if (pids > NODE_PIDS) return `${pids} pids is more than any node has (${NODE_PIDS})`;
+  return limitsFault({ cpuMillis: 0, diskBytes, memoryBytes, pids });
+};
+
 export const projectSet = (cluster: Cluster, { project }: ProjectSet): Outcome => {
   if (project === undefined || !isName(project.name))
     return reject("invalid", `${quoted(project?.name ?? "")} is not a valid project name`);
-  const { name, noOutbound: _, ...limits } = project;
+  const { name, noOutbound: _, isolated: __, ...limits } = project;
   for (const [what, value = 0] of Object.entries(limits))
     if (!Number.isSafeInteger(value) || value < 0)
       return reject("invalid", `the limit ${what} of project ${name} is not a whole number: ${value}`);
+  const fault = containerLimitsFault(project);
+  if (fault !== undefined) return reject("invalid", fault);
   cluster.state.projects[name] = project;
   cluster.relisted.projects.add(name);
   return undefined;

@@ -1,18 +1,32 @@
 /** The events of placement, labels and projects. */
 
+import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { portText } from "../../model/placement-check.ts";
 import { sameValue } from "../../model/service-policy.ts";
+import { formatBytes } from "../../model/quantity.ts";
 import { portsToWithhold } from "../../state/port-owners.ts";
 import { containerName, event, type Events } from "../event.ts";
+
+const lifted = (before: Project | undefined): string => (before?.isolated ? "no longer isolated" : "");
 
 export const events: Events = {
   nodeLabelsSet({ node, remove, set }) {
     const added = Object.entries(set).map(([key, value]) => `${key}=${value}`);
     return event("node.labelled", node, [...added, ...remove.map((key) => `${key}-`)].join(" "));
   },
-  projectSet: ({ project }) => event("project.set", project?.name ?? ""),
-  projectRemoved: ({ name }) => event("project.removed", name),
+  projectSet({ project }, { state }) {
+    const {
+      containerDiskBytes = 0,
+      containerMemoryBytes = 0,
+      containerPids,
+      isolated,
+      name = "",
+    } = project ?? {};
+    const rule = `isolated, by default with ${formatBytes(containerMemoryBytes)} of memory, ${containerPids} processes and ${formatBytes(containerDiskBytes)} of disk`;
+    return event("project.set", name, isolated ? rule : lifted(state.projects[name]));
+  },
+  projectRemoved: ({ name }, { state }) => event("project.removed", name, lifted(state.projects[name])),
   portsSettled: (_, cluster) =>
     portsToWithhold(cluster)
       .filter((one) => !cluster.state.withheldPorts?.list.some((known) => sameValue(known, one)))

@@ -5,12 +5,14 @@ import type { CallLimits } from "../../../proto/contract/call-limits.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { ratesOf, type Rates } from "../../../proto/contract/rates.ts";
 import { type Stored, storedOf } from "../../../proto/contract/stored-limits.ts";
+import { USUAL_CONTAINER_LIMITS } from "../../../proto/contract/isolation.ts";
 import type { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { portsSettled, portWarnings } from "../../state/port-owners.ts";
 import { imageMeter, projectUse } from "../../state/quota.ts";
 import { containerRested, containerResumed } from "../../state/resting.ts";
+import { ruleWarnings } from "../../state/isolation-rule.ts";
 import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
 import {
@@ -28,8 +30,10 @@ const NO_LIMITS: ProjectShare = { memoryBytes: 0, cpuMillis: 0, containers: 0, d
 /** A limit that is absent has its default. */
 type OwnCallLimits = { readonly [L in keyof CallLimits]?: number | undefined };
 
+type ContainerLimits = { readonly [L in keyof typeof USUAL_CONTAINER_LIMITS]?: number | undefined };
+
 /** Resources of all containers of a project together. In limits, 0 means no limit. */
-export interface ProjectShare extends Readonly<Rates>, Readonly<Stored>, OwnCallLimits {
+export interface ProjectShare extends Readonly<Rates>, Readonly<Stored>, OwnCallLimits, ContainerLimits {
   readonly memoryBytes: number;
   readonly cpuMillis: number;
   readonly containers: number;
@@ -40,12 +44,18 @@ export interface ProjectView {
   readonly limits: ProjectShare;
   readonly used: ProjectShare;
   readonly noOutbound: boolean;
+  readonly isolated: boolean;
 }
 
 export class PlacementOperations extends Operations {
   /** Warns of ports that several projects publish. Each warning is for the projects that it names. */
   portWarnings(): ReturnType<typeof portWarnings> {
     return portWarnings(this.cluster);
+  }
+
+  /** Warns of containers that do not follow the rule of their isolated project. */
+  ruleWarnings(): ReturnType<typeof ruleWarnings> {
+    return ruleWarnings(this.cluster);
   }
 
   async setNodeLabels(
@@ -58,8 +68,18 @@ export class PlacementOperations extends Operations {
   }
 
   #project(name: string, imagesOf = this.#imageUse()): ProjectView {
-    const { noOutbound = false, ...limits } = { ...NO_LIMITS, ...this.cluster.state.projects[name] };
-    return { name, limits, noOutbound, used: { ...projectUse(this.cluster, name), ...imagesOf(name) } };
+    const {
+      isolated = false,
+      noOutbound = false,
+      ...limits
+    } = { ...NO_LIMITS, ...this.cluster.state.projects[name] };
+    return {
+      name,
+      limits,
+      isolated,
+      noOutbound,
+      used: { ...projectUse(this.cluster, name), ...imagesOf(name) },
+    };
   }
 
   #imageUse(): (project: string) => Stored {
@@ -84,7 +104,7 @@ export class PlacementOperations extends Operations {
   /** Sets the given limits; absent ones stay as they are. */
   async setProject(
     name: string,
-    limits: Partial<ProjectShare>,
+    { isolated = this.#project(name).isolated, ...limits }: Partial<ProjectShare & { isolated: boolean }>,
     noOutbound = this.#project(name).noOutbound,
   ): Promise<ProjectView> {
     if (!isName(name))
@@ -103,7 +123,25 @@ export class PlacementOperations extends Operations {
     const calls = { callRate, openCalls, openStreams };
     const stored = storedOf(rest);
     if (Object.keys(stored).length > 0) this.requires(SINCE.v0_3);
-    const project = { name, containers, cpuMillis, diskBytes, memoryBytes, ...stored, ...rates, ...calls };
+    const each = isolated ? USUAL_CONTAINER_LIMITS : undefined;
+    const {
+      containerDiskBytes = each?.containerDiskBytes,
+      containerMemoryBytes = each?.containerMemoryBytes,
+      containerPids = each?.containerPids,
+    } = isolated ? rest : limits;
+    const rule = { isolated: isolated || undefined, containerDiskBytes, containerMemoryBytes, containerPids };
+    if (Object.values(rule).some((value) => value !== undefined)) this.requires(SINCE.v0_4);
+    const project = {
+      name,
+      containers,
+      cpuMillis,
+      diskBytes,
+      memoryBytes,
+      ...stored,
+      ...rates,
+      ...calls,
+      ...rule,
+    };
     await this.propose(command("projectSet", { project: noOutbound ? { ...project, noOutbound } : project }));
     return this.#project(name);
   }

@@ -29,6 +29,7 @@ import { portsCheck } from "../../state/port-owners.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { adoptRestored, restoredCheck } from "../../state/restored-replicas.ts";
 import { dropUnneededVersions, refsOf } from "../../state/secret-versions.ts";
+import { isolationCheck } from "../../state/isolation-rule.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import { recordFailure } from "./failure-commands.ts";
 
@@ -102,7 +103,9 @@ const applicationCheck = (cluster: Cluster, { spec, expectedVersion }: ServiceAp
     );
   if (template === undefined || imageOf(cluster, template) === undefined)
     return reject("not-found", `there is no image ${template?.image ?? ""}: "godwit image ls" lists them`);
-  return networksCheck(cluster, template) ?? versionsCheck(cluster, template);
+  return (
+    networksCheck(cluster, template) ?? versionsCheck(cluster, template) ?? isolationCheck(cluster, template)
+  );
 };
 
 /** Applies a specification to an existing service. */
@@ -256,6 +259,7 @@ export const serviceRolledBack = (
     );
   const refused =
     versionsCheck(cluster, template) ??
+    isolationCheck(cluster, template) ??
     (checksPorts ? portsCheck(cluster, { kind: "service", id: name }, template) : undefined);
   if (refused !== undefined) return refused;
   change(cluster, service, () => goBack(service, revision, template, rollout(RolloutState.RUNNING, atMs)));
@@ -306,6 +310,7 @@ export const serviceRolloutEnded = (
     stable?.template !== undefined &&
     stable.revision !== revision &&
     mayReturnTo(stable.template, service.spec) &&
+    isolationCheck(cluster, stable.template) === undefined &&
     imageOf(cluster, stable.template) !== undefined;
   if (failedContainer !== undefined) recordFailure(cluster, service, failure, failedContainer, atMs);
   change(cluster, service, () => {

@@ -64,13 +64,21 @@ export const serviceContainerAmended = (
   if (container.removing || container.retiring)
     return reject("refused", `${nameOf(container)} is being removed`);
   if (container.migrationId !== "") return reject("refused", `${nameOf(container)} is being moved`);
-  const { imageDigest, name, node } = container.spec;
+  const { imageDigest, limits, name, node, sandbox } = container.spec;
   const hasOtherVolumes = !amendsVolumes && !sameValue(container.spec.volumes, template.volumes);
   const made = asMadeOfTemplate(service, container.serviceRevision, container.spec);
   if (hasOtherVolumes || templateChange(made, template) === "rolling")
     return reject("refused", `${nameOf(container)} must be replaced to take over the change`);
   reindex(cluster, container, () => {
-    container.spec = cluster.index.templates.compact({ ...template, imageDigest, name, node });
+    // The container keeps what the rule of its project has added to the template.
+    container.spec = cluster.index.templates.compact({
+      ...template,
+      imageDigest,
+      limits,
+      name,
+      node,
+      sandbox,
+    });
     container.serviceRevision = revision;
   });
   const { allocation, restartGeneration } = container;

@@ -37,6 +37,7 @@ import {
 import { claimsOf } from "../../state/port-claims.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
 import { presentVersion, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
+import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import {
@@ -174,6 +175,7 @@ export class ServiceOperations extends Operations {
           this.cluster,
           this.logVersion,
         );
+    allow(requestCheck(this.cluster, template));
     const resolved = ServiceSpec.fromPartial({ ...given, template });
     return given.global ? { ...resolved, replicas: nodesOfGlobal(this.cluster, resolved).size } : resolved;
   }

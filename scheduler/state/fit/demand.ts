@@ -11,6 +11,7 @@ import {
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
 import { featureOfVolume, featuresOfMounts, hasNewerMounts } from "../../../proto/contract/volumes.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   MigrationMode,
@@ -20,7 +21,7 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { labelText, matchText } from "../../model/labels.ts";
-import { nodesWithSlot } from "../id-slots.ts";
+import { nodesWithSameIds } from "../id-slots.ts";
 import { imageOf } from "../image-of.ts";
 import { limitsOf, roomOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
@@ -46,6 +47,8 @@ export interface Demand {
   readonly portsOf: (node: string) => ReadonlyMap<number, string> | undefined;
   /** Nodes on which another container has the same user ids. */
   readonly sameIds: readonly string[];
+  /** Whether the container takes any slot of user ids that is free on the node. */
+  readonly needsIds: boolean;
   /** Labels of other containers that this one must not share a node with. */
   readonly apart: readonly LabelRule[];
   /** Own labels that the anti-affinity of other containers names. */
@@ -168,7 +171,8 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       const label = matchText(match);
       return { label, nodes: labelled.get(label) };
     }),
-    sameIds: container.idSlot === undefined ? [] : nodesWithSlot(cluster, container, container.idSlot),
+    sameIds: nodesWithSameIds(cluster, container),
+    needsIds: container.allocation === undefined && isIsolated(spec),
     shunned,
     beside,
     // An unplaced container is started from its image, so it need not be compatible with an earlier node.

@@ -6,6 +6,7 @@ import { portsOverlap, portText } from "../../model/placement-check.ts";
 import { portKeys } from "../placement-index.ts";
 import { hasLabel, repels, type Demand, type LabelRule, type Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";
+import { SLOTS } from "../../../proto/contract/isolation.ts";
 
 const isTaken = ({ portsOf }: Demand, { name, planned }: Spot, port: PublishedPort): boolean => {
   if (planned.some(({ spec }) => spec?.ports.some((other) => portsOverlap(port, other)))) return true;
@@ -31,11 +32,15 @@ export const PORTS: Filter = {
 
 export const OWN_IDS: Filter = {
   kind: "ids",
-  concerns: ({ sameIds }) => sameIds.length > 0,
-  blocks: ({ sameIds }, { name }) => sameIds.includes(name),
-  obstacles: ({ sameIds }, { name }) => {
-    const what = "an isolated container with the same user ids";
-    return sameIds.includes(name)
+  concerns: ({ needsIds, sameIds }) => needsIds || sameIds.length > 0,
+  blocks: ({ needsIds, sameIds }, { name, use }) =>
+    sameIds.includes(name) || (needsIds && use.containers >= SLOTS),
+  obstacles: (demand, spot) => {
+    const { name } = spot;
+    const what = demand.sameIds.includes(name)
+      ? "an isolated container with the same user ids"
+      : "no user ids left";
+    return OWN_IDS.blocks(demand, spot)
       ? [{ code: "refused", message: `node ${name} has ${what}`, one: `has ${what}`, many: `have ${what}` }]
       : [];
   },

@@ -10,6 +10,7 @@ import { isShared, seesImage } from "./images.ts";
 import { type Names, withFullNames } from "./own-names.ts";
 import { demand, may, projectFor } from "./scope.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
+import { ruleOf } from "../../../scheduler/mod.ts";
 
 /** A container that publishes such a port would take it from its host's own programs, or from Godwit. */
 const isHostsPort = (first: number, last: number): boolean =>
@@ -55,6 +56,13 @@ export function checkPrivileges(spec: Spec, before: Spec): void {
   if (added !== undefined) demand(undefined, "hosts", added.slice(0, 200));
 }
 
+/** A project has no quota of processes, so its members could otherwise raise their limit until it means nothing. */
+export function checkProcesses(names: Names, spec: Spec, before: Spec): void {
+  const most = spec && ruleOf(names.state(), spec)?.containerPids;
+  if (most !== undefined && (spec?.limits?.pids ?? 0) > Math.max(most, before?.limits?.pids ?? 0))
+    demand(undefined, "hosts", `a limit above ${most} processes in this isolated project`);
+}
+
 /**
  * Returns the specification with full names, and with the caller's project if it names none.
  * @param service if it is a template: the name of its service or job, and its present template
@@ -73,6 +81,7 @@ export function authorizeSpec(
     service?.isJob,
   );
   checkPrivileges(spec, service?.before);
+  checkProcesses(names, spec, service?.before);
   const image = names.state().images[spec.image];
   if (image === undefined || isShared(image) || image.project === (spec.project || DEFAULT_PROJECT))
     return spec;

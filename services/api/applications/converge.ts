@@ -84,7 +84,9 @@ async function setQuota(pass: Pass): Promise<void> {
   const limits = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   const present: Record<string, unknown> = { ...pass.target.state().projects[project] };
   const settings = Object.entries({ ...limits, noOutbound })
-    .filter(([key, value]) => value !== undefined && value !== (present[key] ?? (key !== "noOutbound" && 0)))
+    .filter(
+      ([key, value]) => value !== undefined && value !== (present[key] ?? (typeof value === "number" && 0)),
+    )
     .map(([name, value]) => ({ name, before: String(Number(present[name]) || ""), after: String(value) }));
   if (settings.length > 0) {
     demand(undefined, "admin", "a project's quota");

@@ -13,6 +13,7 @@ import type { Copying } from "../service/snapshots.ts";
 import { referencedLayers } from "../view/image.ts";
 import { FILES, IMAGE, volumePart } from "./catalog.ts";
 import type { BackupReader } from "./parts.ts";
+import { withoutUnlimited } from "../../../scheduler/mod.ts";
 
 /**
  * Makes one image of the backup's image and the container's files. Afterwards, it deletes the layers that no image of
@@ -102,7 +103,11 @@ export async function restoreBackup(
   async function create(made: Image): Promise<void> {
     const { isNew, name: image } = await addRestoredImage(scheduler, project, made);
     try {
-      const spec = { ...specOfCopy(saved, name, request.node), image, volumes: mounts };
+      const spec = {
+        ...specOfCopy(withoutUnlimited(state, saved), name, request.node),
+        image,
+        volumes: mounts,
+      };
       const parts = saved.volumes.map(volumePart);
       await volumes.fillFor(
         spec,

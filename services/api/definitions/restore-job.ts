@@ -4,7 +4,7 @@ import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { SavedJob } from "../../../proto/gen/godwit/v1/definitions.ts";
 import { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { sameValue } from "../../../scheduler/mod.ts";
+import { sameValue, withoutUnlimited } from "../../../scheduler/mod.ts";
 import { demand } from "../access/scope.ts";
 import { checkPrivileges } from "../access/specs.ts";
 import { plainTemplate, restoreImage, type Restoring } from "./restore-service.ts";
@@ -21,7 +21,10 @@ export async function restoreJob(
   saved: SavedJob,
   stored: StoredDefinitions,
 ): Promise<string[]> {
-  const former = saved.spec?.template ?? ContainerSpec.create();
+  const former = withoutUnlimited(
+    restoring.scheduler.state(),
+    saved.spec?.template ?? ContainerSpec.create(),
+  );
   demand(former.project || DEFAULT_PROJECT, "run");
   checkPrivileges(former, undefined);
   await using undo = new AsyncDisposableStack();

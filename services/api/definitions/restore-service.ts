@@ -12,7 +12,7 @@ import type { Node, RestoredReplica } from "../../../proto/gen/godwit/v1/log.ts"
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
-import { placeOf, sameValue, versionKey } from "../../../scheduler/mod.ts";
+import { placeOf, sameValue, versionKey, withoutUnlimited } from "../../../scheduler/mod.ts";
 import { isShared } from "../access/images.ts";
 import { demand } from "../access/scope.ts";
 import { checkPrivileges } from "../access/specs.ts";
@@ -252,7 +252,10 @@ export async function restoreService(
   earlierSecrets: readonly Secret[],
 ): Promise<string[]> {
   const { scheduler } = restoring;
-  const former = saved.spec?.template ?? ContainerSpec.create();
+  const former = withoutUnlimited(
+    restoring.scheduler.state(),
+    saved.spec?.template ?? ContainerSpec.create(),
+  );
   demand(former.project || DEFAULT_PROJECT, "run");
   checkPrivileges(former, undefined);
   await using undo = new AsyncDisposableStack();

@@ -21,7 +21,7 @@ import { signalNumber } from "../../../shared/linux/signals.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { concernsHost, type Scheduler } from "../../../scheduler/mod.ts";
 import { demand, sight } from "../access/scope.ts";
-import { authorizeSpec, checkPrivileges } from "../access/specs.ts";
+import { authorizeSpec, checkPrivileges, checkProcesses } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
 import { follow, waitFor } from "../follow.ts";
 import { sendSignal } from "../session/signal.ts";
@@ -154,6 +154,7 @@ export class ContainerService {
     const { diskUsedBytes = 0, memoryBytes, sleep, spec, state } = this.#info(id);
     const usedBytes = sleep?.asleep?.memoryBytes ?? memoryBytes;
     checkPrivileges(change.after, spec);
+    checkProcesses(this.#scheduler, change.after, spec);
     const quotaBytes = change.after?.limits?.diskBytes || Infinity;
     if (quotaBytes < diskUsedBytes && quotaBytes < (spec?.limits?.diskBytes || Infinity))
       throw new GodwitError(

@@ -67,7 +67,10 @@ export class PlacementService {
   }
 
   async setProject({ name, noOutbound, ...limits }: SetProjectRequest): Promise<ProjectInfo> {
-    return projectInfo(await this.#scheduler.placement.setProject(name, definedOf(limits), noOutbound));
+    const { placement } = this.#scheduler;
+    const project = await placement.setProject(name, definedOf(limits), noOutbound);
+    const warnings = placement.ruleWarnings().filter(({ projects }) => projects.includes(name));
+    return { ...projectInfo(project), notice: warnings.map(({ text }) => text).join("\n") || undefined };
   }
 
   async removeProject({ name }: ProjectRef): Promise<ProjectInfo> {
@@ -98,9 +101,10 @@ type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
 const definedOf = <T extends object>(given: T): Defined<T> =>
   Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Defined<T>;
 
-const projectInfo = ({ limits, name, noOutbound, used }: ProjectView): ProjectInfo => ({
+const projectInfo = ({ isolated, limits, name, noOutbound, used }: ProjectView): ProjectInfo => ({
   name,
   ...(noOutbound ? { noOutbound } : {}),
+  ...(isolated ? { isolated } : {}),
   limits: { ...limits, ...callLimitsOf(limits) },
   used: { ...used },
 });

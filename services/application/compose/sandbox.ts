@@ -103,7 +103,11 @@ export function sandboxOf(service: Section, tmpfs: Tmpfs[], hasNeighbours: boole
     "each container has its own namespaces and cgroup",
     ["private", "shareable"],
   );
-  service.refuse(["userns_mode"], "a container has the users of its host", ["host"]);
+  service.refuse(
+    ["userns_mode"],
+    "a container has the users of its host, unless x-godwit has isolated: true",
+    ["host"],
+  );
   const capAdd = each(service.get("cap_add"), (text, value) =>
     capabilityOf(text) === ALL_CAPABILITIES ? value.lose("name each capability") : capabilityOf(text),
   );

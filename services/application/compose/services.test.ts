@@ -83,6 +83,7 @@ test.each<[string, object]>([
     },
   ],
   ["tty: true, stdin_open: yes", { sandbox: { tty: true, interactive: true } }],
+  ["init: true, x-godwit: {isolated: true}", { sandbox: { init: true, isolated: true } }],
   ["network_mode: none", { networking: { noOutbound: true, networks: [{ network: "web-alone" }] } }],
 ])("the keys {%s} are kept", (keys, template) =>
   expect(web(keys)).toMatchObject({ mistakes: [], containers: { web: template } }),

@@ -14,8 +14,10 @@ import { type Application, type ComposeOrigin, EMPTY_APPLICATION } from "../mode
 
 export const VOLUME_BYTES = 10 * 2 ** 30;
 
-function sandboxOf({ capAdd, capDrop, init, readOnly, tmpfs } = Sandbox.create()): Sandbox | undefined {
-  const sandbox = Sandbox.fromPartial({ capAdd, capDrop, init, readOnly, tmpfs });
+function sandboxOf(
+  { capAdd, capDrop, init, isolated, readOnly, tmpfs } = Sandbox.create(),
+): Sandbox | undefined {
+  const sandbox = Sandbox.fromPartial({ capAdd, capDrop, init, isolated, readOnly, tmpfs });
   return sandboxFields(sandbox) === undefined ? undefined : sandbox;
 }
 

@@ -119,6 +119,10 @@ function quotaOf(map: MapReader): DeclaredQuota["limits"] {
     volumeBytes: map.bytes("volumeSize"),
     ...fromKeys(RATE_LIMITS, map),
     noOutbound: outbound === undefined ? undefined : !outbound,
+    isolated: map.flag("isolated"),
+    containerMemoryBytes: map.bytes("containerMemory"),
+    containerPids: map.count("containerPids", "a number of processes"),
+    containerDiskBytes: map.bytes("containerDisk"),
   };
   return Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
 }

@@ -6,9 +6,10 @@ import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/
 import { rangeText } from "../shape/port-range.ts";
 import { parseRestart } from "../shape/words.ts";
 import { CONTAINER } from "./container.ts";
-import { bareFlag, flag, type Flag, type GivenFlags } from "./field.ts";
+import { bareFlag, flag, type Flag, type GivenFlags, oneOf } from "./field.ts";
 import { changedLimits } from "./limits.ts";
 import { changedNetworking, networkingChanges } from "./networking.ts";
+import { isIsolated, withIsolation } from "../../../proto/contract/isolation.ts";
 
 /** A flag for one of these replaces the setting. */
 const REPLACED = [
@@ -26,6 +27,10 @@ const OWN = {
   unsetLabel: names("--unset-label <name>", "remove a label"),
   unpublish: names("--unpublish <port>", "stop forwarding this port, such as 8080, 5353/udp or 10000-12000"),
   unsetVerify: bareFlag("--unset-verify-moves", "verify its moves as the cluster's setting says", true),
+  isolated: oneOf(
+    bareFlag("--isolated", "give it user ids of its own and the seccomp filter; it keeps its files", true),
+    bareFlag("--no-isolated", "end its isolation", false),
+  ),
   policy: flag("--restart-policy <policy>", "when to restart it: always, on-failure or never", parseRestart),
 };
 
@@ -63,8 +68,10 @@ export function changedSpec(before: ContainerSpec, given: GivenFlags): Container
   const unpublished = OWN.unpublish
     .value(given)
     ?.map((port) => (port.includes("/") ? port.toLowerCase() : `${port}/tcp`));
+  const isolated = OWN.isolated.value(given) ?? isIsolated(before);
   return {
     ...before,
+    ...(isolated !== isIsolated(before) && { sandbox: withIsolation(before.sandbox, isolated) }),
     ...Object.fromEntries(REPLACED.map((name) => [name, CONTAINER[name].flag?.value(given) ?? before[name]])),
     ...(OWN.unsetVerify.value(given) && { verifyMoves: undefined }),
     ...(CONTAINER.sleepAfterSeconds.flag?.value(given) === 0 && { sleepAfterSeconds: undefined }),

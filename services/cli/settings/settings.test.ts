@@ -80,6 +80,7 @@ test.each([
     ["seccompUnconfined: true", "noNewPrivileges: true"],
   ],
   [["--volume", "data:/a:ro,subpath=b/c/"], ["volumes: ['data:/a:subpath=b/c,ro']"]],
+  [["--isolated"], ["isolated: true"]],
   [["--verify-moves"], ["verifyMoves: true"]],
   [["--no-verify-moves"], ["verifyMoves: false"]],
   [["--sleep-after", "10m"], ["sleepAfter: 600s"]],

@@ -73,6 +73,12 @@ const callsCell = ({ limits: { callRate, openCalls, openStreams } = NOTHING }: P
   [callRate && `${callRate}/s`, openCalls && `${openCalls} open`, openStreams && `${openStreams} streams`]
     .filter(Boolean)
     .join(", ") || "no limit";
+const isolatedCell = ({ isolated, limits = NOTHING }: ProjectInfo): string => {
+  const { containerDiskBytes = 0, containerMemoryBytes = 0, containerPids } = limits;
+  return isolated
+    ? `${formatBytes(containerMemoryBytes)}, ${containerPids} pids, ${formatBytes(containerDiskBytes)} disk`
+    : "no";
+};
 
 export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "PROJECT", cell: ({ name }) => name },
@@ -87,6 +93,7 @@ export const PROJECT_COLUMNS: readonly Column<ProjectInfo>[] = [
   { title: "IMAGE SIZE", cell: (project) => share(project, "imageBytes", formatBytes), right: true },
   { title: "VOLUMES", cell: (project) => share(project, "volumes", String), right: true },
   { title: "VOLUME SIZE", cell: (project) => share(project, "volumeBytes", formatBytes), right: true },
+  { title: "ISOLATED", cell: isolatedCell },
 ];
 
 const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<string, unknown> => ({
@@ -101,15 +108,25 @@ const shareDocument = (share: ProjectShare = NOTHING, none: 0 | null): Record<st
   ...ratesOf(share),
 });
 /** Returns null for a limit that is not set. */
-export const projectRow = ({ limits, name, noOutbound, used }: ProjectInfo): Record<string, unknown> => ({
+export const projectRow = ({
+  isolated,
+  limits,
+  name,
+  noOutbound,
+  used,
+}: ProjectInfo): Record<string, unknown> => ({
   name,
   outbound: noOutbound !== true,
+  isolated: isolated === true,
   used: shareDocument(used, 0),
   limits: {
     ...shareDocument(limits, null),
     callRate: limits?.callRate || null,
     openCalls: limits?.openCalls || null,
     openStreams: limits?.openStreams || null,
+    containerMemoryBytes: limits?.containerMemoryBytes || null,
+    containerPids: limits?.containerPids || null,
+    containerDiskBytes: limits?.containerDiskBytes || null,
   },
 });
 

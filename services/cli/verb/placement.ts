@@ -52,6 +52,7 @@ export async function setProject(request: SetProjectRequest, options: Common): P
   const project = await api.call("setProject", request);
   if (options.output === "json") printJson(projectRow(project));
   else process.stdout.write(await table([project], PROJECT_COLUMNS, true));
+  for (const line of project.notice?.split("\n") ?? []) remark(`notice: ${line}`);
 }
 
 export async function removeProject(name: string, options: { readonly api?: string }): Promise<void> {

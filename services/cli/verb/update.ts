@@ -22,14 +22,19 @@ export async function update(
   const container = await api.call("inspectContainer", { nameOrId });
   const { id, spec: before = ContainerSpec.create() } = container;
   const after = change(before);
-  const { desired, notice, settingsPending } = await api.call("updateContainer", {
+  const {
+    desired,
+    notice,
+    settingsPending,
+    spec = after,
+  } = await api.call("updateContainer", {
     nameOrId: id,
     before,
     after,
     restart,
   });
   if (notice !== undefined) remark(`notice: ${notice}`);
-  await remarkOnLimits(api, after.limits);
+  await remarkOnLimits(api, after.limits && { ...after.limits, diskEnforced: spec.limits?.diskEnforced });
   if (settingsPending === true) {
     remark(`waiting for node ${container.node} to apply the change`);
     await waitInterruptibly(

@@ -5,6 +5,7 @@ import { type ContainerRecord, lacksMemory } from "../../../agent/model/record.t
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { USUAL_LOG_BYTES } from "../../../proto/contract/limits-in-force.ts";
 import { isOwnVolume } from "../../../proto/contract/volumes.ts";
+import { withoutSlot } from "../../../proto/contract/isolation.ts";
 import {
   Allocation,
   AllocationState,
@@ -68,7 +69,11 @@ function newerSettings(
       ? { ...mount, name: mount.name.slice(record.spec.name.length + 1) }
       : mount,
   );
-  return withoutDefaults(isSameStart ? amended(ordered, held) : { ...record.spec, volumes }, state, known);
+  return withoutDefaults(
+    isSameStart ? amended(ordered, held) : { ...withoutSlot(record.spec), volumes },
+    state,
+    known,
+  );
 }
 
 function adopted({ node, record }: Copy, known: Container | undefined, nowMs: number): Container {
@@ -94,6 +99,7 @@ function adopted({ node, record }: Copy, known: Container | undefined, nowMs: nu
     allocation,
     address: withoutPrefix(record.address),
     mac: record.mac,
+    idSlot: record.spec.sandbox?.idSlot ?? known?.idSlot,
     addresses: links.length === 0 && lan === undefined ? undefined : { links, lan },
     // An agent restarts a container by itself. One that stays stopped was told to, or has finished.
     desired:

@@ -8,14 +8,18 @@ import {
   type State,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { templateChange } from "../../../scheduler/mod.ts";
+import { templateChange, underRule } from "../../../scheduler/mod.ts";
 import type { Findings } from "./findings.ts";
 
 /** Returns the revision whose template the container has, and adds one if there is none. */
-function revisionOf(service: Service, { createdAtMs, spec }: Container): number {
+function revisionOf(state: State, service: Service, { createdAtMs, spec }: Container): number {
   const template = ContainerSpec.create({ ...spec, name: "", node: "" });
   const known = service.history.findLast(
-    (one) => one.template && templateChange(one.template, template) === "none",
+    (one) =>
+      one.template &&
+      [one.template, underRule(state, one.template)].some(
+        (made) => templateChange(made, template) === "none",
+      ),
   );
   if (known !== undefined) return known.revision;
   service.lastRevision += 1;
@@ -50,7 +54,7 @@ export function adoptServices(
     const newer = own.filter(({ id }) => changed.has(id));
     if (spec === undefined || (newer.length === 0 && replicas === spec.replicas)) continue;
     for (const container of newer)
-      service.revision = container.serviceRevision = revisionOf(service, container);
+      service.revision = container.serviceRevision = revisionOf(state, service, container);
     const isUniform = own.every(({ serviceRevision }) => serviceRevision === service.revision);
     if (isUniform) service.stableRevision = service.revision;
     service.spec = {

@@ -11,7 +11,7 @@ import {
   type RecordStatus,
 } from "../../../agent/model/record.ts";
 import { Role } from "../../../proto/gen/godwit/v1/agent.ts";
-import { DesiredState, NodeState, State } from "../../../proto/gen/godwit/v1/log.ts";
+import { DesiredState, NodeState, State, Project } from "../../../proto/gen/godwit/v1/log.ts";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import { ContainerSpec, Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../../scheduler/plan/command.ts";
@@ -28,6 +28,8 @@ import { memoryLimit, sampleNode } from "../../../scheduler/testing/sample.ts";
 import { ServiceWorld, webSpec } from "../../../scheduler/testing/service-world.ts";
 import { adopt } from "./adopt.ts";
 import { findingsOf, type Host } from "./findings.ts";
+import { USUAL_CONTAINER_LIMITS } from "../../../proto/contract/isolation.ts";
+import { Feature } from "../../../proto/contract/sandbox.ts";
 
 const NOW_MS = 10_000_000;
 const RUNNING: RecordStatus = { kind: "running", init: { pid: 2, startTicks: 1 }, startedAtMs: 1 };
@@ -209,4 +211,30 @@ test("a host whose records make no sense stops the restore", () => {
     records: host.records.map((text) => text.replace(idOf(1), "__proto__")),
   }));
   expect(() => restored(backUp(drive.cluster), hosts)).toThrow("n1 has a damaged record");
+});
+
+test("isolated replicas that are newer than the backup keep their ids and their revision", () => {
+  const world = new ServiceWorld("n1");
+  world.drive.must(
+    command("nodeJoined", {
+      info: sampleNode("n1", { features: Object.values(Feature) }),
+      incarnation: "i-n1",
+    }),
+  );
+  world.drive.must(
+    command("projectSet", {
+      project: Project.create({ name: "default", isolated: true, ...USUAL_CONTAINER_LIMITS }),
+    }),
+  );
+  world.apply(webSpec("a", { replicas: 2 }));
+  const backup = backUp(world.cluster);
+  world.settle();
+  const { containers } = restored(backup, hostsOf(world.cluster)).cluster.state;
+  expect(
+    Object.values(containers).map(({ idSlot = -1, serviceRevision, spec }) => [
+      idSlot,
+      serviceRevision,
+      spec?.sandbox,
+    ]),
+  ).toEqual(world.containers.map(({ idSlot, spec }) => [idSlot, 1, spec?.sandbox]));
 });

@@ -44,6 +44,7 @@ function about(container: ContainerInfo): ComponentChildren {
     ["Project", spec?.project || DEFAULT_PROJECT],
     ["Service", service && [linkTo("service", service), `, revision ${serviceRevision}`]],
     ["Image", spec?.image],
+    ["Isolated", spec?.sandbox?.isolated === true && "yes, with user ids of its own"],
     ["Address", address.split("/")[0]],
     ["Ports", portsOf(spec)],
     ["Volumes", lines(mounts)],

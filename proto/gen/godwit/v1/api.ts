@@ -1281,7 +1281,17 @@ export interface SetProjectRequest {
   images?: number | undefined;
   imageBytes?: number | undefined;
   volumes?: number | undefined;
-  volumeBytes?: number | undefined;
+  volumeBytes?:
+    | number
+    | undefined;
+  /** Each new container is isolated, and has limits for memory, processes and disk. */
+  isolated?:
+    | boolean
+    | undefined;
+  /** The limits of those containers of an isolated project that have none of their own. They cannot be 0. */
+  containerMemoryBytes?: number | undefined;
+  containerPids?: number | undefined;
+  containerDiskBytes?: number | undefined;
 }
 
 /** All names are given without the project's suffix, also where one part refers to another. */
@@ -1435,7 +1445,15 @@ export interface ProjectInfo {
   name: string;
   limits: ProjectShare | undefined;
   used: ProjectShare | undefined;
-  noOutbound?: boolean | undefined;
+  noOutbound?:
+    | boolean
+    | undefined;
+  /** Each new container is isolated, and has limits for memory, processes and disk. */
+  isolated?:
+    | boolean
+    | undefined;
+  /** Only SetProject has this: the containers that do not follow that rule yet, and what to do. It may have several lines. */
+  notice?: string | undefined;
 }
 
 export interface ProjectShare {
@@ -1461,7 +1479,13 @@ export interface ProjectShare {
   images?: number | undefined;
   imageBytes?: number | undefined;
   volumes?: number | undefined;
-  volumeBytes?: number | undefined;
+  volumeBytes?:
+    | number
+    | undefined;
+  /** The limits of those containers of an isolated project that have none of their own. They cannot be 0. */
+  containerMemoryBytes?: number | undefined;
+  containerPids?: number | undefined;
+  containerDiskBytes?: number | undefined;
 }
 
 export interface GetDefaultLimitsRequest {
@@ -14820,6 +14844,10 @@ function createBaseSetProjectRequest(): SetProjectRequest {
     imageBytes: undefined,
     volumes: undefined,
     volumeBytes: undefined,
+    isolated: undefined,
+    containerMemoryBytes: undefined,
+    containerPids: undefined,
+    containerDiskBytes: undefined,
   };
 }
 
@@ -14878,6 +14906,18 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     }
     if (message.volumeBytes !== undefined) {
       writer.uint32(8824).uint64(message.volumeBytes);
+    }
+    if (message.isolated !== undefined) {
+      writer.uint32(29680).bool(message.isolated);
+    }
+    if (message.containerMemoryBytes !== undefined) {
+      writer.uint32(29688).uint64(message.containerMemoryBytes);
+    }
+    if (message.containerPids !== undefined) {
+      writer.uint32(29696).uint32(message.containerPids);
+    }
+    if (message.containerDiskBytes !== undefined) {
+      writer.uint32(29704).uint64(message.containerDiskBytes);
     }
     return writer;
   },
@@ -15039,6 +15079,38 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
             message.volumeBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 3710: {
+            if (tag !== 29680) {
+              break;
+            }
+
+            message.isolated = reader.bool();
+            continue;
+          }
+          case 3711: {
+            if (tag !== 29688) {
+              break;
+            }
+
+            message.containerMemoryBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3712: {
+            if (tag !== 29696) {
+              break;
+            }
+
+            message.containerPids = reader.uint32();
+            continue;
+          }
+          case 3713: {
+            if (tag !== 29704) {
+              break;
+            }
+
+            message.containerDiskBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15127,6 +15199,22 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
         : isSet(object.volume_bytes)
         ? globalThis.Number(object.volume_bytes)
         : undefined,
+      isolated: isSet(object.isolated) ? globalThis.Boolean(object.isolated) : undefined,
+      containerMemoryBytes: isSet(object.containerMemoryBytes)
+        ? globalThis.Number(object.containerMemoryBytes)
+        : isSet(object.container_memory_bytes)
+        ? globalThis.Number(object.container_memory_bytes)
+        : undefined,
+      containerPids: isSet(object.containerPids)
+        ? globalThis.Number(object.containerPids)
+        : isSet(object.container_pids)
+        ? globalThis.Number(object.container_pids)
+        : undefined,
+      containerDiskBytes: isSet(object.containerDiskBytes)
+        ? globalThis.Number(object.containerDiskBytes)
+        : isSet(object.container_disk_bytes)
+        ? globalThis.Number(object.container_disk_bytes)
+        : undefined,
     };
   },
 
@@ -15186,6 +15274,18 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     if (message.volumeBytes !== undefined) {
       obj.volumeBytes = Math.round(message.volumeBytes);
     }
+    if (message.isolated !== undefined) {
+      obj.isolated = message.isolated;
+    }
+    if (message.containerMemoryBytes !== undefined) {
+      obj.containerMemoryBytes = Math.round(message.containerMemoryBytes);
+    }
+    if (message.containerPids !== undefined) {
+      obj.containerPids = Math.round(message.containerPids);
+    }
+    if (message.containerDiskBytes !== undefined) {
+      obj.containerDiskBytes = Math.round(message.containerDiskBytes);
+    }
     return obj;
   },
 
@@ -15212,6 +15312,10 @@ export const SetProjectRequest: MessageFns<SetProjectRequest> = {
     message.imageBytes = object.imageBytes ?? undefined;
     message.volumes = object.volumes ?? undefined;
     message.volumeBytes = object.volumeBytes ?? undefined;
+    message.isolated = object.isolated ?? undefined;
+    message.containerMemoryBytes = object.containerMemoryBytes ?? undefined;
+    message.containerPids = object.containerPids ?? undefined;
+    message.containerDiskBytes = object.containerDiskBytes ?? undefined;
     return message;
   },
 };
@@ -16960,7 +17064,14 @@ export const ProjectRef: MessageFns<ProjectRef> = {
 };
 
 function createBaseProjectInfo(): ProjectInfo {
-  return { name: "", limits: undefined, used: undefined, noOutbound: undefined };
+  return {
+    name: "",
+    limits: undefined,
+    used: undefined,
+    noOutbound: undefined,
+    isolated: undefined,
+    notice: undefined,
+  };
 }
 
 export const ProjectInfo: MessageFns<ProjectInfo> = {
@@ -16976,6 +17087,12 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
     }
     if (message.noOutbound !== undefined) {
       writer.uint32(3200).bool(message.noOutbound);
+    }
+    if (message.isolated !== undefined) {
+      writer.uint32(29680).bool(message.isolated);
+    }
+    if (message.notice !== undefined) {
+      writer.uint32(29714).string(message.notice);
     }
     return writer;
   },
@@ -17025,6 +17142,22 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
             message.noOutbound = reader.bool();
             continue;
           }
+          case 3710: {
+            if (tag !== 29680) {
+              break;
+            }
+
+            message.isolated = reader.bool();
+            continue;
+          }
+          case 3714: {
+            if (tag !== 29714) {
+              break;
+            }
+
+            message.notice = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17047,6 +17180,8 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
         : isSet(object.no_outbound)
         ? globalThis.Boolean(object.no_outbound)
         : undefined,
+      isolated: isSet(object.isolated) ? globalThis.Boolean(object.isolated) : undefined,
+      notice: isSet(object.notice) ? globalThis.String(object.notice) : undefined,
     };
   },
 
@@ -17064,6 +17199,12 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
     if (message.noOutbound !== undefined) {
       obj.noOutbound = message.noOutbound;
     }
+    if (message.isolated !== undefined) {
+      obj.isolated = message.isolated;
+    }
+    if (message.notice !== undefined) {
+      obj.notice = message.notice;
+    }
     return obj;
   },
 
@@ -17080,6 +17221,8 @@ export const ProjectInfo: MessageFns<ProjectInfo> = {
       ? ProjectShare.fromPartial(object.used)
       : undefined;
     message.noOutbound = object.noOutbound ?? undefined;
+    message.isolated = object.isolated ?? undefined;
+    message.notice = object.notice ?? undefined;
     return message;
   },
 };
@@ -17102,6 +17245,9 @@ function createBaseProjectShare(): ProjectShare {
     imageBytes: undefined,
     volumes: undefined,
     volumeBytes: undefined,
+    containerMemoryBytes: undefined,
+    containerPids: undefined,
+    containerDiskBytes: undefined,
   };
 }
 
@@ -17154,6 +17300,15 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     }
     if (message.volumeBytes !== undefined) {
       writer.uint32(8824).uint64(message.volumeBytes);
+    }
+    if (message.containerMemoryBytes !== undefined) {
+      writer.uint32(29688).uint64(message.containerMemoryBytes);
+    }
+    if (message.containerPids !== undefined) {
+      writer.uint32(29696).uint32(message.containerPids);
+    }
+    if (message.containerDiskBytes !== undefined) {
+      writer.uint32(29704).uint64(message.containerDiskBytes);
     }
     return writer;
   },
@@ -17299,6 +17454,30 @@ export const ProjectShare: MessageFns<ProjectShare> = {
             message.volumeBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 3711: {
+            if (tag !== 29688) {
+              break;
+            }
+
+            message.containerMemoryBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3712: {
+            if (tag !== 29696) {
+              break;
+            }
+
+            message.containerPids = reader.uint32();
+            continue;
+          }
+          case 3713: {
+            if (tag !== 29704) {
+              break;
+            }
+
+            message.containerDiskBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -17381,6 +17560,21 @@ export const ProjectShare: MessageFns<ProjectShare> = {
         : isSet(object.volume_bytes)
         ? globalThis.Number(object.volume_bytes)
         : undefined,
+      containerMemoryBytes: isSet(object.containerMemoryBytes)
+        ? globalThis.Number(object.containerMemoryBytes)
+        : isSet(object.container_memory_bytes)
+        ? globalThis.Number(object.container_memory_bytes)
+        : undefined,
+      containerPids: isSet(object.containerPids)
+        ? globalThis.Number(object.containerPids)
+        : isSet(object.container_pids)
+        ? globalThis.Number(object.container_pids)
+        : undefined,
+      containerDiskBytes: isSet(object.containerDiskBytes)
+        ? globalThis.Number(object.containerDiskBytes)
+        : isSet(object.container_disk_bytes)
+        ? globalThis.Number(object.container_disk_bytes)
+        : undefined,
     };
   },
 
@@ -17434,6 +17628,15 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     if (message.volumeBytes !== undefined) {
       obj.volumeBytes = Math.round(message.volumeBytes);
     }
+    if (message.containerMemoryBytes !== undefined) {
+      obj.containerMemoryBytes = Math.round(message.containerMemoryBytes);
+    }
+    if (message.containerPids !== undefined) {
+      obj.containerPids = Math.round(message.containerPids);
+    }
+    if (message.containerDiskBytes !== undefined) {
+      obj.containerDiskBytes = Math.round(message.containerDiskBytes);
+    }
     return obj;
   },
 
@@ -17458,6 +17661,9 @@ export const ProjectShare: MessageFns<ProjectShare> = {
     message.imageBytes = object.imageBytes ?? undefined;
     message.volumes = object.volumes ?? undefined;
     message.volumeBytes = object.volumeBytes ?? undefined;
+    message.containerMemoryBytes = object.containerMemoryBytes ?? undefined;
+    message.containerPids = object.containerPids ?? undefined;
+    message.containerDiskBytes = object.containerDiskBytes ?? undefined;
     return message;
   },
 };

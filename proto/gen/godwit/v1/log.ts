@@ -1622,7 +1622,17 @@ export interface Project {
   images?: number | undefined;
   imageBytes?: number | undefined;
   volumes?: number | undefined;
-  volumeBytes?: number | undefined;
+  volumeBytes?:
+    | number
+    | undefined;
+  /** Each new container is isolated, and has limits for memory, processes and disk. */
+  isolated?:
+    | boolean
+    | undefined;
+  /** The limits of those containers of an isolated project that have none of their own. They cannot be 0. */
+  containerMemoryBytes?: number | undefined;
+  containerPids?: number | undefined;
+  containerDiskBytes?: number | undefined;
 }
 
 export interface Node {
@@ -17734,6 +17744,10 @@ function createBaseProject(): Project {
     imageBytes: undefined,
     volumes: undefined,
     volumeBytes: undefined,
+    isolated: undefined,
+    containerMemoryBytes: undefined,
+    containerPids: undefined,
+    containerDiskBytes: undefined,
   };
 }
 
@@ -17792,6 +17806,18 @@ export const Project: MessageFns<Project> = {
     }
     if (message.volumeBytes !== undefined) {
       writer.uint32(8824).uint64(message.volumeBytes);
+    }
+    if (message.isolated !== undefined) {
+      writer.uint32(29680).bool(message.isolated);
+    }
+    if (message.containerMemoryBytes !== undefined) {
+      writer.uint32(29688).uint64(message.containerMemoryBytes);
+    }
+    if (message.containerPids !== undefined) {
+      writer.uint32(29696).uint32(message.containerPids);
+    }
+    if (message.containerDiskBytes !== undefined) {
+      writer.uint32(29704).uint64(message.containerDiskBytes);
     }
     return writer;
   },
@@ -17953,6 +17979,38 @@ export const Project: MessageFns<Project> = {
             message.volumeBytes = longToNumber(reader.uint64());
             continue;
           }
+          case 3710: {
+            if (tag !== 29680) {
+              break;
+            }
+
+            message.isolated = reader.bool();
+            continue;
+          }
+          case 3711: {
+            if (tag !== 29688) {
+              break;
+            }
+
+            message.containerMemoryBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3712: {
+            if (tag !== 29696) {
+              break;
+            }
+
+            message.containerPids = reader.uint32();
+            continue;
+          }
+          case 3713: {
+            if (tag !== 29704) {
+              break;
+            }
+
+            message.containerDiskBytes = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -18041,6 +18099,22 @@ export const Project: MessageFns<Project> = {
         : isSet(object.volume_bytes)
         ? globalThis.Number(object.volume_bytes)
         : undefined,
+      isolated: isSet(object.isolated) ? globalThis.Boolean(object.isolated) : undefined,
+      containerMemoryBytes: isSet(object.containerMemoryBytes)
+        ? globalThis.Number(object.containerMemoryBytes)
+        : isSet(object.container_memory_bytes)
+        ? globalThis.Number(object.container_memory_bytes)
+        : undefined,
+      containerPids: isSet(object.containerPids)
+        ? globalThis.Number(object.containerPids)
+        : isSet(object.container_pids)
+        ? globalThis.Number(object.container_pids)
+        : undefined,
+      containerDiskBytes: isSet(object.containerDiskBytes)
+        ? globalThis.Number(object.containerDiskBytes)
+        : isSet(object.container_disk_bytes)
+        ? globalThis.Number(object.container_disk_bytes)
+        : undefined,
     };
   },
 
@@ -18100,6 +18174,18 @@ export const Project: MessageFns<Project> = {
     if (message.volumeBytes !== undefined) {
       obj.volumeBytes = Math.round(message.volumeBytes);
     }
+    if (message.isolated !== undefined) {
+      obj.isolated = message.isolated;
+    }
+    if (message.containerMemoryBytes !== undefined) {
+      obj.containerMemoryBytes = Math.round(message.containerMemoryBytes);
+    }
+    if (message.containerPids !== undefined) {
+      obj.containerPids = Math.round(message.containerPids);
+    }
+    if (message.containerDiskBytes !== undefined) {
+      obj.containerDiskBytes = Math.round(message.containerDiskBytes);
+    }
     return obj;
   },
 
@@ -18126,6 +18212,10 @@ export const Project: MessageFns<Project> = {
     message.imageBytes = object.imageBytes ?? undefined;
     message.volumes = object.volumes ?? undefined;
     message.volumeBytes = object.volumeBytes ?? undefined;
+    message.isolated = object.isolated ?? undefined;
+    message.containerMemoryBytes = object.containerMemoryBytes ?? undefined;
+    message.containerPids = object.containerPids ?? undefined;
+    message.containerDiskBytes = object.containerDiskBytes ?? undefined;
     return message;
   },
 };
