@@ -14,9 +14,10 @@ import {
   MigrationPhase,
   Role,
 } from "../../../proto/gen/godwit/v1/agent.ts";
-import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ContainerSpec, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { CONTAINER_GONE_SUBJECT } from "../../../proto/contract/subjects.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { Amending } from "./amending.ts";
 import { Finishing } from "./finishing.ts";
@@ -671,6 +672,12 @@ export class Allocation {
           "refused",
           this.record === undefined ? NEVER_RAN : "the container is being started",
         );
+      // The target would restore the processes with other ids than they have.
+      if (
+        order.mode !== MigrationMode.COLD &&
+        isIsolated(this.record?.spec) !== isIsolated(this.#wanted().spec)
+      )
+        throw new GodwitError("refused", "the container is about to restart with other user ids");
       await this.#arrival.settled;
       await this.#departure.copy(order, progress, this.#currentStep.signal);
       this.#serve();
