@@ -38,7 +38,7 @@ function scene(lacking = "") {
         .ruleWarnings()
         .map(({ text }) => text)
         .join("\n"),
-    convert(isOn: boolean, restart = true, more: Partial<Sandbox> = {}) {
+    convert: (isOn: boolean, restart = true, more: Partial<Sandbox> = {}) => {
       const before = ContainerSpec.create(drive.container(1).spec);
       const after = { ...before, sandbox: { ...withIsolation(before.sandbox, isOn), ...more } };
       return operations.containers.update({ id: idOf(1), before, after, restart });

@@ -420,7 +420,7 @@ test("a plan points out a folder in which the image keeps data, unless a volume 
 });
 
 test("only an admin sets and lifts the rule of isolation, by the command or a file, and a backup has it", async () => {
-  const env = { GODWIT_TOKEN: await secured.token("tenant", "admin:let") };
+  const env = { GODWIT_TOKEN: await secured.token("tenant", "operator:let") };
   const run = async (line: string, options = {}): Promise<string> => {
     const { code, stderr, stdout } = await secured.cli(line.split(" "), options);
     return `${code} ${stdout}${stderr}`;

@@ -294,3 +294,17 @@ test("a system container has its own uptime and name server, also after a move",
   expect(await cluster.sh("young", "cat /etc/resolv.conf")).toBe("nameserver 10.80.0.9\n");
   await cluster.must("rm", "-f", "young");
 });
+
+longTest("a sleeper joins its project's rule of isolation and leaves it again, with its files", async () => {
+  await cluster.must("run", "--project", "let", "tenant", "redis", "--", ...REDIS_COMMAND);
+  await cluster.sh("tenant", "echo mine >/kept; chown 33:44 /kept");
+  const look = () => cluster.sh("tenant", "echo $(cat /kept; stat -c %u:%g /kept; cat /proc/1/uid_map)");
+  await cluster.must("sleep", "tenant");
+  await cluster.must("project", "set", "let", "--isolated", "--container-disk", "100m");
+  await cluster.must("update", "tenant", "--isolated", "--restart");
+  expect(await look()).toMatch(/^mine 33:44 0 \d{9} 65536\n$/);
+  await cluster.must("project", "set", "let", "--no-isolated");
+  await cluster.must("update", "tenant", "--no-isolated", "--restart");
+  expect(await look()).toBe("mine 33:44 0 0 4294967295\n");
+  await cluster.must("rm", "-f", "tenant");
+});
