@@ -3,7 +3,7 @@
 import { GodwitError } from "../../shared/error.ts";
 import { LineFormatter } from "./log-lines.ts";
 import { LogWriter } from "./log-store.ts";
-import { OutputPipe } from "./output-pipe.ts";
+import { outputBudget, OutputPipe } from "./output-pipe.ts";
 import type { DetachAnswer, PartialLines } from "./protocol.ts";
 
 export interface OutputPaths {
@@ -21,6 +21,7 @@ interface Stream {
 /** The pipes of one container, and the log that their output goes to. */
 export class ContainerOutput implements Disposable {
   readonly #writer: LogWriter;
+  readonly #budget = outputBudget();
   readonly #streams: readonly [Stream, Stream];
 
   /** @throws GodwitError when a pipe cannot be opened. Nothing is left open then. */
@@ -98,6 +99,7 @@ export class ContainerOutput implements Disposable {
         stream.pipe?.[Symbol.dispose]();
         stream.pipe = undefined;
       },
+      this.#budget,
     );
   }
 }

@@ -41,6 +41,7 @@ test("reading pauses if a container writes too much, and drain still reads what 
     expect(bytes).toBe(first);
     pipe.drain();
     expect(bytes).toBeGreaterThan(first);
+    expect(bytes - first, "a pipe holds 64 KiB").toBeLessThan(128 * 1024);
   } finally {
     if (writer.pid !== undefined) process.kill(-writer.pid, "SIGKILL");
     closeSync(held);

@@ -4,22 +4,23 @@ import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 
 import { GodwitError } from "../../shared/error.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import { syscall } from "../../shared/linux/system-call.ts";
 import { TokenBucket } from "../stream/token-bucket.ts";
 import { CHUNK_BYTES } from "./log-lines.ts";
 
+const SYS_FCNTL = 72;
+const F_GETPIPE_SZ = 1032;
 /**
- * Largest amount that `drain` reads. It is far more than a pipe holds, so only a pipe that is still being
- * written reaches it.
- */
-const DRAIN_BYTES = 64 * 1024 * 1024;
-/**
- * Share of one CPU that the output of one pipe may cost. One shim serves all containers, and even a container
+ * Share of one CPU that the output of one container may cost. One shim serves all of them, and even one
  * with very little CPU time can write output that is expensive to process, such as nothing but newlines. Its
  * writes then wait.
  */
 const CPU_SHARE = 0.25;
 const BURST_USEC = 500_000;
 const USEC = 1_000_000;
+
+export const outputBudget = (): TokenBucket => new TokenBucket(CPU_SHARE * USEC, BURST_USEC);
 
 /** One buffer serves all pipes, because each chunk is processed before the next is read. */
 const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
@@ -40,12 +41,7 @@ export class OutputPipe implements Disposable {
    * @param onEnd Called once when every writer is gone, after the last chunk.
    * @param budget CPU time in microseconds.
    */
-  constructor(
-    path: string,
-    take: (chunk: Buffer) => void,
-    onEnd: () => void,
-    budget = new TokenBucket(CPU_SHARE * USEC, BURST_USEC),
-  ) {
+  constructor(path: string, take: (chunk: Buffer) => void, onEnd: () => void, budget: TokenBucket) {
     this.#budget = budget;
     let descriptor: number;
     try {
@@ -95,7 +91,10 @@ export class OutputPipe implements Disposable {
   /** Reads everything that is in the pipe at this moment. */
   drain(): void {
     if (this.#socket.destroyed) return;
-    for (let total = 0; total < DRAIN_BYTES;) {
+    // A container that keeps writing must not keep the shim here.
+    const capacity = Number(syscall(SYS_FCNTL, "int", this.descriptor, "int", F_GETPIPE_SZ));
+    if (capacity < 0) throw failed("fcntl(F_GETPIPE_SZ)");
+    for (let total = 0; total < capacity;) {
       let bytes: number;
       try {
         bytes = readSync(this.descriptor, buffer, 0, buffer.length, null);

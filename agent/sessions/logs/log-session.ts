@@ -1,12 +1,17 @@
 /** Sends a container's log to one client. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import type { NatsConnection } from "@nats-io/transport-node";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { LogChunk, type LogsOpen } from "../../../proto/gen/godwit/v1/agent.ts";
 import { followLog, logRange, type LogPiece, readLog, tailOffset } from "../../shim/log-store.ts";
+import type { TokenBucket } from "../../stream/token-bucket.ts";
 
 const CHUNK_BYTES = 256 * 1024;
+/** A smaller read costs the agent as much time as one of this size. */
+const LEAST_COST_BYTES = 64 * 1024;
 /**
  * Core NATS has no back-pressure. After this many chunks, the session waits for the server, which limits what
  * this agent buffers. The API limits what a slow client leaves unread: it ends the session and continues from
@@ -23,13 +28,15 @@ export class LogSession {
   readonly #connection: NatsConnection;
   readonly #open: LogsOpen;
   readonly #directory: string;
+  readonly #rate: TokenBucket | undefined;
   readonly #stopping = new AbortController();
   /** Aborted when the log will not grow any more. What it already has is still sent. */
   readonly #finishing = new AbortController();
   #reason = "done";
   #unflushedChunks = 0;
 
-  constructor(connection: NatsConnection, open: LogsOpen, directory: string) {
+  constructor(connection: NatsConnection, open: LogsOpen, directory: string, rate?: TokenBucket) {
+    this.#rate = rate;
     this.containerId = open.containerId;
     this.outputSubject = open.outputSubject;
     this.#connection = connection;
@@ -64,12 +71,19 @@ export class LogSession {
         if (this.#stopping.signal.aborted) break;
         await this.#sendPiece(offset, data);
         next = offset + data.length;
+        await this.#keepRate(data.length);
       }
     } catch (error) {
       failure = `could not read the log: ${GodwitError.from(error).message}`;
     }
     this.#send({ offset: next, end: true, reason: failure ?? this.#reason });
     await this.#connection.flush();
+  }
+
+  async #keepRate(bytes: number): Promise<void> {
+    this.#rate?.spend(Math.max(bytes, LEAST_COST_BYTES), performance.now());
+    const waitMs = this.#rate?.waitMs(performance.now()) ?? 0;
+    if (waitMs > 0) await delay(waitMs);
   }
 
   #follow(from: number): AsyncIterable<LogPiece> {

@@ -7,6 +7,8 @@ import type { Msg, Subscription } from "@nats-io/transport-node";
 import { GodwitError } from "../../../shared/error.ts";
 import { logsStopSubject, logsSubject } from "../../../proto/contract/subjects.ts";
 import { LogsOpen, LogsOpened } from "../../../proto/gen/godwit/v1/agent.ts";
+import { SHARES } from "../../model/shares.ts";
+import { TokenBucket } from "../../stream/token-bucket.ts";
 import { checkOutputSubject, type ClientWatchOptions, watchClients } from "../clients.ts";
 import { type EndReason, LogSession } from "./log-session.ts";
 
@@ -14,6 +16,7 @@ export interface LogsServiceOptions extends ClientWatchOptions {
   readonly node: string;
   /** Returns the folder of a container's log, or undefined when the container is not on this host. */
   directoryOf(containerId: string): string | undefined;
+  isIsolated?(containerId: string): boolean;
   readonly signal: AbortSignal;
 }
 
@@ -42,6 +45,8 @@ export async function serveLogs(options: LogsServiceOptions): Promise<LogsServic
 class Service implements LogsService {
   readonly #options: LogsServiceOptions;
   readonly #sessions = new Map<LogSession, Promise<void>>();
+  /** All readers of an isolated container share one rate. */
+  readonly #rates = new Map<string, TokenBucket>();
   readonly #stopping = new AbortController();
   readonly #requests: Subscription;
   readonly #onAbort: () => void;
@@ -60,6 +65,7 @@ class Service implements LogsService {
   }
 
   async end(containerId: string, reason: EndReason): Promise<void> {
+    this.#rates.delete(containerId);
     const own = [...this.#sessions].filter(([session]) => session.containerId === containerId);
     for (const [session] of own) session.finish(reason);
     const ended = Promise.all(own.map(([, run]) => run));
@@ -127,7 +133,21 @@ class Service implements LogsService {
         `clients already read ${SESSIONS_PER_NODE} logs of this node, the most it allows; end one first`,
       );
     }
-    return new LogSession(this.#options.connection, open, directory);
+    return new LogSession(this.#options.connection, open, directory, this.#takeShare(open.containerId));
+  }
+
+  /** Returns the rate for one more reader of the container, if it has one. */
+  #takeShare(id: string): TokenBucket | undefined {
+    if (this.#options.isIsolated?.(id) !== true) return undefined;
+    const { logBytesPerSecond, logReaders } = SHARES;
+    if ([...this.#sessions.keys()].filter(({ containerId }) => containerId === id).length >= logReaders)
+      throw new GodwitError(
+        "exhausted",
+        `${logReaders} clients already read this log, the most that an isolated container may have; end one first`,
+      );
+    const rate = this.#rates.get(id) ?? new TokenBucket(logBytesPerSecond, logBytesPerSecond);
+    this.#rates.set(id, rate);
+    return rate;
   }
 }
 

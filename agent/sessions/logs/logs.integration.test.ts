@@ -8,10 +8,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 
 import { logsSubject } from "../../../proto/contract/subjects.ts";
 import { LogChunk, LogsOpen, LogsOpened } from "../../../proto/gen/godwit/v1/agent.ts";
+import { SHARES } from "../../model/shares.ts";
 import { LogWriter } from "../../shim/log-store.ts";
 import { type LogsService, serveLogs } from "./logs-service.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 
+const ISOLATED = "fedcba9876543210";
 const NODE = "n1";
 const ID = "0123456789abcdef";
 let logged = "";
@@ -50,8 +52,17 @@ afterEach(async () => {
 
 function start(presenceIntervalMs = 10_000): Promise<LogsService> {
   const signal = new AbortController().signal;
-  const directoryOf = (id: string): string | undefined => (id === ID ? folder : undefined);
-  return serveLogs({ connection: agentSide, node: NODE, directoryOf, logger, signal, presenceIntervalMs });
+  const directoryOf = (id: string): string | undefined => (id === ID || id === ISOLATED ? folder : undefined);
+  const isIsolated = (id: string): boolean => id === ISOLATED;
+  return serveLogs({
+    connection: agentSide,
+    node: NODE,
+    directoryOf,
+    isIsolated,
+    logger,
+    signal,
+    presenceIntervalMs,
+  });
 }
 
 const line = (text: string): string => `o 2026-01-31T12:00:00.000Z ${text}\n`;
@@ -180,6 +191,16 @@ test("an interrupted connection ends the session with a reason", async () => {
   await expect.poll(() => reader.text).toBe(line("one"));
   await agentSide.reconnect();
   expect(await reader.ended).toMatch(/interrupted/);
+});
+
+test("the readers of an isolated container leave sessions for other containers", async () => {
+  write("one");
+  using readers = new DisposableStack();
+  const open = async (containerId: string) => readers.use(await Reader.open({ containerId, follow: true }));
+  const all = await Promise.all(Array.from({ length: SHARES.logReaders }, () => open(ISOLATED)));
+  await expect(open(ISOLATED)).rejects.toThrow(/the most that an isolated container may have/);
+  all.push(await open(ID));
+  await expect.poll(() => all.every(({ text }) => text === line("one"))).toBe(true);
 });
 
 test("invalid requests are refused with the reason", async () => {

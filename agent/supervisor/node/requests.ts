@@ -12,6 +12,7 @@ import { hardLimit } from "../../../shared/linux/process.ts";
 import type { Node } from "./node.ts";
 import { keptCopiesOf } from "../../volumes/kept-copies.ts";
 import { serveVolumes } from "../../volumes/volume-service.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { sleepOf } from "../../model/record.ts";
 
@@ -65,6 +66,7 @@ export async function serveQuestions(
   const logs = stack.use(
     await serveLogs({
       connection,
+      isIsolated: (id) => isIsolated(node.container(id)?.record?.spec),
       node: config.node,
       logger,
       signal,
