@@ -25,6 +25,8 @@ const ULIMITS =
 /** Kernel settings that belong to the container's own network and IPC namespaces. */
 const OWN_SYSCTL =
   /^(net(\.[\w-]+)+|fs\.mqueue\.\w+|kernel\.(sem|msg(max|mnb|mni)|shm(all|max|mni|_rmid_forced)))$/;
+/** These settings of a network namespace decide how much it takes of tables that all namespaces share. */
+const SHARE_SYSCTL = /^net\.(ipv[46]\.neigh\.|ipv4\.tcp_max_tw_buckets$)/;
 /** An absolute path without "." and "..", of characters that mean nothing to CRIU or to mount(2). */
 const MOUNT_POINT = /^(\/(?!\.\.?(\/|$))[\w.@+-]+)+$/;
 const LONGEST_TEXT = 255;
@@ -132,6 +134,10 @@ export const checkSandbox = ({ migration, noCures, sandbox, user }: ContainerSpe
     if (name.length > LONGEST_TEXT || !OWN_SYSCTL.test(name))
       throw invalid(
         `a container cannot set the sysctl ${quoted(name)}: use net.*, fs.mqueue.*, kernel.shm*, kernel.msg* or kernel.sem`,
+      );
+    if (sandbox.isolated === true && SHARE_SYSCTL.test(name))
+      throw invalid(
+        `with the sysctl ${name}, an isolated container could fill a table of its host: leave it out`,
       );
     if (value.length > LONGEST_TEXT || !/^[\t -~]+$/.test(value))
       throw invalid(`${quoted(value)} is not a valid value for the sysctl ${name}`);

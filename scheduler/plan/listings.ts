@@ -1,5 +1,6 @@
 /** Describes containers, services, projects and nodes as every host must know them. Pure functions. */
 
+import { isIsolated } from "../../proto/contract/isolation.ts";
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { withoutPrefix } from "../../shared/net/ipv4.ts";
 import { DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
@@ -26,6 +27,7 @@ const containerItem = (cluster: Cluster, id: string): Listing["item"] => {
     addresses: addressesOf(cluster, container),
     ports: desired === DesiredState.RUNNING && !removing ? granted : [],
     ...(spec.ports.some((port) => !granted.includes(port)) && { hasWithheldPorts: true }),
+    ...(isIsolated(spec) && { isolated: true }),
     serves: service !== "" && isAvailable(cluster, container),
   };
   return { $case: "container", value };

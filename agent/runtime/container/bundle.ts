@@ -1,10 +1,12 @@
 /** Generates the config.json of a container's OCI bundle from its spec and image. Pure. */
 
 import { shortName } from "../../../proto/contract/full-names.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { hasRelay, RELAY_PROGRAM } from "../../../proto/contract/sandbox.ts";
 import type { ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { signalNumber } from "../../../shared/linux/signals.ts";
 import { isGuest, SHUTDOWN_SIGNALS } from "../../model/guest.ts";
+import { SHARES } from "../../model/shares.ts";
 import { hasUserNamespace, idRangeOf, rootIdOf } from "../../model/user-ids.ts";
 import { capabilitiesOf, devicesOf, seccompProfile } from "./confinement.ts";
 
@@ -132,7 +134,7 @@ export function ociConfig(inputs: BundleInputs): object {
     },
     root: { path: inputs.rootfs, readonly: sandbox?.readOnly ?? false },
     hostname: hostNameOf(spec),
-    mounts: mountsOf(inputs.provided),
+    mounts: mountsOf(inputs),
     linux: {
       // systemd makes all mounts of the host shared. If a container's mount were a slave of one of them, the
       // dump would refer to that host mount, and no other host could restore it.
@@ -175,22 +177,30 @@ export function ociConfig(inputs: BundleInputs): object {
   };
 }
 
-const KERNEL_MOUNTS = [
+const kernelMountsOf = (spec: ContainerSpec) => [
   { destination: "/proc", type: "proc", source: "proc" },
   {
     destination: "/dev/pts",
     type: "devpts",
     source: "devpts",
-    options: ["nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5"],
+    options: [
+      "nosuid",
+      "noexec",
+      "newinstance",
+      "ptmxmode=0666",
+      "mode=0620",
+      "gid=5",
+      ...(isIsolated(spec) ? [`max=${SHARES.terminals}`] : []),
+    ],
   },
   { destination: "/dev/mqueue", type: "mqueue", source: "mqueue", options: ["nosuid", "noexec", "nodev"] },
   { destination: "/sys", type: "sysfs", source: "sysfs", options: ["nosuid", "noexec", "nodev", "ro"] },
 ];
 
 /** Returns all mounts, parents first. */
-const mountsOf = (provided: readonly ProvidedMount[]): object[] =>
+const mountsOf = ({ provided, spec }: BundleInputs): object[] =>
   [
-    ...KERNEL_MOUNTS,
+    ...kernelMountsOf(spec),
     ...provided.map((mount) => ({ ...mount, type: "bind", options: ["bind", ...mount.options] })),
   ].sort((a, b) => (a.destination < b.destination ? -1 : 1));
 

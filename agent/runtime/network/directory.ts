@@ -87,6 +87,7 @@ export class Directory {
    * the LAN or access to the hosts, and those of earlier versions. A change need not look at all the others.
    */
   readonly notable = new Map<string, ListedContainer>();
+  readonly #isolated = new Map<string, ListedContainer>();
   /** Projects without outbound access. */
   readonly closedProjects = new Set<string>();
   /** Addresses of lost nodes on the container network. */
@@ -128,9 +129,17 @@ export class Directory {
     for (const { network } of container.addresses?.links ?? [])
       for (const name of namesOf(container)) join(this.byAlias, memberKey(network, name), container, isThere);
     file(this.notable, container.id, container, isThere && isNotable(container));
+    file(this.#isolated, container.id, container, isThere && container.isolated === true);
     if (container.service !== "") join(this.replicas, container.service, container, isThere);
     for (const group of [...groupsOf(container), wholeProject(container.project)])
       join(this.groups, group, macOfAddress(container.address), isThere);
+  }
+
+  /** Returns all addresses with which isolated containers can send to a gateway. */
+  get isolatedAddresses(): string[] {
+    return [...this.#isolated.values()].flatMap(({ address, addresses }) =>
+      [address, addresses?.lan?.address, addresses?.service].flatMap((one) => one || []),
+    );
   }
 
   get hasPrivateNetworks(): boolean {

@@ -25,6 +25,7 @@ import { exportFlows, importFlows, MAX_FLOW_BYTES } from "./moving-flows.ts";
 import { PacketFilter } from "./packet-filter.ts";
 import { NetworkPlug } from "./plug.ts";
 import { type Forward, forwardRules } from "./rules/ports.ts";
+import { connectionShares } from "./rules/share-tables.ts";
 import type { Table } from "./rules/table.ts";
 import type { StreamHost } from "../../stream/stream-host.ts";
 
@@ -68,6 +69,8 @@ interface EntryMeans {
 interface EntryOrders {
   readonly entry: Entry | undefined;
   readonly forwards: readonly Forward[];
+  /** These are the addresses of isolated containers. */
+  readonly isolated: readonly string[];
   readonly peers: readonly Peer[];
   /** This node's address on the container network. */
   readonly gateway: string;
@@ -133,7 +136,7 @@ export class EntryGateway implements Disposable {
       );
       await mustRun("nsenter", [`--net=${ATTACHMENT.namespacePath}`, "sysctl", "-q", "-w", ...settings]);
     }
-    await this.#filter.apply([tableOf(address, forwards)]);
+    await this.#filter.apply([tableOf(address, forwards), connectionShares(orders.isolated)]);
     this.#filter.redirectDatagrams(forwards, () => [address]);
     if (this.#held?.id === entry.id) return;
 

@@ -20,6 +20,7 @@ import { runTool } from "../../native/run-tool.ts";
 import { appendMacRules } from "../../native/mac-marks.ts";
 import type { Attachment } from "./attachment.ts";
 import { isPrivateSender, prefixOf, SENDER_PREFIX } from "./rules/frames.ts";
+import { neighbourShare } from "./rules/share-tables.ts";
 import { creationOf, type Table } from "./rules/table.ts";
 
 const TABLE = "godwit-gateways";
@@ -34,6 +35,8 @@ interface Tracked {
   readonly addresses?: Addresses | undefined;
   /** The container may have rules of its own, which need all its connections tracked. */
   readonly managesNetwork: boolean;
+  readonly isIsolated: boolean;
+  readonly gateway: string;
 }
 
 /** Exempts traffic that needs no gateway from conntrack, which saves time for each packet and for each move. */
@@ -110,6 +113,8 @@ function linksTable({ links }: Addresses): Table {
 export async function trackGateways({ namespacePath }: Attachment, tracked: Tracked): Promise<void> {
   const { addresses } = tracked;
   const tables = [trackingTable(tracked), ...(addresses?.links.length ? [linksTable(addresses)] : [])];
+  const hasIpv6 = [addresses?.lan, ...(addresses?.links ?? [])].some((one) => one?.address6);
+  if (tracked.isIsolated) tables.push(neighbourShare(tracked.gateway, hasIpv6));
   await runTool("nft", ["-f", "-"], {
     network: namespacePath,
     input: tables.map(creationOf).join(""),

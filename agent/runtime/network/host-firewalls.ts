@@ -15,6 +15,7 @@ import { type Chain, forwardChains, isOfFirewalld, openingOf } from "./forward-c
 import { BRIDGE } from "./names.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
+import { SHARE_TABLE } from "./rules/share-tables.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
 /**
@@ -44,7 +45,7 @@ function isForeignChange(datagram: Buffer): boolean {
     const table = datagram.toString("latin1", at + TABLE_NAME_AT, datagram.indexOf(0, at + TABLE_NAME_AT));
     if (
       type === NFT_MSG_DELTABLE ||
-      (type !== NFT_MSG_NEWGEN && table !== HOST_TABLE && table !== LINK_TABLE)
+      (type !== NFT_MSG_NEWGEN && ![HOST_TABLE, LINK_TABLE, SHARE_TABLE].includes(table))
     )
       return true;
   }

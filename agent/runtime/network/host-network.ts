@@ -11,6 +11,7 @@ import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { ENTRY_GATEWAY } from "../../../proto/contract/network.ts";
 import type { Orders } from "../../../proto/contract/orders.ts";
 import { directorySubject } from "../../../proto/contract/subjects.ts";
@@ -22,6 +23,7 @@ import type { StreamIdentity } from "../../stream/identity.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { capabilitiesOf } from "../container/confinement.ts";
 import { listContainers } from "../container/record-store.ts";
+import { enlargeTables, SIZES_FOR_ISOLATED } from "../limits/kernel-tables.ts";
 import {
   type AttachmentAddress,
   attachmentOf,
@@ -47,6 +49,7 @@ import { hostTable, isLoopback } from "./rules/host-table.ts";
 import { lan6Table } from "./rules/lan6-table.ts";
 import { linkTable } from "./rules/link-table.ts";
 import { clusterForwards, ownForwards } from "./rules/ports.ts";
+import { connectionShares } from "./rules/share-tables.ts";
 import { TranslationCounter } from "./translated.ts";
 import { base64Of } from "./tunnel-keys.ts";
 import { type Paths, TunnelPaths } from "./tunnel-paths.ts";
@@ -115,6 +118,7 @@ export class HostNetwork implements Disposable {
   #forwarding: Fact[] = [];
   #ticks = 0;
   #wasFenced = false;
+  #hasEnlargedTables = false;
 
   constructor(means: Means) {
     const { changed, config, connection, identity, logger, streams } = (this.#means = means);
@@ -228,10 +232,11 @@ export class HostNetwork implements Disposable {
     await prepareAttachment(attachment, wanted, makeNamespace);
     this.#links.set(containerId, attachment.hostInterface);
     const managesNetwork = capabilitiesOf(spec).includes("CAP_NET_ADMIN");
+    const tracked = { address, addresses, managesNetwork, isIsolated: isIsolated(spec) };
     const { rules } = this.#upkeep;
     await Promise.all([
       rules.run(),
-      wanted.gateway && trackGateways(attachment, { address, addresses, managesNetwork }),
+      wanted.gateway && trackGateways(attachment, { ...tracked, gateway: wanted.gateway }),
     ]);
     if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
   }
@@ -400,7 +405,15 @@ export class HostNetwork implements Disposable {
       vni: this.#orders?.network?.vni ?? 0,
     };
     const [own, all] = [ownForwards(allocations, directory), clusterForwards(directory)];
-    await this.#filter.apply([hostTable(view, own, all), linkTable(view), lan6Table(view)]);
+    const isolated = directory.isolatedAddresses;
+    await this.#filter.apply([
+      hostTable(view, own, all),
+      linkTable(view),
+      lan6Table(view),
+      connectionShares(isolated),
+    ]);
+    // This follows the rules, which load the conntrack module.
+    if (isolated.length > 0) this.#enlargeTables();
     this.#filter.redirectDatagrams([...own, ...all], addressesOn);
     const forwards =
       own.length > 0 ||
@@ -413,6 +426,16 @@ export class HostNetwork implements Disposable {
     ];
     for (const setting of settings) await writeFile(...setting);
     this.#forwarding = settings;
+  }
+
+  #enlargeTables(): void {
+    if (this.#hasEnlargedTables) return;
+    this.#hasEnlargedTables = true;
+    for (const reason of enlargeTables(SIZES_FOR_ISOLATED))
+      this.#means.logger.warn(
+        { reason },
+        "could not enlarge a table of the kernel; one container may fill it",
+      );
   }
 
   async #setRoutes(): Promise<void> {
@@ -438,6 +461,7 @@ export class HostNetwork implements Disposable {
     await this.#entry.follow({
       entry,
       forwards: entry?.node === this.#means.config.node ? clusterForwards(directory) : [],
+      isolated: entry?.node === this.#means.config.node ? directory.isolatedAddresses : [],
       peers: this.peers,
       gateway: this.#nodeAddress,
       mtu: this.#overlay.mtu,

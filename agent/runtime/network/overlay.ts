@@ -20,7 +20,7 @@ import {
 } from "./facts.ts";
 import { NO_LINK_LOCAL } from "./ipv6.ts";
 import { BRIDGE, FLOOD, HAIRPIN_IN, HAIRPIN_OUT, LASTING_RULE, TUNNEL } from "./names.ts";
-import { raiseNeighbourLimit } from "./neighbour-limit.ts";
+import { enlargeTables, SIZES_FOR_ALL } from "../limits/kernel-tables.ts";
 import { floodedHosts } from "./survey.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
@@ -134,7 +134,8 @@ export class OverlayNetwork {
   }
 
   async #build(settings: NetworkSettings): Promise<void> {
-    raiseNeighbourLimit();
+    // If the setting is read-only, it is up to the operator.
+    enlargeTables(SIZES_FOR_ALL);
     const mac = macOfAddress(settings.nodeAddress);
     // Both may exist already: when an agent restarts, its containers are still plugged in. udev would replace the MAC
     // address of a link that is made without one, and may do so after the next command.

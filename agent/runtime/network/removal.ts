@@ -7,11 +7,12 @@ import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "./names.ts";
 import { HAIRPIN_TABLE } from "./overlay.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
+import { SHARE_TABLE } from "./rules/share-tables.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** Deleting a table, rule or link fails if it does not exist; such failures are ignored. */
 export async function removeNetwork(): Promise<void> {
-  for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`])
+  for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`, `ip ${SHARE_TABLE}`])
     await runCommand("nft", [`delete table ${table}`]);
   await runCommand("ip", ["-force", "-batch", "-"], {
     input: [

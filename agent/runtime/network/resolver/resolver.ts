@@ -20,6 +20,8 @@ const LONGEST_QUERY_BYTES = 1_024;
 const LONGEST_ANSWER_BYTES = 512;
 const MAX_ANSWERS = 32;
 const IDLE_MS = 10_000;
+/** While the agent is busy, one container's queries would soon fill the usual queue. net.core.rmem_max caps this size. */
+const QUEUE_BYTES = 4 * 1024 ** 2;
 
 function replyTo(
   { flags = 0, id, questions }: DecodedPacket,
@@ -58,7 +60,9 @@ export class Resolver implements Disposable {
     if (this.#listening?.address === address) return;
     this[Symbol.dispose]();
     using sockets = new DisposableStack();
-    const udp = sockets.adopt(createSocket("udp4"), (socket) => socket.close());
+    const udp = sockets.adopt(createSocket({ type: "udp4", recvBufferSize: QUEUE_BYTES }), (socket) =>
+      socket.close(),
+    );
     const tcp = sockets.adopt(createServer(), (server) => server.close());
     const clients = sockets.adopt(new Set<Socket>(), (all) => all.forEach((one) => one.destroy()));
     udp.on("message", (query, from) => {

@@ -28,6 +28,7 @@ import {
   SENDER_PREFIX,
 } from "./frames.ts";
 import { portsOf, servingOf } from "./ports.ts";
+import { ARP_SHARE } from "./share-tables.ts";
 import { type Chain, chosenBy, type NamedSet, oneOf, setOf, type Table } from "./table.ts";
 import type { HostView } from "./view.ts";
 
@@ -72,6 +73,7 @@ function sending(container: ListedContainer, isOpen: boolean): string[] {
   const question = `update @questions_${id} { ip daddr . udp dport . udp sport }`;
   return [
     `ether saddr ${mac} ip saddr ${address} ip daddr ${CONTAINER_CIDR} meta l4proto tcp accept`,
+    ...(container.isolated === true ? [ARP_SHARE] : []),
     ...(addresses?.links ?? []).flatMap(privateSending),
     `ether saddr != ${mac} drop`,
     `arp saddr ether ${mac} arp saddr ip ${address} accept`,

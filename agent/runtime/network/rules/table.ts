@@ -18,6 +18,10 @@ export interface Table {
   readonly name: string;
   readonly sets: ReadonlyMap<string, NamedSet>;
   readonly chains: ReadonlyMap<string, Chain>;
+  /** These policies of `ct timeout` cannot change while the table exists. */
+  readonly timeouts?: ReadonlyMap<string, string>;
+  /** Whether its dynamic sets outlast a replacement. A set, hook or timeout that changes then needs a new name. */
+  readonly keepsCounts?: boolean;
 }
 
 export const setOf = (type: string, elements: Iterable<string>): NamedSet => ({
@@ -58,6 +62,8 @@ export function changesOf(before: Table, after: Table): string {
   const table = after.name;
   // The order matters: a chain or set must exist before anything refers to it, and be unused before it is deleted.
   const [declared, emptied, filled, deleted] = [[], [], [], []] as [string[], string[], string[], string[]];
+  for (const [name, policy] of after.timeouts ?? [])
+    if (!before.timeouts?.has(name)) declared.push(`add ct timeout ${table} ${name} { ${policy}; }`);
   for (const [name, chain] of before.chains) {
     if (!isSame(chain, after.chains.get(name))) emptied.push(`flush chain ${table} ${name}`);
     if (!after.chains.has(name)) deleted.push(`delete chain ${table} ${name}`);
@@ -87,5 +93,13 @@ export const creationOf = (table: Table): string =>
   `add table ${table.name}\n${changesOf({ name: table.name, sets: new Map(), chains: new Map() }, table)}`;
 
 /** Replaces a table whose content is unknown. Connections keep their NAT state, because this is one transaction. */
-export const replacementOf = (table: Table): string =>
-  `add table ${table.name}\ndelete table ${table.name}\n${creationOf(table)}`;
+export function replacementOf(table: Table): string {
+  const { keepsCounts, name, sets } = table;
+  if (keepsCounts !== true) return `add table ${name}\ndelete table ${name}\n${creationOf(table)}`;
+  const flushes = [...sets]
+    .filter(([, { declaration }]) => !declaration.includes("dynamic"))
+    .map(
+      ([set, { declaration }]) => `add set ${name} ${set} { ${declaration}; }\nflush set ${name} ${set}\n`,
+    );
+  return `add table ${name}\nflush table ${name}\n${flushes.join("")}${creationOf(table)}`;
+}

@@ -175,7 +175,11 @@ export interface ListedContainer {
   serves: boolean;
   createdAtMs: number;
   /** Another project owns some of its ports. `ports` has only the rest, and also applies on its own node. */
-  hasWithheldPorts?: boolean | undefined;
+  hasWithheldPorts?:
+    | boolean
+    | undefined;
+  /** Every host limits its tracked connections. */
+  isolated?: boolean | undefined;
 }
 
 export interface ListedService {
@@ -1917,6 +1921,7 @@ function createBaseListedContainer(): ListedContainer {
     serves: false,
     createdAtMs: 0,
     hasWithheldPorts: undefined,
+    isolated: undefined,
   };
 }
 
@@ -1954,6 +1959,9 @@ export const ListedContainer: MessageFns<ListedContainer> = {
     }
     if (message.hasWithheldPorts !== undefined) {
       writer.uint32(8800).bool(message.hasWithheldPorts);
+    }
+    if (message.isolated !== undefined) {
+      writer.uint32(30000).bool(message.isolated);
     }
     return writer;
   },
@@ -2059,6 +2067,14 @@ export const ListedContainer: MessageFns<ListedContainer> = {
             message.hasWithheldPorts = reader.bool();
             continue;
           }
+          case 3750: {
+            if (tag !== 30000) {
+              break;
+            }
+
+            message.isolated = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2092,6 +2108,7 @@ export const ListedContainer: MessageFns<ListedContainer> = {
         : isSet(object.has_withheld_ports)
         ? globalThis.Boolean(object.has_withheld_ports)
         : undefined,
+      isolated: isSet(object.isolated) ? globalThis.Boolean(object.isolated) : undefined,
     };
   },
 
@@ -2130,6 +2147,9 @@ export const ListedContainer: MessageFns<ListedContainer> = {
     if (message.hasWithheldPorts !== undefined) {
       obj.hasWithheldPorts = message.hasWithheldPorts;
     }
+    if (message.isolated !== undefined) {
+      obj.isolated = message.isolated;
+    }
     return obj;
   },
 
@@ -2153,6 +2173,7 @@ export const ListedContainer: MessageFns<ListedContainer> = {
     message.serves = object.serves ?? false;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.hasWithheldPorts = object.hasWithheldPorts ?? undefined;
+    message.isolated = object.isolated ?? undefined;
     return message;
   },
 };
