@@ -18,6 +18,8 @@ const F_GETPIPE_SZ = 1032;
  */
 const CPU_SHARE = 0.25;
 const BURST_USEC = 500_000;
+/** Node reads up to 32 chunks in a row. After one that has cost this much, other pipes and requests get their turn. */
+const TURN_USEC = 2_000;
 const USEC = 1_000_000;
 
 export const outputBudget = (): TokenBucket => new TokenBucket(CPU_SHARE * USEC, BURST_USEC);
@@ -78,12 +80,12 @@ export class OutputPipe implements Disposable {
     this.#socket.resume();
   }
 
-  /** Returns false when the pipe has used up its budget. It is read again later. */
+  /** Returns false when the pipe has used up its budget or its turn. It is read again later. */
   #mayGoOn({ system, user }: NodeJS.CpuUsage): boolean {
     const nowMs = performance.now();
     this.#budget.spend(system + user, nowMs);
     const waitMs = this.#budget.waitMs(nowMs);
-    if (waitMs === 0) return true;
+    if (waitMs === 0 && system + user < TURN_USEC) return true;
     this.#rest = setTimeout(() => this.#socket.resume(), waitMs);
     return false;
   }
