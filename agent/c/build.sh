@@ -73,5 +73,6 @@ build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent"
 build warm bin/godwit-warm "brings the page cache of files along in a move" "$c"/warm/*.[ch]
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"
 build bind bin/godwit-bind "gives each container its own boot id" "$c/platform/bind.c"
+build confine bin/godwit-confine "gives isolated containers their list of system calls" "$c/platform/confine.c"
 build relay bin/godwit-relay "connects a container's command with 'godwit run'" "$c/relay/relay.c" -static -s
 build trial bin/godwit-trial "the program that 'godwit doctor --try' moves" "$c/trial/trial.c" -pthread -static -s

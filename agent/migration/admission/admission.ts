@@ -7,9 +7,11 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 
 import { isBeyondKnownCriu } from "../../../proto/contract/criu-release.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { isGuest } from "../../model/guest.ts";
 import { boundFilesOf } from "../../runtime/container/bound-files.ts";
 import { BOOT_ID } from "../../runtime/container/bundle.ts";
 import type { ContainerPaths } from "../../runtime/container/paths.ts";
@@ -79,7 +81,10 @@ export class Admission {
       ...lateMountsOf(spec, paths).map((mount) => ({ ...mount, type: "bind" })),
       { destination: BOOT_ID, type: "bind", source, options: ["ro"] },
     ];
-    const rules = hostRules({ ...config, mounts }, { ioUring: spec.noCures, label, limits: own });
+    const rules = hostRules(
+      { ...config, mounts },
+      { ioUring: spec.noCures, isGuest: isGuest(spec), isIsolated: isIsolated(spec), label, limits: own },
+    );
     return new Admission(paths, rules, isBeyondKnownCriu(criuVersion), spec);
   }
 

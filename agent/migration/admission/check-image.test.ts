@@ -3,9 +3,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ALLOW_LIST } from "../../runtime/container/allow-list.ts";
 import { checkImage, type Surroundings } from "./check-image.ts";
 import { hostRules } from "./host-rules.ts";
 import { readImage } from "./image.ts";
+import { checkTasks } from "./tasks.ts";
 import type { FileFacts } from "../../native/files.ts";
 import { type Edit, editedFile } from "./testing/edited-image.ts";
 import { usualConfig } from "./testing/usual-config.ts";
@@ -16,7 +18,13 @@ const FILES = new Map(readdirSync(FOLDER).map((name) => [name, readFileSync(`${F
 /** An empty list of open files that were deleted. */
 FILES.set("remap-fpath.img", Buffer.from("1943565454391359", "hex"));
 
-const HOST = { ioUring: false, label: undefined, limits: { nice: 0, realtime: 0 } };
+const HOST = {
+  ioUring: false,
+  isGuest: false,
+  isIsolated: false,
+  label: undefined,
+  limits: { nice: 0, realtime: 0 },
+};
 const rules = hostRules(usualConfig(), HOST);
 const USUAL: Surroundings = {
   networkKey: "extRootNetNS",
@@ -78,6 +86,44 @@ test("only the host's own configuration of a container lets it go without a secc
   expect(() => check(withoutFilter)).toThrow("allows system calls");
   expect(() => check(withoutFilter, {}, [], unconfined)).not.toThrow();
   expect(() => check([core([5, 11], 2, 8)], {}, [], unconfined)).toThrow("besides the one they share");
+});
+
+describe("the filters of an isolated container", () => {
+  const image = readImage(FILES.keys(), (name) => FILES.get(name) ?? new Uint8Array(0));
+  const usual = Buffer.from(image.seccomp.get("")?.[0]?.filters[0]?.program ?? []);
+  const checked =
+    (programs: Uint8Array[], isGuest = false) =>
+    (): void => {
+      const edit = core([5, 12], programs.length - 1);
+      const edited = readImage(FILES.keys(), (name) => {
+        const file = FILES.get(name) ?? new Uint8Array(0);
+        return name === edit.file ? editedFile(file, edit) : file;
+      });
+      const filters = programs.map((program, at) => ({
+        program,
+        flags: 1,
+        previous: at === 0 ? undefined : at - 1,
+      }));
+      checkTasks(
+        { ...edited, seccomp: new Map([["", [{ filters }]]]) },
+        { ...rules, hasUserNamespace: true, isIsolated: true, isGuest },
+      );
+    };
+
+  test("are both the allow-list and the usual one", () => {
+    expect(checked([ALLOW_LIST, usual])).not.toThrow();
+    expect(checked([usual, ALLOW_LIST, ALLOW_ALL])).not.toThrow();
+    for (const programs of [[usual], [ALLOW_LIST], [Buffer.concat([ALLOW_ALL, ALLOW_LIST]), usual]])
+      expect(checked(programs)).toThrow("allows system calls");
+  });
+
+  test("may allow reboot only in a system container", () => {
+    const ifX64 = Buffer.from("2000000004000000150000033e0000c0", "hex");
+    const ifReboot = Buffer.from("200000000000000015000001a9000000", "hex");
+    const programs = [ALLOW_LIST, Buffer.concat([ifX64, ifReboot, ALLOW_ALL, usual])];
+    expect(checked(programs)).toThrow("allows system calls");
+    expect(checked(programs, true)).not.toThrow();
+  });
 });
 
 test("a dump of an ordinary container is accepted", () => {

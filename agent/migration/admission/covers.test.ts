@@ -20,7 +20,7 @@ const rules = hostRules(
       readonlyPaths: ["/proc/acpi", "/proc/bus", "/proc/fs", "/proc/irq", "/proc/scsi", "/proc/sys"],
     },
   },
-  { ioUring: false, label: undefined, limits: { nice: 0, realtime: 0 } },
+  { ioUring: false, isGuest: false, isIsolated: false, label: undefined, limits: { nice: 0, realtime: 0 } },
 );
 const HERE = [
   "/proc/acpi",

@@ -38,8 +38,12 @@ export interface HostRules {
   /** The bounding set, by the kernel's numbers for capabilities. */
   readonly capabilities: ReadonlySet<number>;
   readonly noNewPrivileges: boolean;
-  /** Whether it is a system container, whose capabilities are harmless only inside its user namespace. */
+  /** Whether it needs a user namespace, outside of which its capabilities would do harm. */
   readonly hasUserNamespace: boolean;
+  /** Whether it is a system container, which may make a few more system calls. */
+  readonly isGuest: boolean;
+  /** Whether each of its threads needs the allow-list besides the usual seccomp filter. */
+  readonly isIsolated: boolean;
   /** Whether it may make mounts and mount namespaces of its own. */
   readonly mayMount: boolean;
   /** Mounts by their path in the container. Unless it may mount, it has these and no others. */
@@ -84,7 +88,7 @@ export const mountRule = ({ options = [], source, type }: RuntimeConfig["mounts"
 
 export function hostRules(
   { linux, mounts, process, root }: RuntimeConfig,
-  rest: Pick<HostRules, "ioUring" | "label" | "limits">,
+  rest: Pick<HostRules, "ioUring" | "isGuest" | "isIsolated" | "label" | "limits">,
 ): HostRules {
   const { maskedPaths, readonlyPaths } = linux;
   const rules = new Map<string, MountRule>([
@@ -99,7 +103,7 @@ export function hostRules(
     capabilities: new Set(process.capabilities.bounding.map((name) => CAPABILITIES.indexOf(name.slice(4)))),
     noNewPrivileges: process.noNewPrivileges,
     hasUserNamespace,
-    mayMount: hasUserNamespace && process.capabilities.bounding.includes("CAP_SYS_ADMIN"),
+    mayMount: rest.isGuest && hasUserNamespace && process.capabilities.bounding.includes("CAP_SYS_ADMIN"),
     isUnconfined: linux.seccomp === undefined,
     mounts: rules,
     covers: [...readonlyPaths, ...maskedPaths],

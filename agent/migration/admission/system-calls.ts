@@ -6,13 +6,12 @@
  */
 
 import { MOUNT_CALLS } from "../../model/guest.ts";
+import { I386, X86_64 } from "../../runtime/container/allow-list.ts";
 import type { HostRules } from "./host-rules.ts";
 import { type Call, SeccompProgram } from "./seccomp-program.ts";
 
-type Exceptions = Pick<HostRules, "hasUserNamespace" | "ioUring" | "mayMount">;
+type Exceptions = Pick<HostRules, "isGuest" | "ioUring" | "mayMount">;
 
-const X86_64 = 0xc000_003e;
-const I386 = 0x4000_0003;
 const X32_BIT = 0x4000_0000;
 
 type Numbers = readonly [x64: number | undefined, i386: number | undefined, x32: number | undefined];
@@ -102,15 +101,12 @@ function callsOf([x64, i386, x32]: Numbers): Call[] {
  * Returns the first call that the filter allows and that a container may not make. Undefined means that the
  * filter is strict enough.
  */
-function missingIn(
-  filter: Uint8Array,
-  { hasUserNamespace, ioUring, mayMount }: Exceptions,
-): string | undefined {
+function missingIn(filter: Uint8Array, { isGuest, ioUring, mayMount }: Exceptions): string | undefined {
   const program = new SeccompProgram(filter);
   const forbidden = {
     ...FORBIDDEN_CALLS,
     ...(ioUring ? {} : CURES),
-    ...(hasUserNamespace ? {} : GUEST_CALLS),
+    ...(isGuest ? {} : GUEST_CALLS),
   };
   for (const [name, numbers] of Object.entries(forbidden))
     if (!(mayMount && MOUNT_CALLS.includes(name)) && !callsOf(numbers).every((call) => program.denies(call)))
@@ -127,7 +123,7 @@ const known = new Map<string, boolean>();
 const MAX_KNOWN = 64;
 
 export function isStrict(program: Uint8Array, options: Exceptions): boolean {
-  const key = `${options.hasUserNamespace}${options.ioUring}${options.mayMount}${Buffer.from(program).toString("latin1")}`;
+  const key = `${options.isGuest}${options.ioUring}${options.mayMount}${Buffer.from(program).toString("latin1")}`;
   const before = known.get(key);
   if (before !== undefined) return before;
   const found = missingIn(program, options) === undefined;

@@ -1,5 +1,6 @@
 /** Checks what the processes of a dump may do: credentials, filters of system calls, scheduling and limits. Pure. */
 
+import { ALLOW_LIST } from "../../runtime/container/allow-list.ts";
 import type { Core, Credentials, SeccompFilter } from "./criu-messages.ts";
 import { capabilityName, type HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";
@@ -39,6 +40,9 @@ export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> 
   const alive = new Set<number>();
   // Thousands of threads usually have the same few filters and capabilities.
   const isStrictAt = remembering((at: number) => isStrict(programOf(filters[at]), rules));
+  const isAllowListAt = remembering((at: number) => ALLOW_LIST.equals(programOf(filters[at])));
+  const suffices = (chain: readonly number[]): boolean =>
+    (rules.isUnconfined || chain.some(isStrictAt)) && (!rules.isIsolated || chain.some(isAllowListAt));
   const surplusIn = remembering((set: string) =>
     numbersIn(set.split(",").map(Number)).find((number) => !rules.capabilities.has(number)),
   );
@@ -54,7 +58,7 @@ export function checkTasks(image: Image, rules: HostRules): ReadonlySet<number> 
     if (threads[0] !== pid) refuse(`the main thread of process ${pid} is not listed first`);
     for (const [index, core] of cores.entries()) checkThread(core, threads[index] ?? pid, rules, surplusIn);
     checkLimits(leader, pid, rules);
-    checkFilters(cores, pid, filters, (chain) => rules.isUnconfined || chain.some(isStrictAt));
+    checkFilters(cores, pid, filters, suffices);
   }
   return alive;
 }

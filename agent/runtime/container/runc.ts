@@ -12,6 +12,10 @@ import { Program } from "../../native/program.ts";
 import { inTime } from "../../native/run-tool.ts";
 import { openPipe } from "../../native/sockets.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
+import { isIsolated } from "../../../proto/contract/isolation.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { findOwnProgram } from "../../config.ts";
+import { ALLOW_LIST } from "./allow-list.ts";
 
 const START_MS = 30_000;
 
@@ -32,6 +36,15 @@ export function versionIn(output: string): string {
   const release = /^runc version (\S+)/m.exec(output)?.[1] ?? "unknown";
   const commit = /^commit: (\S+)/m.exec(output)?.[1] ?? "";
   return commit.startsWith(`${release}-`) ? commit : release;
+}
+
+/** Returns the words that must precede each runc that starts a process of this container. */
+export function confinerOf(spec: ContainerSpec): string[] {
+  if (!isIsolated(spec)) return [];
+  const program = findOwnProgram("confine");
+  if (program === undefined)
+    throw new GodwitError("refused", "godwit-confine is not built here; run deploy/setup.sh");
+  return [program, ALLOW_LIST.toString("hex")];
 }
 
 /** Drives the runc program, which keeps the state of its containers in folders below `root`, named by their ids. */
@@ -58,7 +71,7 @@ export class Runc {
    * Creates the container with `descriptors` as its standard output and standard error. Its init waits for
    * `start`. Returns the init's pid. The host's shim, a subreaper, becomes the init's parent when runc exits.
    *
-   * @param launcher command that starts runc in a time namespace, which runc 1.1 cannot join itself
+   * @param launcher command that starts runc under a filter, or in a time namespace, which runc 1.1 cannot join itself
    */
   async create(
     id: string,
@@ -93,7 +106,7 @@ export class Runc {
       throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);
     const pid = Number(await readFile(pidFile, "utf8"));
     // runc identifies the init by its start time, which it has read inside the time namespace; correct that.
-    if (launcher.length > 0)
+    if (launcher.some((word) => word.startsWith("--time=")))
       await this.#editState(id, (state) => (state.init_process_start = processStat(pid)?.startTicks ?? 0));
     return pid;
   }

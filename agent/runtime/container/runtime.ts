@@ -15,6 +15,7 @@ import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { LIMIT_KINDS } from "../../model/amendment.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
 import { dropCarriedConfigs, saveCarriedConfigs } from "./carried-configs.ts";
+import { confinerOf } from "./runc.ts";
 import type { RuntimeHost } from "./runtime-host.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
@@ -176,7 +177,8 @@ export class ContainerRuntime {
     signal.throwIfAborted();
     this.startStage = "waiting for runc and the shim";
     using pipes = new OutputPipes(spec);
-    const launcher = isGuest(spec) ? ["nsenter", `--time=${this.paths.timeNamespace}`] : [];
+    const launcher = confinerOf(spec);
+    if (isGuest(spec)) launcher.push("nsenter", `--time=${this.paths.timeNamespace}`);
     const pid = await this.#host.runc
       .create(this.id, this.paths.bundle, [pipes.writeStdout, pipes.writeStderr], signal, launcher)
       .catch((error: unknown) => {

@@ -13,6 +13,8 @@ import type { OciProcess } from "./runc-exec.ts";
 export interface ExecDefaults extends Partial<Restrictions> {
   readonly env: readonly string[];
   readonly cwd: string;
+  /** These words precede runc; see `confinerOf`. */
+  readonly confiner?: readonly string[];
   readonly user?: string;
   readonly groupAdd?: readonly string[] | undefined;
 }

@@ -279,7 +279,8 @@ class Service implements ExecService {
     const { host, scratchDir, logger } = this.#options;
     const { runcPath, runcArguments } = host;
     const { containerId, stdin } = open;
-    const process = await processOf(open, host.defaults(containerId), () =>
+    const defaults = host.defaults(containerId);
+    const process = await processOf(open, defaults, () =>
       initPidOf(runcPath, runcArguments, containerId, this.#stopping.signal),
     );
     return RuncExec.start({
@@ -287,6 +288,7 @@ class Service implements ExecService {
       process,
       stdin,
       folder: join(scratchDir, inputSubject.slice(inputSubject.lastIndexOf(".") + 1)),
+      confiner: defaults.confiner ?? [],
       runcPath,
       runcArguments,
       logger,

@@ -45,6 +45,7 @@ export interface ExecCommand {
   readonly stdin: boolean;
   /** Folder for the files of this exec. `start` creates it, and disposing the exec removes it. */
   readonly folder: string;
+  readonly confiner: readonly string[];
   readonly runcPath: string;
   readonly runcArguments: readonly string[];
   readonly logger: Logger;
@@ -230,10 +231,11 @@ function terminalOf({ consoleSize }: OciProcess): TerminalPair {
 
 function spawnRunc(command: ExecCommand, runc: RuncInvocation, pair: TerminalPair | undefined): ChildProcess {
   const { folder } = command;
+  const [program = "", ...words] = [...command.confiner, runc.program, ...runc.arguments];
   return spawn(
-    runc.program,
+    program,
     [
-      ...runc.arguments,
+      ...words,
       // runc's own messages go to a file, apart from what the process writes.
       "--log",
       join(folder, LOG_FILE),

@@ -8,6 +8,8 @@ import { serveLayers } from "../../commit/layer-service.ts";
 import { serveKept } from "../../runtime/kept/kept-service.ts";
 import { serveLogs } from "../../sessions/logs/logs-service.ts";
 import { serveSignals } from "../../sessions/signal-service.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { confinerOf } from "../../runtime/container/runc.ts";
 import { hardLimit } from "../../../shared/linux/process.ts";
 import type { Node } from "./node.ts";
 import { keptCopiesOf } from "../../volumes/kept-copies.ts";
@@ -42,8 +44,11 @@ export function serveCommands(
       wake: async (id) => await node.container(id)?.wake(WakeCause.EXEC),
       defaults: (id) => {
         const record = node.container(id)?.record;
-        if (record?.image.config === undefined) return { env: [], cwd: "/" };
+        if (record === undefined) throw new GodwitError("unavailable", `container ${id} has left this host`);
+        const confiner = confinerOf(record.spec);
+        if (record.image.config === undefined) return { confiner, env: [], cwd: "/" };
         return {
+          confiner,
           env: environmentOf(record.spec, record.image.config),
           cwd: record.spec.workingDir || record.image.config.workingDir || "/",
           ...restrictionsOf(record.spec, hardLimit("open files")),

@@ -24,6 +24,8 @@ const RULES = {
   mayMount: false,
   isUnconfined: false,
   ioUring: false,
+  isGuest: false,
+  isIsolated: false,
   label: undefined,
   limits: { nice: 0, realtime: 0 },
 };
