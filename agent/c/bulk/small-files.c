@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
@@ -52,17 +53,26 @@ static bool has_attributes(int file)
 	return bytes != 0 && (bytes != sizeof list || memcmp(list, LABEL, sizeof list) != 0);
 }
 
-static bool read_plain(int folder, const char *name, struct stat *status, uint8_t *into)
+/* The container may put a device or a FIFO in a file's place at any time. So this opens the inode that it has looked at. */
+static int open_plain(int own_descriptors, int folder, const char *name, struct stat *status)
 {
-	if (fstatat(folder, name, status, AT_SYMLINK_NOFOLLOW) != 0 || !is_plain(status))
-		return false;
-	/* If a FIFO has taken the file's place, this must not wait for a writer. */
-	int file = openat(folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_NOATIME | O_CLOEXEC);
+	char number[16];
+	const int place = openat(folder, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	if (place < 0)
+		return -1;
+	snprintf(number, sizeof number, "%d", place);
+	const int file =
+	    fstat(place, status) == 0 && is_plain(status) ? openat(own_descriptors, number, O_RDONLY | O_NONBLOCK | O_NOATIME | O_CLOEXEC) : -1;
+	close(place);
+	return file;
+}
 
+static bool read_plain(int own_descriptors, int folder, const char *name, struct stat *status, uint8_t *into)
+{
+	const int file = open_plain(own_descriptors, folder, name, status);
 	if (file < 0)
 		return false;
-	bool is_read =
-	    fstat(file, status) == 0 && is_plain(status) && !has_attributes(file) && read(file, into, status->st_size) == status->st_size;
+	bool is_read = !has_attributes(file) && read(file, into, status->st_size) == status->st_size;
 	close(file);
 	return is_read;
 }
@@ -75,15 +85,17 @@ int godwit_read_small_files(int folder, const char *name, uint32_t *count, struc
                             size_t room)
 {
 	uint32_t at = 0, found = 0;
+	const int own_descriptors = open("/proc/self/fd", O_PATH | O_CLOEXEC);
 
 	for (struct stat status; at < *count && room >= SMALL_BYTES; at++, name += strlen(name) + 1) {
-		if (!read_plain(folder, name, &status, content))
+		if (!read_plain(own_descriptors, folder, name, &status, content))
 			continue;
 		files[found] = (struct file){ ns_of(status.st_mtim), status.st_size, status.st_mode & ALLPERMS, status.st_uid, status.st_gid };
 		origins[found++] = (struct origin){ at, status.st_ino, ns_of(status.st_ctim) };
 		content += status.st_size;
 		room -= status.st_size;
 	}
+	close(own_descriptors);
 	*count = at;
 	return found;
 }

@@ -16,7 +16,7 @@ struct task_status status_of_task(pid_t tid)
 	while (fgets(line, sizeof(line), file) != NULL)
 		if (strncmp(line, "Tgid:", 5) == 0)
 			it.pid = atoi(line + 5);
-		else if (strncmp(line, "NSpid:", 6) == 0)
+		else if (strncmp(line, "NSpid:\t", 7) == 0)
 			it.inner = atoi(strrchr(line, '\t'));
 		else if (strncmp(line, "SigIgn:", 7) == 0) {
 			it.ignored_signals = strtoull(line + 7, NULL, 16);

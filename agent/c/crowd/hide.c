@@ -89,7 +89,7 @@ static void show_mapping(const char *line, FILE *to)
 	if (is_head)
 		mapped.is_in_row = start < mapped.row_end;
 	if (row != NULL)
-		fprintf(to, "%lx-%lx%s", start, mapped.row_end = row->with, strchr(line, ' '));
+		fprintf(to, "%lx-%lx%s", start, mapped.row_end = row->with, strchrnul(line, ' '));
 	else if (!mapped.is_in_row)
 		fputs(line, to);
 }

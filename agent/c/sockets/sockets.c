@@ -106,8 +106,8 @@ static const struct kind *kind_of(int descriptor)
 	if (count == MAX_KINDS)
 		return NULL;
 	const int fresh = socket(domain, type | SOCK_CLOEXEC, protocol);
-	struct value *values = calloc(OPTIONS, sizeof *values);
-	if (fresh < 0 || values == NULL)
+	struct value *values = fresh < 0 ? NULL : calloc(OPTIONS, sizeof *values);
+	if (values == NULL)
 		return NULL;
 	for (int at = 0; at < OPTIONS; at++)
 		read_value(fresh, &options[at], &values[at]);
@@ -243,7 +243,7 @@ static void add_group(int level, int interface, const char *name, int users, con
 static void find_groups(int pid)
 {
 	group_count = 0;
-	char path[64], line[256], name[IF_NAMESIZE] = "", digits[33];
+	char path[64], line[256], name[IF_NAMESIZE] = "", digits[33] = "";
 	int interface = 0, users;
 	unsigned address;
 	snprintf(path, sizeof path, "/proc/%d/net/igmp", pid);
@@ -324,7 +324,7 @@ static int is_ping_or_raw(int domain, int type, int protocol)
 /* A ping or raw socket is usually connected to port 0, for which getpeername() fails. /proc lists its peer. */
 static int find_peer(ino_t inode, const struct kind *kind, union address *peer)
 {
-	char path[32], line[256], digits[33];
+	char path[32], line[256], digits[33] = "";
 	unsigned port, state;
 	unsigned long found;
 	int is_connected = 0;
@@ -748,7 +748,8 @@ static void restore(FILE *file, const int *pids, int count)
 				fprintf(stderr, "process %d, descriptor %d: option %d:%d: %s\n", pid, descriptor, level, name, strerror(errno));
 		} else if (socket >= 0 && sscanf(line, "G %d %15s %n", &level, interface, &at) == 2 && at > 0) {
 			const int length = bytes_of(line + at, value.room, sizeof value);
-			if (length < (int)GROUP_FILTER_SIZE(0) || length < (int)GROUP_FILTER_SIZE(value.filter.gf_numsrc) ||
+			errno = EINVAL;
+			if ((level != IPPROTO_IP && level != IPPROTO_IPV6) || (size_t)length < GROUP_FILTER_SIZE(value.filter.gf_numsrc) ||
 			    join(socket, level, interface, &value.filter) != 0)
 				fprintf(stderr, "process %d, descriptor %d: multicast group: %s\n", pid, descriptor, strerror(errno));
 		} else if (socket >= 0 && strcmp(line, "F\n") == 0 && number_of(socket, SO_DOMAIN) == AF_UNIX) {
@@ -781,7 +782,7 @@ static int read_pids(int **pids)
 	static char *line;
 	static size_t room;
 	int count = 0;
-	if (getline(&line, &room, stdin) < 0 || (*pids = realloc(*pids, sizeof **pids * (strlen(line) / 2 + 1))) == NULL)
+	if (getline(&line, &room, stdin) < 0 || (*pids = realloc(*pids, sizeof **pids * (strlen(line) / 2 + 2))) == NULL)
 		return 0;
 	for (char *at = line, *end; (*pids)[count] = (int)strtol(at, &end, 10), end != at; at = end)
 		count++;

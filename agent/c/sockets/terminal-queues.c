@@ -1,12 +1,15 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <linux/openat2.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <sys/vfs.h>
 #include <termios.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -34,6 +37,23 @@ int pty_number(int descriptor)
 	unsigned int device;
 	const int is_pty = ioctl(descriptor, TIOCGDEV, &device) == 0 && major(device) >= 136 && major(device) <= 143;
 	return is_pty ? (int)((major(device) - 136) * 256 + minor(device)) : -1;
+}
+
+/* A container chooses what its root has at this path. A link there would lead to the host's files. */
+int find_slave(const char *root, int number)
+{
+	char path[32];
+	struct stat64 found;
+	struct statfs system;
+	struct open_how how = { .flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS };
+	snprintf(path, sizeof(path), "dev/pts/%d", number);
+	const int top = open(*root == 0 ? "/" : root, O_PATH | O_CLOEXEC), place = (int)syscall(SYS_openat2, top, path, &how, sizeof(how));
+	close(top);
+	if (fstatfs(place, &system) == 0 && system.f_type == DEVPTS_SUPER_MAGIC && fstat64(place, &found) == 0 &&
+	    found.st_rdev == makedev(136, number))
+		return place;
+	close(place);
+	return -1;
 }
 
 static int is_master(int descriptor)
@@ -86,13 +106,12 @@ static ssize_t read_input(int slave, char *buffer, size_t bytes)
 /* Returns a descriptor of the same slave that reads and writes. The caller closes it if it is a new one. */
 static int both_ways(const char *root, int descriptor)
 {
-	char path[128];
+	char path[32];
 	struct stat64 found, other;
 	if ((fcntl(descriptor, F_GETFL) & O_ACCMODE) == O_RDWR || is_master(descriptor) || fstat64(descriptor, &found) != 0)
 		return descriptor;
 	/* A descriptor of /dev/tty cannot be opened again through /proc, so the terminal's own name is used. */
-	snprintf(path, sizeof(path), "%s/dev/pts/%d", root, pty_number(descriptor));
-	int place = open(path, O_PATH | O_CLOEXEC), opened = -1;
+	int place = find_slave(root, pty_number(descriptor)), opened = -1;
 	if (place < 0)
 		return descriptor;
 	if (fstat64(place, &other) == 0 && other.st_dev == found.st_dev && other.st_ino == found.st_ino) {

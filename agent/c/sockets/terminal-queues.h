@@ -8,6 +8,9 @@
 
 /* Returns the N of /dev/pts/N, or -1 for another kind of descriptor. */
 int pty_number(int descriptor);
+/* Returns an O_PATH descriptor of /dev/pts/N below `root`, or -1 if anything but that terminal is there. */
+int find_slave(const char *root, int number);
+
 /* Reads some of this end's unread data. Input comes as it would be typed, also an unfinished line and an end-of-file. */
 ssize_t read_queue(const char *root, int descriptor, char *buffer, size_t bytes);
 /* Puts data into the queue of the other end, without processing it again. Returns how much was written, or -1. */

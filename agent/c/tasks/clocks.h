@@ -31,7 +31,9 @@ static inline int64_t later_by(int64_t ns, int64_t more_ns)
 
 static inline int64_t ns_of(struct timespec time)
 {
-	return time.tv_sec >= INT64_MAX / SECOND_NS ? INT64_MAX : time.tv_sec * SECOND_NS + time.tv_nsec;
+	if (time.tv_sec <= INT64_MIN / SECOND_NS)
+		return INT64_MIN;
+	return time.tv_sec >= INT64_MAX / SECOND_NS ? INT64_MAX : later_by(time.tv_sec * SECOND_NS, time.tv_nsec);
 }
 
 static inline struct timespec timespec_of(int64_t ns)

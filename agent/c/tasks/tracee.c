@@ -2,6 +2,8 @@
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/audit.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <linux/futex.h>
 #include <sys/ptrace.h>
@@ -85,8 +87,9 @@ long restart_code(const struct user_regs_struct *registers)
 uint64_t open_sequence(const struct tracee *tracee)
 {
 	uint64_t address = 0;
-	if (tracee->rseq.address != 0)
-		read_memory(tracee->tid, tracee->rseq.address + SEQUENCE_AT, &address, sizeof(address));
+	/* The kernel can read an area that a tracer cannot, such as one that is only writable. */
+	if (tracee->rseq.address != 0 && !read_memory(tracee->tid, tracee->rseq.address + SEQUENCE_AT, &address, sizeof(address)))
+		return UINT64_MAX;
 	return address;
 }
 
@@ -187,10 +190,28 @@ static int step(struct tracee *tracee)
 	return 0;
 }
 
+/*
+ * The instruction lies in the container's memory, and a restartable sequence can lead away from it. So the task may have run
+ * code of its own, without seccomp. Any other call than the wanted one is skipped.
+ */
+static int enter_call(struct tracee *tracee, const struct call *call)
+{
+	struct __ptrace_syscall_info found = { 0 };
+	if (!step(tracee))
+		return 0;
+	if (ptrace(PTRACE_GET_SYSCALL_INFO, tracee->tid, sizeof(found), &found) > 0 && found.op == PTRACE_SYSCALL_INFO_ENTRY &&
+	    found.arch == AUDIT_ARCH_X86_64 && found.entry.nr == call->number &&
+	    memcmp(found.entry.args, call->words, sizeof(call->words)) == 0)
+		return 1;
+	if (ptrace(PTRACE_POKEUSER, tracee->tid, offsetof(struct user_regs_struct, orig_rax), -1L) == 0)
+		step(tracee);
+	return 0;
+}
+
 static long call_plainly(struct tracee *tracee, struct call call)
 {
 	struct user_regs_struct after;
-	const int is_made = prepare_call(tracee, call) && step(tracee) &&
+	const int is_made = prepare_call(tracee, call) && enter_call(tracee, &call) &&
 	                    (!call.is_interrupted || ptrace(PTRACE_INTERRUPT, tracee->tid, NULL, 0) == 0) && step(tracee) &&
 	                    ptrace(PTRACE_GETREGS, tracee->tid, NULL, &after) == 0;
 	return put_state_back(tracee) && is_made ? (long)after.rax : NOT_MADE;

@@ -44,7 +44,7 @@ static inline uint64_t bit_of(int signal)
 /* Returns the code of its interrupted system call, or 0. */
 long restart_code(const struct user_regs_struct *registers);
 int is_syscall_at(const struct tracee *tracee, uint64_t address);
-/* Returns the address of the restartable sequence that the task has begun last, unless the kernel has cleared that. */
+/* Returns the address of the restartable sequence that the task has begun last, 0 without one, or UINT64_MAX if in doubt. */
 uint64_t open_sequence(const struct tracee *tracee);
 /* Returns the address of its list of robust mutexes if it holds one or is taking one, and otherwise 0. */
 uint64_t used_robust_list(pid_t tid);

@@ -221,6 +221,10 @@ struct attribute {
 	ssize_t bytes;
 };
 
+/* The attributes of an entry and of all folders above it are in memory at once, and XFS lets each have hundreds of megabytes. */
+#define MOST_HELD_MIB 256
+static size_t held_bytes;
+
 static struct attributes attributes_of(const struct entry *entry)
 {
 	static char names[XATTR_LIST_MAX], value[XATTR_SIZE_MAX], place[PATH_MAX];
@@ -242,6 +246,8 @@ static struct attributes attributes_of(const struct entry *entry)
 			note_change("read an attribute of");
 			continue;
 		}
+		if ((held_bytes += strlen(name) + 1 + sizeof bytes + bytes) > MOST_HELD_MIB << 20)
+			errx(1, "/%.200s and its folders have more than %d MiB of extended attributes", path, MOST_HELD_MIB);
 		fwrite(name, 1, strlen(name) + 1, packed);
 		fwrite(&bytes, sizeof bytes, 1, packed);
 		fwrite(value, 1, bytes, packed);
@@ -458,6 +464,7 @@ static void compare_inodes(const struct entry *old, const struct entry *new, con
 			is_touched |= compare_content(old, new);
 		if (is_touched)
 			set_status(&new->status, &after);
+		held_bytes -= before.bytes + after.bytes;
 		free(before.packed);
 		free(after.packed);
 	}

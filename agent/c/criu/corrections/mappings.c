@@ -33,6 +33,8 @@ static void examine_head(struct examination *it, char *line)
 {
 	it->start = strtoull(line, &line, 16);
 	it->end = strtoull(line + 1, &line, 16);
+	if (strnlen(line, 4) < 4)
+		return;
 	it->protection = (line[1] == 'r' ? PROT_READ : 0) | (line[2] == 'w' ? PROT_WRITE : 0) | (line[3] == 'x' ? PROT_EXEC : 0);
 	if (line[3] != 'x' || !is_on(GUARDED_CODE) || !is_guard(it->pagemap, it->start))
 		return;

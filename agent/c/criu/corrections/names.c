@@ -18,10 +18,12 @@ static int behind_tty(int descriptor, const struct stat64 *found)
 
 void stat_own_terminal(int descriptor, struct stat64 *found)
 {
-	char path[128];
 	const int terminal = behind_tty(descriptor, found);
-	if (terminal >= 0 && snprintf(path, sizeof(path), "%s/dev/pts/%d", ENTRY(dump)->text, terminal) > 0)
-		stat64(path, found);
+	const int place = terminal < 0 ? -1 : find_slave(ENTRY(dump)->text, terminal);
+	if (place < 0)
+		return;
+	NEXT(fstat64)(place, found);
+	close(place);
 }
 
 ssize_t name_own_terminal(int descriptor, char *link, ssize_t length, size_t room)

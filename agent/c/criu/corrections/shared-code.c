@@ -22,9 +22,9 @@ static struct {
 
 static void find_place(pid_t pid, uintptr_t address)
 {
-	char path[32], line[4608];
+	char path[32], *line = NULL;
 	uintptr_t start, end;
-	char access[5];
+	char access[5] = "";
 	int is_shared = 0;
 	place.pid = pid;
 	place.start = place.end = address;
@@ -34,7 +34,8 @@ static void find_place(pid_t pid, uintptr_t address)
 	FILE *maps = fopen(path, "re");
 	if (maps == NULL)
 		return;
-	while (fgets(line, sizeof(line), maps) != NULL) {
+	/* A path has no longest length, and the rest of one must not be taken for a line. */
+	for (size_t room = 0; getline(&line, &room, maps) > 0;) {
 		if (sscanf(line, "%lx-%lx %4s", &start, &end, access) != 3)
 			continue;
 		if (address >= start && address < end) {
@@ -48,6 +49,7 @@ static void find_place(pid_t pid, uintptr_t address)
 			break;
 		}
 	}
+	free(line);
 	fclose(maps);
 }
 

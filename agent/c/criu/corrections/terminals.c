@@ -82,8 +82,11 @@ pid_t take_terminal(pid_t session)
 
 int open_master(int folder, const char *path, int flags, int mode)
 {
-	const char *name = ENTRY(terminal) == NULL ? NULL : strstr(path, "ptmx:");
-	if (name == NULL)
+	const char *name = basename(path);
+	struct stat64 found;
+	/* A file of the container may have such a name too. Admission has checked that path, and not the shortened one. */
+	if (ENTRY(terminal) == NULL || strncmp(name, "ptmx:", 5) != 0 ||
+	    (NEXT(fstatat64)(folder, path, &found, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISLNK(found.st_mode)))
 		return NEXT(openat64)(folder, path, flags, mode);
 	const unsigned int terminal = (unsigned int)atoi(name + strlen("ptmx:"));
 	if (shared == NULL || terminal >= MAX_TERMINALS || shared->kept[terminal] == 0)

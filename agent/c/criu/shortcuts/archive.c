@@ -112,6 +112,8 @@ static void list_parts(int folder)
 		if (at + (off_t)sizeof(head) > end)
 			break;
 		memcpy(&head, piece + (at - start), sizeof(head));
+		if (head.bytes > (uint64_t)(INT64_MAX / 2 - at))
+			break;
 		if (count == room && (places = reallocarray(places, room = 2 * room + 256, sizeof(*places))) == NULL)
 			abort();
 		places[count++] = (struct place){ key_of(head), at + (off_t)sizeof(head) };

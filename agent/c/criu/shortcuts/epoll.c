@@ -58,7 +58,8 @@ static int read_watched(pid_t pid, unsigned int descriptor)
 	}
 	int is_complete = feof(info);
 	fclose(info);
-	qsort(last.files, last.count, sizeof(one), by_descriptor);
+	if (last.count > 0)
+		qsort(last.files, last.count, sizeof(one), by_descriptor);
 	return is_complete;
 }
 
@@ -76,7 +77,7 @@ static int is_watched_socket(pid_t pid, unsigned int descriptor, pid_t watcher, 
 		}
 	}
 	struct watched wanted = { .descriptor = slot->tfd };
-	const struct watched *file = bsearch(&wanted, last.files, last.count, sizeof(wanted), by_descriptor);
+	const struct watched *file = last.count == 0 ? NULL : bsearch(&wanted, last.files, last.count, sizeof(wanted), by_descriptor);
 	/* Several files can be watched under one descriptor number, if it was reused while they stayed open elsewhere. */
 	if (file == NULL || slot->toff != 0 || (file > last.files && file[-1].descriptor == slot->tfd) ||
 	    (file + 1 < last.files + last.count && file[1].descriptor == slot->tfd))

@@ -74,7 +74,9 @@ static int write_lines(FILE *to, int folder, pid_t pid, uint64_t *met)
 		/* The kernel shows [vsyscall] in each process, but it is not one of its mappings. */
 		uint64_t start = strtoull(line, &after, 16);
 		struct mapping one;
-		if (start >> 63)
+		if (strnlen(after, 19) < 19)
+			is_right = 0;
+		else if (start >> 63)
 			one.flags = (after[18] == 'r' ? 1 : 0) | 4;
 		else
 			is_right = next < mapping_count && (one = mappings[next++]).start == start && one.end == strtoull(after + 1, NULL, 16);

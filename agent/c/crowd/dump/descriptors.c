@@ -9,6 +9,8 @@
 
 /* O_LARGEFILE. The C library defines it as 0, but the kernel sets this bit. */
 #define LARGE_FILE 0100000
+/* Checking the watches of an epoll instance takes quadratic time, here and in the kernel. */
+#define MAX_OWN_WATCHES 4096
 #define PLAIN_FLAGS (O_ACCMODE | O_APPEND | O_NONBLOCK | O_SYNC | O_DIRECT | O_NOFOLLOW | LARGE_FILE)
 
 static int highest_of(const struct process *process)
@@ -56,7 +58,7 @@ static int add_own(struct process *sibling, const struct file *file)
 	} else if (file->kind == SIGNALFD) {
 		step.kind = STEP_SIGNALFD;
 		step.value = file->signals;
-	} else if (file->kind == EPOLL && (words->flags & O_NONBLOCK) == 0) {
+	} else if (file->kind == EPOLL && (words->flags & O_NONBLOCK) == 0 && COUNT(file->watches, struct watch) <= MAX_OWN_WATCHES) {
 		step.kind = STEP_EPOLL;
 	}
 	if (step.kind != 0 && path != NULL)

@@ -190,6 +190,9 @@ static int compare_pages(struct comparison *comparison, const struct mapping *ow
 	const uint64_t *theirs = kept.from == NULL ? NULL : sibling->model->pagemaps[kept.from - sibling->model->mappings];
 	if (!has_pages(own) && theirs == NULL)
 		return 0;
+	/* can_fork() has not counted a heap or a stack without pages, which may be terabytes longer than the model's. */
+	if (pages_of(own) > MAX_SCANNED_PAGES)
+		return -1;
 	const size_t first_own = sibling->own_pages.used, first_dropped = comparison->before.used;
 	comparison->entries.used = 0;
 	uint64_t *entries = append(&comparison->entries, NULL, pages_of(own) * sizeof(*entries));

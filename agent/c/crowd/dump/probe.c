@@ -1,5 +1,6 @@
 /* Runs a job in each candidate's main thread, to read the state that a process can only query for itself. */
 #define _GNU_SOURCE
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <sys/ptrace.h>
 
@@ -41,12 +42,19 @@ static uint64_t digest(uint64_t so_far, const void *data, size_t bytes)
 	return so_far;
 }
 
-uint64_t rights_of(const struct task *task)
+/* Returns the task's id inside the container, or 0. */
+static pid_t inner_id_in(const char *status)
+{
+	const char *line = status == NULL ? NULL : strstr(status, "\nNSpid:\t");
+	return line == NULL ? 0 : atoi(memrchr(line, '\t', strcspn(line + 1, "\n") + 1));
+}
+
+static uint64_t rights_in(const struct task *task, const char *status)
 {
 	const pid_t pid = task->tracee.pid, tid = task->tracee.tid;
 	struct sock_filter filter[BPF_MAXINSNS];
 	uint64_t rights = 0xcbf29ce484222325;
-	const char *line = read_proc(pid, "task/%d/status", tid), *filters = line == NULL ? NULL : strstr(line, "\nSeccomp_filters:");
+	const char *line = status, *filters = line == NULL ? NULL : strstr(line, "\nSeccomp_filters:\t");
 	if (filters == NULL)
 		return 0;
 	for (long left = atol(strchr(filters, '\t')); left > 0; left -= 1) {
@@ -60,6 +68,16 @@ uint64_t rights_of(const struct task *task)
 			rights = digest(rights, line, strcspn(line, "\n"));
 	const char *label = read_proc(pid, "task/%d/attr/current", tid);
 	return label == NULL ? rights : digest(rights, label, strlen(label));
+}
+
+static const char *status_of(const struct task *task)
+{
+	return read_proc(task->tracee.pid, "task/%d/status", task->tracee.tid);
+}
+
+uint64_t rights_of(const struct task *task)
+{
+	return rights_in(task, status_of(task));
 }
 
 /* An empty kernel list points to itself. The list of children includes zombies. */
@@ -82,7 +100,9 @@ static void lend(size_t at)
 		return;
 	if (process->gives_threads && crowd.merges_stacks && list_mappings(process))
 		merge_stacks(process);
-	task->rights = rights_of(task);
+	const char *status = status_of(task);
+	task->settings.id = inner_id_in(status);
+	task->rights = rights_in(task, status);
 	process->lent_bytes = (CODE_BYTES + STACK_BYTES + probe_bytes(process) + PATHS_BYTES) & ~(PAGE - 1);
 	process->code = task->rights == 0 ? 0 : lend_memory(&task->tracee, 0, process->lent_bytes);
 	if (process->code == 0)
@@ -134,10 +154,13 @@ static void end_probe(size_t at)
 	struct process *process = task->process;
 	if (!is_first(task) || process->probe == NULL || !end(task, process->probe, probe_bytes(process)))
 		return;
+	/* The answer comes from the container's memory. Root names files and tasks by this id; the rest only the task itself applies. */
+	if (process->probe->thread.id != task->settings.id)
+		return (void)leave_to_criu("a process has given a wrong answer");
 	task->settings = process->probe->thread;
 	describe_task(task);
 	EACH_FILE(file, process)
-		file->closes_at_exec = process->probe->descriptors[file - process->files];
+		file->closes_at_exec = process->probe->descriptors[file - process->files] & FD_CLOEXEC;
 }
 
 /* The limit counts all tasks of its user on the target, which may be many more than these. */
@@ -169,14 +192,17 @@ static void try_paths(size_t at)
 			add_step_with(&job, (struct step){ .kind = STEP_OPEN, .mode = (*path)->mode }, (*path)->text, strlen((*path)->text) + 1);
 	struct path_trial *trial = (void *)job.data;
 	trial->bytes = job.used - sizeof(*trial);
-	if (job.used < PATHS_BYTES && begin(task, trial, job.used) && end(task, trial, job.used)) {
+	/* The task could change the lengths of the steps, so only their values are taken from its copy. */
+	char *answer = malloc(job.used);
+	if (answer != NULL && job.used < PATHS_BYTES && begin(task, trial, job.used) && end(task, answer, job.used)) {
 		const struct step *step = trial->steps;
 		EACH(struct path *, path, task->process->family_paths)
 			if (*path != NULL && (*path)->text != NULL) {
-				(*path)->may_open = step->value != 0;
+				(*path)->may_open = ((const struct step *)(answer + ((const char *)step - job.data)))->value != 0;
 				step = after(step);
 			}
 	}
+	free(answer);
 	free(job.data);
 }
 

@@ -155,8 +155,14 @@ static void note(struct bytes *ids, long id)
 	append(ids, &(pid_t){ (pid_t)id }, sizeof(pid_t));
 }
 
+/* Each further descriptor of an epoll instance costs the container nothing, and would cost this program a whole list. */
+#define MAX_WATCHES (1 << 21)
+static size_t watch_count;
+
 static void read_watches(struct file *file)
 {
+	if (__atomic_load_n(&watch_count, __ATOMIC_RELAXED) > MAX_WATCHES)
+		return;
 	char *text = read_proc(file->process->pid, "fdinfo/%d", file->descriptor);
 	has_failed |= text == NULL;
 	/* Not sscanf, which would run strlen over the rest of the text for each of thousands of lines. */
@@ -169,6 +175,7 @@ static void read_watches(struct file *file)
 		const struct watch watch = { (int)fields[0], (uint32_t)fields[1], (uint32_t)fields[5], fields[2], fields[4] };
 		append(&file->watches, &watch, sizeof(watch));
 	}
+	__atomic_fetch_add(&watch_count, COUNT(file->watches, struct watch), __ATOMIC_RELAXED);
 }
 
 static uint64_t field_of(const struct file *file, const char *name, int base)
@@ -274,7 +281,9 @@ static struct bytes named, named_inside;
 int survey(void)
 {
 	has_failed = 0;
+	watch_count = 0;
 	for_each(crowd.process_count, survey_process);
+	has_failed |= watch_count > MAX_WATCHES;
 	named.used = named_inside.used = 0;
 	EACH_PROCESS(process) {
 		append(&named, process->named.data, process->named.used);

@@ -106,6 +106,17 @@ static void give_registers(pid_t tid, const struct step *step)
 	append(&made, &tid, sizeof(tid));
 }
 
+/* A new task names its step by the address that it has in the lent memory. */
+static const struct step *step_of_task(const struct maker *maker, uint64_t address)
+{
+	const uint64_t at = address - maker->job - sizeof(struct making), bytes = (const char *)maker->end - (const char *)maker->first;
+	const struct step *step = at % 8 == 0 && at <= bytes - sizeof(*step) ? (const void *)((const char *)maker->first + at) : NULL;
+	if (step == NULL || (step->kind != STEP_THREAD && step->kind != STEP_BECOME) || step->bytes > bytes - at ||
+	    step->bytes < sizeof(*step) + sizeof(struct thread))
+		give_up("a new task of process %d is not known", maker->first->number);
+	return step;
+}
+
 /* Returns whether the task is complete. */
 static int has_finished(struct maker *maker, pid_t tid, const struct user_regs_struct *registers)
 {
@@ -114,9 +125,7 @@ static int has_finished(struct maker *maker, pid_t tid, const struct user_regs_s
 		        strerror(registers->r8 & 0xffff));
 	if (tid == maker->tracee.tid)
 		return 1;
-	const struct step *step = (const void *)((const char *)maker->first + (registers->r9 - maker->job - sizeof(struct making)));
-	if (step <= maker->first || step + 1 > maker->end || after(step) > maker->end || step->bytes < sizeof(*step) + sizeof(struct thread))
-		give_up("a new task of process %d is not known", maker->first->number);
+	const struct step *step = step_of_task(maker, registers->r9);
 	if (step->kind == STEP_THREAD) {
 		give_registers(tid, step);
 		return 1;

@@ -82,7 +82,8 @@ static int answer(int channel, const struct request *request, int last_id)
 	static size_t connections, siblings;
 	int passed[2 * MAX_PASSED], count = 0, error = 0;
 	char id[16];
-	if (request->connections < 0 || request->connections > MAX_PASSED || (size_t)request->connections > CONNECTION_COUNT - connections ||
+	if (request->id < 0 || request->connections < 0 || request->connections > MAX_PASSED ||
+	    (size_t)request->connections > CONNECTION_COUNT - connections ||
 	    (request->is_sibling && siblings == COUNT(arrival.files, struct sibling_files)))
 		return send_number(channel, EPROTO, NULL, 0);
 	while (count < request->connections)
@@ -203,6 +204,10 @@ void send_porter_inside(pid_t init)
 
 void pass_channel_to_porter(int channel)
 {
+	/* The process has named the descriptor, and the porter reads and writes it as root. */
+	int type = 0;
+	if (getsockopt(channel, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){ sizeof(type) }) != 0 || type != SOCK_SEQPACKET)
+		give_up("a process has not opened a socket for its crowd");
 	if (!send_number(control, 0, &channel, 1))
 		give_up("cannot pass a descriptor: %s", strerror(errno));
 	close(channel);
