@@ -4,12 +4,14 @@
  * `npm run fuzz -- NAME --input FILE`: checks one input, such as one that was found earlier.
  */
 
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { existsSync, mkdirSync, openSync, readFileSync, closeSync } from "node:fs";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
+import { builderIn, C_TARGETS } from "./c/build.ts";
 import { loadTarget, TARGET_NAMES } from "./targets.ts";
 
 const { positionals, values } = parseArgs({
@@ -57,13 +59,30 @@ async function fuzz(name: string): Promise<boolean> {
   return false;
 }
 
-const names = positionals.length > 0 ? positionals : TARGET_NAMES;
+/** Fuzzes a target in C, or checks the given input. Returns true if no check failed. */
+function fuzzC(name: string): boolean {
+  const file = values.input ?? `${FOLDER}/faults-${name}`;
+  const limits =
+    values.input === undefined ? [randomInt(2 ** 31), Number.MAX_SAFE_INTEGER, values.seconds] : [];
+  const words = ["-i", "0", builderIn(FOLDER)(name), file, ...limits.map(String)];
+  const { status, stdout } = spawnSync("chrt", words, {
+    stdio: ["ignore", "pipe", "inherit"],
+    encoding: "utf8",
+  });
+  if (status === 0) print(`${name}: ${stdout || "1 input"}, and everything held`);
+  else print(`  again: npm run fuzz -- ${name} --input ${file}`);
+  return status === 0;
+}
+
+const ALL = [...TARGET_NAMES, ...C_TARGETS];
+const names = positionals.length > 0 ? positionals : ALL;
 for (const name of names)
-  if (!TARGET_NAMES.includes(name))
-    throw new Error(`no target "${name}"; there are ${TARGET_NAMES.join(", ")}`);
+  if (!ALL.includes(name)) throw new Error(`no target "${name}"; there are ${ALL.join(", ")}`);
 mkdirSync(FOLDER, { recursive: true });
-if (values.input !== undefined) {
+if (values.input !== undefined && !C_TARGETS.includes(names[0] ?? "")) {
   const { check } = await loadTarget(names[0] ?? "");
   await check(readFileSync(values.input));
   print("everything held");
-} else for (const name of names) if (!(await fuzz(name))) process.exitCode = 1;
+} else
+  for (const name of names)
+    if (!(C_TARGETS.includes(name) ? fuzzC(name) : await fuzz(name))) process.exitCode = 1;
