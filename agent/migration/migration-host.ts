@@ -2,6 +2,7 @@
 
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
+import type { TenantLimit } from "../../shared/async/tenant-limit.ts";
 import type { WriteTracking } from "../memory/tracking/support.ts";
 import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
 import type { Blackouts } from "./blackouts.ts";
@@ -26,7 +27,7 @@ export interface MigrationHost extends RuntimeHost {
   readonly pageCache: PageCache;
   readonly costs: CostBook;
   /** Limits concurrent copies and freezes on this host. */
-  readonly limits: { readonly copies: ConcurrencyLimit; readonly freezes: ConcurrencyLimit };
+  readonly limits: { readonly copies: TenantLimit; readonly freezes: ConcurrencyLimit };
   readonly blackouts: Blackouts;
   /** Keeps this host's lease, and freezes all its containers when the lease ends. */
   readonly fence: LeaseKeeper;

@@ -29,6 +29,7 @@ import type { SleepHost } from "./sleep-host.ts";
 import { SleepSink } from "./sleep-sink.ts";
 import type { TrafficWatch } from "../runtime/network/traffic-watch.ts";
 import { findHolds } from "./volume-holds.ts";
+import { tenantOf } from "../../proto/contract/tenant.ts";
 
 /** A sleep leaves this much of the disk to the records and logs of the host's other containers. */
 const SPARE_BYTES = 64 * 1024 * 1024;
@@ -79,7 +80,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   using quiet = cause === SleepCause.SHUTDOWN ? undefined : new Quiet(runtime.watchTraffic(record));
   const signal = AbortSignal.any([inputs.signal, ...(quiet === undefined ? [] : [quiet.broken])]);
   await filled(lazyPages, signal);
-  using _turn = await host.limits.copies.take(signal);
+  using _turn = await host.limits.copies.take(signal, tenantOf(record.spec));
   refuseWithoutRoom(runtime);
   // This spares the container a freeze that would end in a refusal.
   if (uses.length > 0) await checkedTolerance(inputs, running.init.pid);

@@ -35,6 +35,7 @@ import { decodeSlotIndex } from "./slot-index.ts";
 import { spareMemoryBytes } from "../runtime/container/host-reserve.ts";
 import { logMissed } from "../criu/report.ts";
 import { RestoreFailed } from "../criu/criu.ts";
+import { tenantOf } from "../../proto/contract/tenant.ts";
 
 /** This is enough for some ten million runs of pages. */
 const MAX_INDEX_BYTES = 256 * 1024 * 1024;
@@ -151,7 +152,7 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
   );
   const { step } = progress;
   progress.beginTrace(performance.now());
-  using _turn = await host.wakeLimits.wakes.take(signal);
+  using _turn = await host.wakeLimits.wakes.take(signal, tenantOf(record.spec));
   using _blackout = host.blackouts.begin();
 
   const prepared = runtime.cgroup.exists() ? inputs.place : undefined;

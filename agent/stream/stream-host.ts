@@ -8,6 +8,8 @@ import { type NatsAccess, NatsLine, type NatsLineUser } from "./nats-line.ts";
 
 /** Number of idle connections that are pooled for later streams. A post-copy has three streams. */
 const IDLE_LINES = 3;
+/** A container decides how much there is to send in its blackout, so other streams give way for this long at most. */
+const GIVE_WAY_MS = 10_000;
 
 export interface StreamHostOptions {
   readonly nats: NatsAccess;
@@ -30,6 +32,8 @@ export class StreamHost implements Disposable {
   readonly #users = new Set<NatsLineUser>();
   readonly #blackouts = new Set<Disposable>();
   readonly #watchers = new Set<() => void>();
+  /** This runs from the first of overlapping blackouts, for as long as streams give way to them. */
+  #givingWay: NodeJS.Timeout | undefined;
   #isClosed = false;
 
   constructor({ address, directPort, logger, nats }: StreamHostOptions) {
@@ -71,20 +75,26 @@ export class StreamHost implements Disposable {
     return undefined;
   }
 
-  /** Whether a stream from or to this host carries a blackout's bytes. All other streams then give way. */
+  /** Whether a stream from or to this host has lately begun to carry a blackout's bytes. All other streams then give way. */
   get hasBlackout(): boolean {
-    return this.#blackouts.size > 0;
+    return this.#givingWay !== undefined;
   }
 
   beginBlackout(): Disposable {
-    const change = (changeSet: () => void): void => {
-      const before = this.hasBlackout;
-      changeSet();
-      if (this.hasBlackout !== before) for (const watcher of this.#watchers) watcher();
+    const blackout: Disposable = {
+      [Symbol.dispose]: () => {
+        if (this.#blackouts.delete(blackout) && this.#blackouts.size === 0) this.#giveWay(false);
+      },
     };
-    const blackout: Disposable = { [Symbol.dispose]: () => change(() => this.#blackouts.delete(blackout)) };
-    change(() => this.#blackouts.add(blackout));
+    if (this.#blackouts.add(blackout).size === 1) this.#giveWay(true);
     return blackout;
+  }
+
+  #giveWay(isOn: boolean): void {
+    if (isOn === this.hasBlackout) return;
+    clearTimeout(this.#givingWay);
+    this.#givingWay = isOn ? setTimeout(() => this.#giveWay(false), GIVE_WAY_MS).unref() : undefined;
+    for (const watcher of this.#watchers) watcher();
   }
 
   /** Calls `changed` whenever `hasBlackout` changes, until the result is disposed. */

@@ -10,3 +10,12 @@ const DEFAULT_SECONDS = 10;
 /** Time between the container's stop signal and SIGKILL. */
 export const stopGraceMs = (spec: Pick<ContainerSpec, "stopGraceSeconds"> | undefined): number =>
   (spec?.stopGraceSeconds || DEFAULT_SECONDS) * 1000;
+
+/** A drain's deadline does not shorten a grace period to less than this. */
+const LATE_SECONDS = 30;
+
+/** Returns the spec with a grace period that ends at a deadline, which is `leftMs` from now. */
+export const withGraceWithin = (spec: ContainerSpec, leftMs: number): ContainerSpec => ({
+  ...spec,
+  stopGraceSeconds: Math.min(spec.stopGraceSeconds, Math.max(LATE_SECONDS, Math.ceil(leftMs / 1000))),
+});

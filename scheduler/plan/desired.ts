@@ -35,6 +35,7 @@ import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { movesWith } from "../state/sharing.ts";
 import { mayReturnAsleep, withSleepOrder } from "./sleep-orders.ts";
+import { stopTermsOf } from "./drain-tenants.ts";
 
 /**
  * Key for streams to and from a node. Empty when the node has none or its host is marked as stolen; no stream is
@@ -65,6 +66,7 @@ const orderOf = (
     bandwidthBytesPerSecond: migration.bandwidthBytesPerSecond,
     pageSession: role === Role.SOURCE ? pageSession : 0,
     verify: migration.verify === true,
+    ...(role === Role.SOURCE && stopTermsOf({ state }, migration)),
     ...(role === Role.TARGET &&
       state.nodes[peerNode]?.info?.features.includes(Feature.filesFirst) && { sourceWaits: true }),
     ...(migration.direct === true && peerAddress !== "" && { peerAddress }),

@@ -25,6 +25,7 @@ import type { ObservedMoves } from "./observed-cluster.ts";
 import type { Placement, PlannedUse } from "./placement/choose-node.ts";
 import type { Timetable } from "./timetable.ts";
 import { staysStopped } from "../state/conditions.ts";
+import { TOO_LATE } from "./drain-tenants.ts";
 
 /** A container is left alone after this many aborted moves of one kind, live or cold. */
 export const MOVE_ATTEMPTS = 3;
@@ -138,6 +139,7 @@ interface Failing {
 
 const tooOften = (attempts: readonly Migration[]): Failing | undefined => {
   const last = attempts.at(-1);
+  if (last?.error.includes(TOO_LATE) === true) return { why: `its move was aborted: ${last.error}`, last };
   if (last === undefined || attempts.length < MOVE_ATTEMPTS) return undefined;
   return { why: `failed to move ${attempts.length} times, last: ${last.error}`, last };
 };

@@ -4,15 +4,22 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   AllocationState,
+  type Command,
+  type Container,
   DesiredState,
+  type Migration,
   MigrationState,
   Node,
   NodeState,
-  type Command,
-  type Container,
+  Project,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec, UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
-import { MigrationForecast, MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import {
+  MigrationForecast,
+  MigrationMode,
+  MigrationPolicy,
+  Sandbox,
+} from "../../proto/gen/godwit/v1/spec.ts";
 import { plannedDrain, plannedReturn } from "../resources/maintenance/progress.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { Drive, idOf } from "../testing/drive.ts";
@@ -24,9 +31,14 @@ import { OVERTIME_MS, planDrains, viewDrain, WORK_OVERTIME_MS } from "./drain.ts
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import { expectedDrainMs } from "./drain-forecast.ts";
 import { comingImages } from "./drain-images.ts";
-import { MOVES_PER_TARGET, MoveLimits } from "./move-limits.ts";
+import { MoveLimits, MOVES_PER_TARGET, TENANTS_TURN_MS } from "./move-limits.ts";
 import { planReturns } from "./return.ts";
 import { planServices } from "./services.ts";
+import { planMigrations } from "./migrations.ts";
+import { desiredAllocation } from "./desired.ts";
+import { COLD_OVERTIME_MS } from "./drain-tenants.ts";
+import { withGraceWithin } from "../../proto/contract/stop-grace.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
 
 const NODES = ["n1", "n2", "n3", "n4"];
 const BLOCKED = { kind: "io-uring", reason: "process 1 (x) uses io_uring", passing: false };
@@ -74,7 +86,7 @@ class Rounds {
       newId: () => idOf((this.#next += 1)),
       nowMs: this.nowMs,
       disruptions: new PlannedDisruptions(this.cluster),
-      limits: new MoveLimits(this.cluster, this.seen),
+      limits: new MoveLimits(this.cluster, this.seen, this.nowMs),
     };
     return [...planReturns(this.cluster, this.seen, round), ...planDrains(this.cluster, this.seen, round)];
   }
@@ -667,4 +679,90 @@ describe("the pace of a drain", () => {
     );
     expect(Math.abs(expectedMs / (15 * pairMs) - 1)).toBeLessThan(0.1);
   });
+});
+
+describe("isolated containers that prolong their moves", () => {
+  const TICK_MS = 5_000;
+  const withStrangers = (count: number, isolated = true): Rounds => {
+    const rounds = new Rounds();
+    for (const name of NODES)
+      rounds.drive.must(
+        command("nodeJoined", {
+          info: sampleNode(name, { features: Object.values(Feature) }),
+          incarnation: `i-${name}`,
+        }),
+      );
+    rounds.drive.must(command("projectSet", { project: Project.fromPartial({ name: "a" }) }));
+    for (let number = 1; number <= count; number += 1)
+      rounds.drive.run(number, `a${number}`, "n1", { project: "a", sandbox: Sandbox.create({ isolated }) });
+    return rounds;
+  };
+  const movesOf = ({ cluster }: Rounds): Migration[] => Object.values(cluster.state.migrations);
+  /** Moves never complete. A new leader has just been elected in each round, so their lack of progress does not count. */
+  const runFor = (rounds: Rounds, ms: number, failAfterMs = Infinity): void => {
+    for (const endMs = rounds.nowMs + ms; rounds.nowMs <= endMs; rounds.nowMs += TICK_MS) {
+      rounds.seen.leaderSinceMs = rounds.drive.atMs = rounds.nowMs;
+      for (const one of planMigrations(rounds.cluster, rounds.seen, rounds.nowMs)) rounds.drive.must(one);
+      for (const { endedAtMs, id, startedAtMs } of movesOf(rounds))
+        if (endedAtMs === 0 && rounds.nowMs - startedAtMs >= failAfterMs)
+          rounds.drive.must(command("migrationAborted", { id, reason: "it failed" }));
+      rounds.step();
+    }
+  };
+
+  test("delay another project's move by two turns at most, and keep to the limits themselves", () => {
+    const some = (max: number) => fc.integer({ min: 1, max });
+    fc.assert(
+      fc.property(some(12), some(4), some(2), some(200), (count, parallel, perLink, failAfterSeconds) => {
+        const rounds = withStrangers(count);
+        rounds.drive.run(99, "neighbour", "n1");
+        rounds.drain({ parallel, perLink });
+        runFor(rounds, 2 * TENANTS_TURN_MS, failAfterSeconds * 1000);
+        expect(movesOf(rounds).map(({ containerId }) => containerId)).toContain(idOf(99));
+        const own = movesOf(rounds).filter(
+          ({ containerId, endedAtMs }) => endedAtMs === 0 && containerId !== idOf(99),
+        );
+        expect(own.length).toBeLessThanOrEqual(Math.min(parallel, 3 * perLink));
+      }),
+    );
+  });
+
+  test.each([
+    { isolated: true, force: true, modes: [MigrationMode.PRECOPY, MigrationMode.COLD], outcome: "drained" },
+    { isolated: true, force: false, modes: [MigrationMode.PRECOPY, MigrationMode.COLD], outcome: "" },
+    { isolated: false, force: true, modes: [MigrationMode.PRECOPY], outcome: "" },
+  ])("are moved cold after the deadline, and stopped by force: %j", ({ force, isolated, modes, outcome }) => {
+    const rounds = withStrangers(1, isolated);
+    rounds.drain({ deadlineMs: rounds.nowMs + 100_000, force });
+    runFor(rounds, 100_000 + TENANTS_TURN_MS);
+    expect(movesOf(rounds)).toMatchObject([{ state: MigrationState.RUNNING }]);
+    runFor(rounds, COLD_OVERTIME_MS + 3 * TICK_MS);
+    expect(movesOf(rounds).map(({ mode }) => mode)).toEqual(modes);
+    expect(rounds.cluster.state.nodes["n1"]?.drain?.outcome).toBe(outcome);
+    runFor(rounds, WORK_OVERTIME_MS);
+    expect(rounds.cluster.state.nodes["n1"]?.drain?.outcome).not.toBe("");
+  });
+
+  test.each([
+    [true, 3600, 100, 100],
+    [true, 3600, 1, 30],
+    [true, 5, 1, 5],
+    [false, 3600, 1, 3600],
+  ])(
+    "isolated %s: a grace period of %i s and a deadline in %i s leave %i s",
+    (isolated, stopGraceSeconds, inSeconds, expected) => {
+      const rounds = withStrangers(0);
+      const own = {
+        migration: MigrationPolicy.COLD,
+        stopGraceSeconds,
+        sandbox: Sandbox.create({ isolated }),
+      };
+      rounds.drive.run(1, "slow", "n1", own);
+      rounds.drain({ deadlineMs: rounds.nowMs + inSeconds * 1000 });
+      rounds.step();
+      const { stopWithinMs = Infinity } =
+        desiredAllocation(rounds.cluster, rounds.seen, "n1", idOf(1))?.migration ?? {};
+      expect(withGraceWithin(sampleSpec("slow", own), stopWithinMs).stopGraceSeconds).toBe(expected);
+    },
+  );
 });

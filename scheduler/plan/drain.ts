@@ -32,6 +32,8 @@ import { isSavingPower } from "../state/power.ts";
 import { budgetOf } from "./balance/choose.ts";
 import { orWaitForHost } from "./power/reserve.ts";
 import { byImportance, Timetable } from "./timetable.ts";
+import { tenantOf } from "../../proto/contract/tenant.ts";
+import { inFairOrder } from "./drain-tenants.ts";
 
 /**
  * Time after the deadline in which a drain still waits for obstacles that are worth it, such as a disruption
@@ -377,12 +379,15 @@ export const planDepartures = (
   const commands = view.stops.map(({ id, restartGeneration }) =>
     command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
   );
-  let free = round.limits.free(drain.parallel, view.moving);
-  for (const { container, to, mode, stopped } of view.departures.filter(({ goesAlong }) => !goesAlong)) {
-    if (free <= 0) break;
-    if (!round.limits.allows(node, to, drain.perLink ?? 0)) continue;
+  let begun = 0;
+  const free = (tenant?: string): number => round.limits.free(drain.parallel, view.moving, tenant) - begun;
+  const departures = view.departures.filter(({ goesAlong }) => !goesAlong);
+  for (const { container, to, mode, stopped } of inFairOrder(cluster, drain, departures)) {
+    if (free() <= 0) break;
+    const tenant = tenantOf(container.spec);
+    if (free(tenant) <= 0 || !round.limits.allows(node, to, drain.perLink ?? 0, tenant)) continue;
     round.limits.add(node, to);
-    free -= 1;
+    begun += 1;
     commands.push(
       command("migrationStarted", {
         id: round.newId(),
@@ -402,7 +407,7 @@ export const planDepartures = (
       }),
     );
   }
-  for (const { name, to } of leavingVolumes(view).slice(0, Math.max(0, free)))
+  for (const { name, to } of leavingVolumes(view).slice(0, Math.max(0, free())))
     commands.push(command("volumeMoveBegun", { name, id: round.newId(), node: to, drainId: drain.id }));
   return commands;
 };

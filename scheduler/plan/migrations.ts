@@ -21,6 +21,7 @@ import { traceOf } from "./blackout-trace.ts";
 import { observedOn, type MigrationSeen, type ObservedCluster } from "./observed-cluster.ts";
 import { secondTry } from "./second-try.ts";
 import { movesWith } from "../state/sharing.ts";
+import { isTooLate, TOO_LATE } from "./drain-tenants.ts";
 
 /** A target that is not ready after this time is given up, unless it still receives image data. */
 export const READY_LIMIT_MS = 60_000;
@@ -102,6 +103,7 @@ const abortReason = (
   const ended = endReason(cluster, observed, migration);
   if (ended !== undefined) return { reason: ended };
   if (failed !== undefined) return failed;
+  if (isTooLate(cluster, migration, nowMs)) return { reason: TOO_LATE };
   const sinceMs = Math.max(migration.startedAtMs, observed.leaderSinceMs);
   const isFetching = seen?.target?.phase === MigrationPhase.PREPARING && seen.target.bytesDone > 0;
   const readySinceMs = isFetching ? Math.max(sinceMs, seen.progressAtMs) : sinceMs;

@@ -5,11 +5,14 @@ import { type Migration, MigrationState } from "../../proto/gen/godwit/v1/log.ts
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../state/cluster.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
+import { tenantOf } from "../../proto/contract/tenant.ts";
 
 /** Concurrent moves into one node, from any source: each one copies memory in and restores there. */
 export const MOVES_PER_TARGET = 4;
 /** Concurrent moves between any two nodes, unless a drain sets another limit: they share one link. */
 export const MOVES_PER_LINK = 2;
+/** A container can prolong its move at will, so after this time a tenant's move counts only against that tenant. */
+export const TENANTS_TURN_MS = 60_000;
 
 /** Whether only the restore, the switch or the clean-up is left of the move. A post-copy sends until its end. */
 const hasSentAll = ({ id, mode, state }: Migration, seen: ObservedMoves): boolean =>
@@ -21,13 +24,18 @@ export class MoveLimits {
   readonly #toTarget = new Map<string, number>();
   readonly #onLink = new Map<string, number>();
   readonly #sent = new Set<string>();
+  /** The moves that have outlasted their turn, with their tenants. */
+  readonly #slow = new Map<Migration, string>();
 
   /** @param seen with it, a move that has sent everything makes room for the next one, which is prepared meanwhile */
-  constructor({ index, state }: Cluster, seen?: ObservedMoves) {
+  constructor({ index, state }: Cluster, seen?: ObservedMoves, nowMs = 0) {
     for (const id of index.moving) {
       const migration = state.migrations[id];
       if (migration === undefined) continue;
-      if (seen !== undefined && hasSentAll(migration, seen)) {
+      const tenant = tenantOf(state.containers[migration.containerId]?.spec);
+      if (tenant !== undefined && nowMs - migration.startedAtMs > TENANTS_TURN_MS)
+        this.#slow.set(migration, tenant);
+      else if (seen !== undefined && hasSentAll(migration, seen)) {
         this.#sent.add(id);
         count(this.#toTarget, migration.to);
       } else this.add(migration.from, migration.to);
@@ -35,15 +43,19 @@ export class MoveLimits {
   }
 
   /** Returns how many moves may begin beside these. Each slot is only one move ahead, in case that moves do not end. */
-  free(parallel: number, moving: readonly { readonly migrationId: string }[]): number {
-    const sent = moving.filter(({ migrationId }) => this.#sent.has(migrationId)).length;
-    return parallel - moving.length + Math.min(parallel, sent);
+  free(parallel: number, moving: readonly { readonly migrationId: string }[], tenant?: string): number {
+    const passed = new Set(this.#slow.entries().flatMap(([{ id }, its]) => (its === tenant ? [] : [id])));
+    const counted = moving.filter(({ migrationId }) => !passed.has(migrationId));
+    const sent = counted.filter(({ migrationId }) => this.#sent.has(migrationId)).length;
+    return parallel - counted.length + Math.min(parallel, sent);
   }
 
-  allows(from: string, to: string, perLink: number): boolean {
+  allows(from: string, to: string, perLink: number, tenant?: string): boolean {
+    const own = [...this.#slow].filter(([move, its]) => its === tenant && move.to === to);
+    const onLink = own.filter(([move]) => move.from === from);
     return (
-      (this.#toTarget.get(to) ?? 0) < MOVES_PER_TARGET &&
-      (this.#onLink.get(linkOf(from, to)) ?? 0) < (perLink || MOVES_PER_LINK)
+      (this.#toTarget.get(to) ?? 0) + own.length < MOVES_PER_TARGET &&
+      (this.#onLink.get(linkOf(from, to)) ?? 0) + onLink.length < (perLink || MOVES_PER_LINK)
     );
   }
 

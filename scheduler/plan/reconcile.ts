@@ -86,7 +86,7 @@ const planMaintenance = (
 ): Command[] => {
   const { draining, returning } = cluster.index;
   if (draining.size + returning.size === 0) return [];
-  const round = { ...options, limits: new MoveLimits(cluster, observed) };
+  const round = { ...options, limits: new MoveLimits(cluster, observed, options.nowMs) };
   return [
     ...planLeavingDrains(cluster, observed, round),
     ...planReturns(cluster, observed, round),

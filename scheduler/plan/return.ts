@@ -16,6 +16,7 @@ import { stayCheck, targetRefusals, usualMode } from "./movable.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { sharersOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
+import { tenantOf } from "../../proto/contract/tenant.ts";
 
 export interface ReturnView {
   readonly moved: DrainItem[];
@@ -150,13 +151,14 @@ export const planReturns = (cluster: Cluster, seen: ObservedMoves, round: DrainR
     const outcome = ending(view);
     if (outcome !== undefined) return command("returnEnded", { node, returnId: back.id, outcome });
     const commands: Command[] = [];
-    let free = round.limits.free(back.parallel, view.moving);
+    let begun = 0;
     for (const { container, mode } of view.arrivals.filter(({ goesAlong }) => !goesAlong)) {
       const { node: from = "", epoch = 0 } = container.allocation ?? {};
-      if (free <= 0) break;
-      if (!round.limits.allows(from, node, back.perLink)) continue;
+      const tenant = tenantOf(container.spec);
+      if (begun >= round.limits.free(back.parallel, view.moving, tenant)) continue;
+      if (!round.limits.allows(from, node, back.perLink, tenant)) continue;
       round.limits.add(from, node);
-      free -= 1;
+      begun += 1;
       commands.push(
         command("migrationStarted", {
           id: round.newId(),

@@ -17,6 +17,7 @@ import { TreeCopy } from "../files/tree-copy.ts";
 import { syncRecord } from "../../runtime/container/record-store.ts";
 import { announceSleep, handOverPackets, sendSleepFiles } from "./moving-sleep.ts";
 import { OutgoingVolumes } from "../../volumes/moving-volumes.ts";
+import { withGraceWithin } from "../../../proto/contract/stop-grace.ts";
 
 const TELL_EVERY_MS = 1_000;
 
@@ -29,6 +30,7 @@ const TELL_EVERY_MS = 1_000;
  */
 export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promise<void> {
   const { host, runtime, record, order, progress, signal } = inputs;
+  const stopByMs = performance.now() + (order.stopWithinMs ?? Infinity);
   const running = record.status.kind === "running" ? record.status : undefined;
   const sleep = order.asleep === true && record.status.kind === "asleep" ? record.status.sleep : undefined;
   if (order.asleep === true && sleep === undefined)
@@ -92,7 +94,8 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     halted("no");
     progress.enter(MigrationPhase.FROZEN);
     if (running !== undefined) {
-      await runtime.halt(record, running.init, signal);
+      const spec = withGraceWithin(record.spec, stopByMs - haltedAt);
+      await runtime.halt({ ...record, spec }, running.init, signal);
       // Flush explicitly: unmounting one of several mounts of a shared storage does not write anything back.
       await runtime.storage.flush(record.spec, signal);
       await runtime.tearDown();

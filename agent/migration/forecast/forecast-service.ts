@@ -23,9 +23,11 @@ import { inspect } from "../preflight/inspect.ts";
 import { forecastMessage, moveToForecast } from "./forecaster.ts";
 import { serveProbes } from "./peer-probe.ts";
 import { SMALL_PAGES, SubjectSampler } from "./subject-sampler.ts";
+import { tenantOf } from "../../../proto/contract/tenant.ts";
+import { ForecastTurns } from "./forecast-turns.ts";
 
-/** Limits concurrent forecasts: each one measures a container for about a second. */
-const MAX_AT_A_TIME = 8;
+/** By this time nobody waits for the answer any more. */
+const LONGEST_MS = 15_000;
 
 export interface RunningContainer {
   readonly initPid: number;
@@ -48,16 +50,17 @@ export async function serveForecasts(options: ForecastServiceOptions): Promise<A
   const { connection, logger } = host;
   const stopping = new AbortController();
   const signal = AbortSignal.any([options.signal, stopping.signal]);
+  const turns = new ForecastTurns();
   const under = new Set<Promise<void>>();
   const answer = async (message: Msg): Promise<void> => {
+    const late = new AbortController();
+    using _timer = setTimeout(
+      () => late.abort(new GodwitError("deadline", "measuring the container takes too long")),
+      LONGEST_MS,
+    );
     let reply: Parameters<typeof ForecastReply.fromPartial>[0];
     try {
-      if (under.size >= MAX_AT_A_TIME)
-        throw new GodwitError(
-          "unavailable",
-          "too many forecasts are being made at once; try again in a moment",
-        );
-      reply = tellable(await forecast(options, message.data, signal));
+      reply = tellable(await forecast(options, turns, message.data, AbortSignal.any([signal, late.signal])));
     } catch (error) {
       const { code, message: text } = GodwitError.from(error);
       reply = { error: text, errorCode: code };
@@ -92,6 +95,7 @@ export async function serveForecasts(options: ForecastServiceOptions): Promise<A
 
 async function forecast(
   { host, running }: ForecastServiceOptions,
+  turns: ForecastTurns,
   data: Uint8Array,
   signal: AbortSignal,
 ): Promise<Partial<ForecastReply>> {
@@ -102,6 +106,7 @@ async function forecast(
   if (container === undefined)
     throw new GodwitError("refused", `the container is not running on ${host.config.node} right now`);
   const { initPid, runtime, spec } = container;
+  using _turn = turns.take(tenantOf(spec));
   if (request.mode === MigrationMode.COLD)
     return { forecast: await forecastCold(host, container, request, signal) };
   const [obstacle] = (

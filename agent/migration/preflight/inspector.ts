@@ -124,8 +124,9 @@ export class Inspector implements AsyncDisposable {
   }
 
   #overdueMs(id: string, initPid: number, nowMs: number): number {
-    const known = this.#known.get(id);
-    if (known?.initPid !== initPid) return Infinity;
+    const known = this.#known.getOrInsert(id, { initPid: 0, atMs: nowMs, findings: NOTHING });
+    // A new process has only a head start, or containers that start all the time would keep the others from their turn.
+    if (known.initPid !== initPid) return nowMs - known.atMs + INTERVAL_MS;
     const { blockers, backlog } = known.findings;
     const interval = blockers.length > 0 || backlog.size > 0 ? BLOCKED_INTERVAL_MS : INTERVAL_MS;
     return nowMs - known.atMs - interval;

@@ -9,6 +9,9 @@ import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { statOf } from "../../native/cached-status.ts";
 import { listFolder, readLink } from "../../../shared/linux/proc.ts";
 
+/** More descriptors than this rule out a rehearsal by their number alone, so they are not examined. */
+const MAX_DESCRIPTORS = 100_000;
+
 /**
  * Estimates the freeze from what this host has learnt in moves. In a rehearsal CRIU does not copy the private
  * memory of processes, unless the host lacks the library for that. It always copies shared memory
@@ -20,9 +23,9 @@ export async function expectedBlackoutMs(
   signal: AbortSignal,
 ): Promise<number> {
   const pids = cgroup.processes();
-  const copiedBytes = cgroup.sharedMemoryBytes() + (await deletedBytes(pids, signal));
   const size = { memoryBytes: 0, processes: pids.length, ...contentsOf(pids, watchedPaths.count) };
-  return departureMs(costs.costs, size, copiedBytes, Infinity);
+  const deleted = size.descriptors > MAX_DESCRIPTORS ? 0 : await deletedBytes(pids, signal);
+  return departureMs(costs.costs, size, cgroup.sharedMemoryBytes() + deleted, Infinity);
 }
 
 /** Size of deleted files that are still open. CRIU copies their content into the dump. */

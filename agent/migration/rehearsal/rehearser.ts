@@ -19,9 +19,11 @@ export interface RehearsableContainer extends Rehearsable {
 const PAUSE_MS = 2_000;
 /** Period over which the CPU use of the containers is measured. */
 const LOOK_MS = 1_000;
+/** One container can keep its host busy for ever, so a busy host still rehearses at such intervals. */
+const BUSY_PAUSE_MS = 120_000;
 
 /**
- * Rehearses one container after the other, each when it is due. Rehearses none while anything else is done
+ * Rehearses one container after the other, each when it is due. Hardly any is rehearsed while anything else is done
  * with any container of this host.
  */
 export class Rehearser implements AsyncDisposable {
@@ -30,6 +32,7 @@ export class Rehearser implements AsyncDisposable {
   readonly #logger: Logger;
   readonly #abort = new AbortController();
   #loop: Promise<void> = Promise.resolve();
+  #lookedAtMs = performance.now();
 
   constructor(options: {
     readonly containers: () => Iterable<RehearsableContainer>;
@@ -51,15 +54,16 @@ export class Rehearser implements AsyncDisposable {
     while (!signal.aborted) {
       try {
         await delay(PAUSE_MS, undefined, { signal, ref: false });
-        if (this.#isCalm()) await this.#rehearseNext(signal);
+        const isOverdue = performance.now() - this.#lookedAtMs > BUSY_PAUSE_MS;
+        if (isOverdue || this.#isCalm()) await this.#rehearseNext(isOverdue, signal);
       } catch (error) {
         if (!signal.aborted) this.#logger.error({ err: error }, "could not rehearse the dumps of containers");
       }
     }
   }
 
-  async #rehearseNext(signal: AbortSignal): Promise<void> {
-    const nowMs = performance.now();
+  async #rehearseNext(isOverdue: boolean, signal: AbortSignal): Promise<void> {
+    const nowMs = (this.#lookedAtMs = performance.now());
     const due = dueForRehearsal(this.#containers(), nowMs);
     if (due.length === 0) return;
     const before = new Map(due.map((container) => [container, container.cpuUsageUsec()]));
@@ -68,7 +72,7 @@ export class Rehearser implements AsyncDisposable {
     const coreShareOf = (container: RehearsableContainer): number =>
       (container.cpuUsageUsec() - (before.get(container) ?? 0)) / sinceUsec;
     const next = nextInTurn(due, coreShareOf, nowMs);
-    if (next !== undefined && this.#isCalm()) await next.rehearse();
+    if (next !== undefined && (isOverdue || this.#isCalm())) await next.rehearse();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

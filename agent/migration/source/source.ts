@@ -16,6 +16,7 @@ import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { carriesVolumes } from "../../volumes/moving-volumes.ts";
+import { tenantOf } from "../../../proto/contract/tenant.ts";
 
 /**
  * Smallest container whose pages are recorded for the page cache. A smaller one is sent again in less time
@@ -67,7 +68,9 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   undo.use(sender);
   // This may take long, but the target waits as long as the stream shows signs of life.
   // A group takes one turn, because its moves wait for each other.
-  using turn = carriesVolumes(inputs.order) ? await host.limits.copies.take(signal) : undefined;
+  using turn = carriesVolumes(inputs.order)
+    ? await host.limits.copies.take(signal, tenantOf(record.spec))
+    : undefined;
   if (turn !== undefined && turn.waitedMs > LOGGED_WAIT_MS)
     host.logger.info(
       { migration: inputs.order.id, waitedMs: turn.waitedMs },

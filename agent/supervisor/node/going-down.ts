@@ -10,9 +10,12 @@ import type { AgentContext } from "../agent-context.ts";
 import type { Allocation } from "../allocation/allocation.ts";
 import type { Node } from "./node.ts";
 import { MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { tenantOf } from "../../../proto/contract/tenant.ts";
 
 /** While one container is dumped, another can sync its files. More would only delay the important ones. */
 const SAVES_AT_A_TIME = 2;
+/** After this share of the host's time, the saves of a tenant count only against that tenant. */
+const TENANTS_SHARE = 1 / 20;
 /** An agent that has just started waits this long for its orders, which have the keys for saving. */
 const ORDERS_PATIENCE_MS = 15_000;
 
@@ -31,6 +34,8 @@ export class GoingDown implements LeavingContainers {
   readonly #node: Node;
   readonly #beganAtMs = performance.now();
   #restsSinceMs: number | undefined;
+  /** Since when the saves of each tenant have kept others waiting. */
+  readonly #savesSinceMs = new Map<string, number>();
 
   constructor(host: Pick<AgentContext, "cgroups" | "fence" | "logger" | "volumes">, node: Node) {
     this.#host = host;
@@ -64,18 +69,24 @@ export class GoingDown implements LeavingContainers {
     this.#node.isGoingDown = true;
     if (this.#host.fence.isClosed) this.#holdEach(all);
     const awaitsOrders = this.#node.revision === 0 && nowMs < this.#beganAtMs + ORDERS_PATIENCE_MS;
-    let free = SAVES_AT_A_TIME - all.filter(({ lastSteps }) => lastSteps.isSaving).length;
+    const saving = all
+      .filter(({ lastSteps }) => lastSteps.isSaving)
+      .map(({ record }) => tenantOf(record?.spec));
+    const hasHadShare = (tenant: string | undefined): boolean =>
+      tenant !== undefined && nowMs - this.#savesSinceMs.getOrInsert(tenant, nowMs) > totalMs * TENANTS_SHARE;
     for (const container of all) {
       const { lastSteps, record } = container;
       lastSteps.interrupt();
       if (!lastSteps.isOpen) continue;
+      const tenant = tenantOf(record?.spec);
+      const free = SAVES_AT_A_TIME - saving.filter((one) => one === tenant || !hasHadShare(one)).length;
       // A container whose turn has not come yet still gets time for its stop signal.
       const isLate = nowMs >= goneAtMs - Math.min(stopGraceMs(record?.spec), totalMs / 10);
       // A save that is refused takes no turn, and the stop that follows it needs all the time.
       if (this.#willBeStopped(container) && !awaitsOrders) lastSteps.save();
       else if (free > 0 && !awaitsOrders) {
         lastSteps.save();
-        free -= 1;
+        saving.push(tenant);
       } else if (isLate) lastSteps.stop("there was no time left");
     }
     this.#restsSinceMs = all.every(({ lastSteps }) => lastSteps.isAtRest)
@@ -105,6 +116,7 @@ export class GoingDown implements LeavingContainers {
 
   stayUp(): void {
     this.#node.isGoingDown = false;
+    this.#savesSinceMs.clear();
     this.#restsSinceMs = undefined;
     for (const { lastSteps } of this.#node.containers) lastSteps.undo();
   }

@@ -32,11 +32,14 @@ import { SparePager } from "../../pager/spare-pager.ts";
 import { isKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { SHORTCUTS } from "../../criu/changes.ts";
 import { checkpointFault } from "../../migration/self-test/fitness.ts";
+import { TenantLimit } from "../../../shared/async/tenant-limit.ts";
 
 /**
  * Largest number of containers copied at once: each copy has up to 20 MB of buffers, and all share one event loop.
  */
 const COPIES_AT_A_TIME = 8;
+/** The copy or the wake of an isolated container keeps those of other projects waiting for this long at most. */
+const TENANTS_TURN_MS = 10_000;
 /**
  * A host freezes one container at a time: CRIU and the agent take as long for two in parallel as for two in sequence,
  * and both blackouts would last that long. After this timeout a container is frozen out of turn, since the one ahead of
@@ -134,11 +137,14 @@ export async function openHost(
     blackouts,
     costs: CostBook.open(`${config.dataDir}/move-costs.json`, logger),
     limits: {
-      copies: new ConcurrencyLimit(COPIES_AT_A_TIME),
+      copies: new TenantLimit(COPIES_AT_A_TIME, TENANTS_TURN_MS),
       freezes: new ConcurrencyLimit(1, STANDSTILL_PATIENCE_MS),
     },
     sparePager: stack.use(new SparePager()),
-    wakeLimits: { wakes: new ConcurrencyLimit(COPIES_AT_A_TIME), preparations: new ConcurrencyLimit(1) },
+    wakeLimits: {
+      wakes: new TenantLimit(COPIES_AT_A_TIME, TENANTS_TURN_MS),
+      preparations: new ConcurrencyLimit(1),
+    },
     exec,
   };
 }

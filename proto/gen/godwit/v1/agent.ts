@@ -789,7 +789,11 @@ export interface MigrationOrder {
     | boolean
     | undefined;
   /** For the target: the source heeds Credit.is_preparing, so the stream may begin while the image is fetched. */
-  sourceWaits?: boolean | undefined;
+  sourceWaits?:
+    | boolean
+    | undefined;
+  /** For SOURCE, cold: the time from the move's start to the deadline of its drain, at which a long grace period ends. */
+  stopWithinMs?: number | undefined;
 }
 
 export interface MigrationReport {
@@ -4906,6 +4910,7 @@ function createBaseMigrationOrder(): MigrationOrder {
     groupHasRun: undefined,
     asleep: undefined,
     sourceWaits: undefined,
+    stopWithinMs: undefined,
   };
 }
 
@@ -4958,6 +4963,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     }
     if (message.sourceWaits !== undefined) {
       writer.uint32(22000).bool(message.sourceWaits);
+    }
+    if (message.stopWithinMs !== undefined) {
+      writer.uint32(30240).uint64(message.stopWithinMs);
     }
     return writer;
   },
@@ -5103,6 +5111,14 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
             message.sourceWaits = reader.bool();
             continue;
           }
+          case 3780: {
+            if (tag !== 30240) {
+              break;
+            }
+
+            message.stopWithinMs = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5169,6 +5185,11 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
         : isSet(object.source_waits)
         ? globalThis.Boolean(object.source_waits)
         : undefined,
+      stopWithinMs: isSet(object.stopWithinMs)
+        ? globalThis.Number(object.stopWithinMs)
+        : isSet(object.stop_within_ms)
+        ? globalThis.Number(object.stop_within_ms)
+        : undefined,
     };
   },
 
@@ -5222,6 +5243,9 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     if (message.sourceWaits !== undefined) {
       obj.sourceWaits = message.sourceWaits;
     }
+    if (message.stopWithinMs !== undefined) {
+      obj.stopWithinMs = Math.round(message.stopWithinMs);
+    }
     return obj;
   },
 
@@ -5248,6 +5272,7 @@ export const MigrationOrder: MessageFns<MigrationOrder> = {
     message.groupHasRun = object.groupHasRun ?? undefined;
     message.asleep = object.asleep ?? undefined;
     message.sourceWaits = object.sourceWaits ?? undefined;
+    message.stopWithinMs = object.stopWithinMs ?? undefined;
     return message;
   },
 };
