@@ -1,7 +1,7 @@
 /** Finds short-lived states of a frozen container that CRIU cannot dump. */
 
-import { fieldsOfStat, isEnding, listFolder, readText } from "../../shared/linux/proc.ts";
-import { procInside } from "../native/read-inside.ts";
+import { fieldsOfStat, isEnding, listFolder } from "../../shared/linux/proc.ts";
+import { folderInside, type FolderInside, procInside, readOfProc } from "../native/read-inside.ts";
 
 /** Numbers of the system calls vfork and clone on x86_64, and clone's flag that makes it wait like vfork. */
 const VFORK = "58";
@@ -30,43 +30,44 @@ export interface Unsettled {
  * Reads the container's own /proc, because cgroups do not list processes that have ended.
  */
 export function findUnsettled(initPid: number): Unsettled {
-  using own = procInside(`/proc/${initPid}/root`);
+  using proc = procInside(`/proc/${initPid}/root`);
   // CRIU itself will report what is wrong.
-  if (own === undefined) return { vfork: false, ending: false, exitCodes: new Map() };
-  const proc = own.path;
+  if (proc === undefined) return { vfork: false, ending: false, exitCodes: new Map() };
   const parents = new Set<string>();
   const exitCodes = new Map<string, number>();
   let ending = false;
-  for (const pid of listFolder(proc)) {
+  for (const pid of listFolder(proc.path)) {
     if (!/^\d+$/.test(pid)) continue;
-    const fields = statFields(`${proc}/${pid}`);
+    const fields = statFields(proc, pid);
     parents.add(fields[1] ?? "0");
     ending ||= isEnding(fields);
     // The main thread may exit first. CRIU refuses the process until the other threads have exited too.
     if (fields[0] === "Z" && Number(fields[17]) > 1)
-      ending ||= listFolder(`${proc}/${pid}/task`).some((tid) =>
-        isEnding(statFields(`${proc}/${pid}/task/${tid}`)),
-      );
+      ending ||= threadsOf(proc, pid).some((thread) => isEnding(statFields(proc, thread)));
     const exitCode = Number(fields[49]) >> 8;
     if (fields[0] === "Z" && exitCode >= 128) exitCodes.set(pid, exitCode);
   }
   // Only a process that has a child can be waiting in vfork.
-  const vfork = [...parents].some((pid) => pid !== "0" && waitsForVfork(`${proc}/${pid}/task`));
+  const vfork = [...parents].some((pid) => pid !== "0" && waitsForVfork(proc, pid));
   return { vfork, ending, exitCodes };
 }
 
 /** Returns the fields of a task's stat file that follow its name. */
-function statFields(task: string): string[] {
-  const stat = readText(`${task}/stat`).trim();
-  return fieldsOfStat(stat);
+const statFields = (proc: FolderInside, task: string): string[] =>
+  fieldsOfStat(readOfProc(proc, `${task}/stat`).trim());
+
+/** Returns their folders, relative to /proc. */
+function threadsOf(proc: FolderInside, pid: string): string[] {
+  using tasks = folderInside(proc.path, `${pid}/task`);
+  return tasks === undefined ? [] : listFolder(tasks.path).map((tid) => `${pid}/task/${tid}`);
 }
 
-function waitsForVfork(tasks: string): boolean {
-  return listFolder(tasks).some((thread) => {
-    const [call = "", flags = "0x0"] = readText(`${tasks}/${thread}/syscall`).trim().split(" ");
+function waitsForVfork(proc: FolderInside, pid: string): boolean {
+  return threadsOf(proc, pid).some((thread) => {
+    const [call = "", flags = "0x0"] = readOfProc(proc, `${thread}/syscall`).trim().split(" ");
     if (call !== VFORK && !(call === CLONE && (Number(flags) & CLONE_VFORK) !== 0)) return false;
     // A thread that was frozen on its way out of the call still shows the call's number.
-    const place = readText(`${tasks}/${thread}/wchan`).trim();
+    const place = readOfProc(proc, `${thread}/wchan`).trim();
     return place === "0" || place === "" || /fork|clone/.test(place);
   });
 }

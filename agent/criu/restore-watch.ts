@@ -3,7 +3,7 @@
  * only its log says why.
  */
 
-import { readText } from "../../shared/linux/proc.ts";
+import { linesOf } from "../../shared/linux/proc.ts";
 
 const LOOK_EVERY_MS = 1_000;
 /** After one of these lines in the log, the restore cannot succeed. */
@@ -31,7 +31,7 @@ export class RestoreWatch implements Disposable {
       const before = worked;
       worked = this.isCriusTurn ? work() : undefined;
       idleLooks = worked !== undefined && worked === before ? idleLooks + 1 : 0;
-      if (FATAL.test(readText(logFile))) failedLooks += 1;
+      if (linesOf(logFile).some((lines) => lines.some((line) => FATAL.test(line)))) failedLooks += 1;
       if (failedLooks > LOOKS_AFTER_FAILURE) this.verdict = "it has failed and does not end";
       else if (idleLooks >= IDLE_LOOKS)
         this.verdict = `it has done nothing for ${(IDLE_LOOKS * LOOK_EVERY_MS) / 1000} s`;

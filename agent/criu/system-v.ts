@@ -11,6 +11,10 @@ import { KernelMemory } from "../native/kernel-memory.ts";
 import { Listing } from "../native/listing.ts";
 import { withinIpc } from "../native/within-namespace.ts";
 import { lineOf } from "./plan.ts";
+import { DumpRefused } from "./dump-refused.ts";
+
+/** Each is read with two system calls while the agent does nothing else, and a container can have a billion. */
+const MAX_ADJUSTMENTS = 65_536;
 
 const LIST = "sysvsem.undo_list";
 const THREADS = new Listing("threads", [
@@ -79,11 +83,16 @@ function noteRemoved(initPid: number): string[] {
 function noteAdjustments(initPid: number, pids: readonly number[]): string[] {
   const sets = setsOf(initPid);
   const notes: string[] = [];
+  let count = 0;
   for (const [list, pid] of sets.size === 0 ? [] : listsOf(pids)) {
     const { memory, ...at } = (kernel ??= openKernel());
     const task = innerId(pid, pid);
     for (let link = memory.word(list + at.head); link !== list + at.head; link = memory.word(link)) {
       const set = Number(BigInt.asIntN(32, memory.word(link - at.link + at.set)));
+      if ((count += sets.get(set) ?? 1) > MAX_ADJUSTMENTS)
+        throw new DumpRefused(
+          `its processes use SEM_UNDO on sets of more than ${MAX_ADJUSTMENTS} semaphores in all; move it cold`,
+        );
       // Since Linux 6.6 the values follow the id, instead of a pointer to them.
       const place = link - at.link + at.values;
       const values = at.values - at.set === 4n ? place : memory.word(place);

@@ -42,19 +42,22 @@ function userDevice(device: number): number {
   return ((device >>> 20) << 8) | (minor & 0xff) | ((minor & ~0xff) << 12);
 }
 
-/** Lists all inotify watches of these processes. */
-export function watchesOf(pids: Iterable<number>): Watch[] {
-  return [...pids].flatMap((pid) =>
-    listFolder(`/proc/${pid}/fd`).flatMap((descriptor) =>
-      /^anon_inode:\[?inotify\]?$/.test(readLink(`/proc/${pid}/fd/${descriptor}`))
-        ? parseWatches(readText(`/proc/${pid}/fdinfo/${descriptor}`))
-        : [],
-    ),
-  );
+/** Lists one inotify watch for each file that these processes watch. Any number of descriptors may show the same watches. */
+export async function watchesOf(pids: Iterable<number>, signal: AbortSignal): Promise<Watch[]> {
+  const [watches, turn] = [new Map<string, Watch>(), fairTurns(signal)];
+  for (const pid of pids)
+    for (const descriptor of listFolder(`/proc/${pid}/fd`)) {
+      if (/^anon_inode:\[?inotify\]?$/.test(readLink(`/proc/${pid}/fd/${descriptor}`)))
+        for (const watch of parseWatches(readText(`/proc/${pid}/fdinfo/${descriptor}`)))
+          watches.set(watch.file, watch);
+      await turn();
+    }
+  return [...watches.values()];
 }
 
-/** The search for watched files stops after this many files. */
+/** The search for watched files stops after this many files. A long path counts as several, for its memory. */
 const MAX_FILES = 300_000;
+const USUAL_PATH_BYTES = 256;
 
 /**
  * Finds paths by which a container's watched files can be opened. CRIU cannot open the file handles of an
@@ -110,14 +113,15 @@ async function search(
     const prefix = folder === "/." ? "" : folder;
     using opened = folderInside(root, folder);
     for (const name of opened === undefined ? [] : namesIn(opened.path)) {
-      seen += 1;
       const path = `${prefix}/${name}`;
+      seen += Math.ceil(path.length / USUAL_PATH_BYTES);
+      if (seen > MAX_FILES) return;
+      await turn();
       const entry = fileAt(`${opened?.path}/${name}`);
       if (entry === undefined || !entry.file.startsWith(`${device}:`)) continue;
       if (wanted.has(entry.file) && !found.has(entry.file)) found.set(entry.file, path);
-      if (found.size === wanted.size || seen > MAX_FILES) return;
+      if (found.size === wanted.size) return;
       if (entry.isFolder) folders.push(path);
-      await turn();
     }
   }
 }

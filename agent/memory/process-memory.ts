@@ -1,6 +1,6 @@
 /** Reads the memory of running processes from outside. */
 
-import { openSync, closeSync, readFileSync, readSync } from "node:fs";
+import { openSync, closeSync, readSync } from "node:fs";
 
 import { PAGE_BYTES } from "../model/page-size.ts";
 import {
@@ -60,10 +60,10 @@ export class ProcessMemory implements Disposable {
    */
   static open(pid: number): ProcessMemory | undefined {
     try {
-      const status = readFileSync(`/proc/${pid}/status`, "utf8");
+      const status = readText(`/proc/${pid}/status`);
       const innerPid = Number(/^NSpid:.*?(\d+)$/m.exec(status)?.[1]);
       const stat = processStat(pid);
-      if (stat === undefined) return undefined;
+      if (status === "" || stat === undefined) return undefined;
       const memory = openSync(`/proc/${pid}/mem`, "r");
       try {
         const pagemap = openSync(`/proc/${pid}/pagemap`, "r");

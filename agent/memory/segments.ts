@@ -11,6 +11,7 @@ import { linesOf } from "../../shared/linux/proc.ts";
 import { listSystemV, openSystemV, type SystemVSegment } from "../native/system-v.ts";
 import { withinIpc } from "../native/within-namespace.ts";
 import type { Pages } from "./page-runs.ts";
+import { openAtOnce } from "../native/read-inside.ts";
 
 /** Matches a shared memfd or anonymous mapping in /proc/PID/maps. System V segments have other names. */
 const SHARED = /^0*([0-9a-f]+)-0*([0-9a-f]+) ...s (\S+) 00:([0-9a-f]{2}) (\d+) +\/(?:memfd:|dev\/zero )/;
@@ -100,7 +101,7 @@ function openMapped(inode: number, path: string): Segment | undefined {
     const link = `/proc/self/fd/${opened.adopt(openSync(path, O_PATH), closeSync)}`;
     const [, ofMemfd, anonymous] = NAME.exec(readlinkSync(link, "latin1")) ?? [];
     const name = ofMemfd ?? anonymous;
-    return name === undefined ? undefined : checked(openSync(link, "r"), inode, Buffer.from(name, "latin1"));
+    return name === undefined ? undefined : checked(openAtOnce(link), inode, Buffer.from(name, "latin1"));
   });
 }
 
@@ -116,7 +117,7 @@ function unlessGone<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch {
-    return undefined; // the process has ended, or has unmapped the segment
+    return undefined; // the process has ended, or has unmapped or leased the segment
   }
 }
 

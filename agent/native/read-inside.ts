@@ -13,15 +13,17 @@ import {
   lchownSync,
   mkdirSync,
   openSync,
+  type PathLike,
   readSync,
   statfsSync,
   writeFileSync,
 } from "node:fs";
 
 import { statOf } from "./cached-status.ts";
-import { readText } from "../../shared/linux/proc.ts";
+import { readAndClose, readText } from "../../shared/linux/proc.ts";
 import { syscall } from "../../shared/linux/system-call.ts";
 import { O_PATH } from "../../shared/linux/kernel-constants.ts";
+import { GodwitError } from "../../shared/error.ts";
 
 /** The number of this system call is the same on every architecture. */
 const SYS_OPENAT2 = 437;
@@ -36,6 +38,33 @@ const PROC_SUPER_MAGIC = 0x9fa0;
 const MQUEUE_MAGIC = 0x1980_0202;
 
 /**
+ * Opens a regular file on which a container may hold a lease (F_SETLEASE). A plain open would wait 45 s for that.
+ * @throws GodwitError `unavailable` if it does; the kernel has then asked it to give the lease up
+ */
+export function openAtOnce(path: PathLike, flags = constants.O_RDONLY): number {
+  try {
+    return openSync(path, flags | constants.O_NONBLOCK);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== "EAGAIN") throw cause;
+    throw new GodwitError(
+      "unavailable",
+      "a process holds a lease on one of the container's files; try again",
+      { cause },
+    );
+  }
+}
+
+/** Opens an entry of an open folder only if it is a regular file, because merely opening a device can have an effect. */
+export function openRegular(entry: Buffer, flags?: number): number | undefined {
+  const found = openSync(entry, O_PATH | constants.O_NOFOLLOW);
+  try {
+    return fstatSync(found).isFile() ? openAtOnce(pathOf(found), flags) : undefined;
+  } finally {
+    closeSync(found);
+  }
+}
+
+/**
  * Reads a small file of a container, which may replace it by anything else at any moment. Links are resolved
  * as the container sees them, never to a file of the host. Only a regular file on the container's own disk is
  * opened at all, so that no pipe or device can block the caller. Returns undefined when there is no such
@@ -46,7 +75,7 @@ export function readInside(root: string, path: string, mostBytes: number): Buffe
   if (found === undefined) return undefined;
   try {
     if (!fstatSync(found).isFile()) return undefined;
-    const file = openSync(pathOf(found), constants.O_RDONLY);
+    const file = openAtOnce(pathOf(found));
     try {
       const content = Buffer.allocUnsafe(mostBytes + 1);
       let length = 0;
@@ -144,6 +173,7 @@ function unlessThere(make: () => void): void {
 /** An open folder. Its path leads to the same folder until this is disposed of. */
 export interface FolderInside extends Disposable {
   readonly path: string;
+  readonly descriptor: number;
 }
 
 /** Opens a folder on the container's own disk. Returns undefined when there is none. */
@@ -159,6 +189,12 @@ export const procInside = (root: string): FolderInside | undefined =>
     locate(root, "/proc", RESOLVE_IN_ROOT | RESOLVE_NO_SYMLINKS),
     (folder) => fstatSync(folder).isDirectory() && statfsSync(pathOf(folder)).type === PROC_SUPER_MAGIC,
   );
+
+/** Reads a file of `procInside`. It is empty if the container has mounted something over it, which may be a pipe or a link. */
+export function readOfProc(proc: FolderInside, path: string): string {
+  const file = openBelow(proc.descriptor, path, constants.O_RDONLY, ON_ITS_DISK);
+  return file === undefined ? "" : readAndClose(file);
+}
 
 /** Opens a folder in one of a container's mounts. Returns undefined when the path leads through a link. */
 export const mountedInside = (root: string, path: string): FolderInside | undefined =>
@@ -189,7 +225,8 @@ const pathOf = (descriptor: number): string => `/proc/self/fd/${descriptor}`;
 
 function held(folder: number | undefined, isWanted: (folder: number) => boolean): FolderInside | undefined {
   if (folder === undefined) return undefined;
-  if (isWanted(folder)) return { path: pathOf(folder), [Symbol.dispose]: () => closeSync(folder) };
+  if (isWanted(folder))
+    return { path: pathOf(folder), descriptor: folder, [Symbol.dispose]: () => closeSync(folder) };
   closeSync(folder);
   return undefined;
 }
@@ -201,15 +238,17 @@ function held(folder: number | undefined, isWanted: (folder: number) => boolean)
 function locate(root: string, path: string, resolve: bigint): number | undefined {
   const folder = openSync(root, O_PATH | constants.O_DIRECTORY);
   try {
-    // struct open_how: flags, mode, resolve
-    const how = Buffer.alloc(24);
-    how.writeBigUInt64LE(BigInt(O_PATH), 0);
-    how.writeBigUInt64LE(resolve, 16);
-    const found = Number(
-      syscall(SYS_OPENAT2, "int", folder, "str", path, "void *", how, "size_t", how.length),
-    );
-    return found < 0 ? undefined : found;
+    return openBelow(folder, path, O_PATH, resolve);
   } finally {
     closeSync(folder);
   }
+}
+
+function openBelow(folder: number, path: string, flags: number, resolve: bigint): number | undefined {
+  // This is a struct open_how: flags, mode, resolve.
+  const how = BigUint64Array.of(BigInt(flags), 0n, resolve);
+  const found = Number(
+    syscall(SYS_OPENAT2, "int", folder, "str", path, "void *", how, "size_t", how.byteLength),
+  );
+  return found < 0 ? undefined : found;
 }

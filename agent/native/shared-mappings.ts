@@ -1,9 +1,10 @@
 /** Finds the shared mappings of files, which are few among a process's hundreds. */
 
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
 
 import koffi from "koffi";
+import { readText } from "../../shared/linux/proc.ts";
 
 const ioctl = koffi.load(null).func("int ioctl(int fd, unsigned long request, void *argument)");
 
@@ -19,7 +20,7 @@ export const sharedMappingsIn = (maps: string): string[] =>
     ([, start, end]) => `${start}-${end}`,
   );
 
-function query(maps: number): string[] {
+function query(pid: number, maps: number): string[] {
   const names = [];
   const words = new BigUint64Array(QUERY_WORDS);
   words[Word.size] = BigInt(words.byteLength);
@@ -29,7 +30,7 @@ function query(maps: number): string[] {
     names.push(`${start.toString(16)}-${end.toString(16)}`);
     words[Word.address] = end;
   }
-  return koffi.errno() === constants.errno.ENOENT ? names : sharedMappingsIn(readFileSync(maps, "latin1"));
+  return koffi.errno() === constants.errno.ENOENT ? names : sharedMappingsIn(readText(`/proc/${pid}/maps`));
 }
 
 /** Returns the /proc links of a process's shared file mappings. A process that has ended has none. */
@@ -37,7 +38,7 @@ export function sharedMappingsOf(pid: number): string[] {
   using opened = new DisposableStack();
   try {
     const maps = opened.adopt(openSync(`/proc/${pid}/maps`, "r"), closeSync);
-    return query(maps).map((name) => `/proc/${pid}/map_files/${name}`);
+    return query(pid, maps).map((name) => `/proc/${pid}/map_files/${name}`);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== "ENOENT" && code !== "ESRCH" && code !== "EACCES") throw error;

@@ -3,6 +3,7 @@
  * moment, so no link is followed, and whatever is read or written is first held by a descriptor.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
 import * as fs from "node:fs";
 import { writeFile } from "node:fs/promises";
 
@@ -16,9 +17,12 @@ import {
   kindOfContent,
 } from "../../shared/files/source-file.ts";
 import { O_PATH } from "../../shared/linux/kernel-constants.ts";
+import { openAtOnce } from "../native/read-inside.ts";
 
 /** A file has this name at the top of the volume until it is complete. */
 const INCOMING = ".godwit-incoming";
+/** A program that heeds the kernel gives up its lease well within this time. */
+const LEASE_MS = 5_000;
 
 interface Held {
   readonly path: string;
@@ -41,6 +45,20 @@ function hold(entry: fs.PathLike, opened: DisposableStack): Held | undefined {
   }
 }
 
+/**
+ * Waits until no container has a lease on the file, and keeps new ones off it until the result is disposed. A plain open
+ * would wait on one of the few threads that all file operations of the agent share.
+ */
+async function withoutLease({ path }: Held, flags: number): Promise<Disposable> {
+  for (const deadlineMs = performance.now() + LEASE_MS; ; await delay(20))
+    try {
+      const file = openAtOnce(path, flags);
+      return { [Symbol.dispose]: () => fs.closeSync(file) };
+    } catch (error) {
+      if (!(error instanceof GodwitError) || performance.now() > deadlineMs) throw error;
+    }
+}
+
 /** Returns the file's name below its held folder; undefined if there is no such folder. */
 function entryOf(root: string, path: Buffer, opened: DisposableStack): Buffer | undefined {
   const names = path.length === 0 ? [] : path.toString("latin1").split("/");
@@ -57,7 +75,10 @@ function entryOf(root: string, path: Buffer, opened: DisposableStack): Buffer | 
 
 async function contentOf(entry: Buffer, held: Held | undefined): Promise<string> {
   if (held === undefined) return Content.none;
-  if (held.stats.isFile()) return await contentOfFile(held.path);
+  if (held.stats.isFile()) {
+    using _ = await withoutLease(held, fs.constants.O_RDONLY);
+    return await contentOfFile(held.path);
+  }
   if (held.stats.isSymbolicLink()) return await contentOfBytes("link", [fs.readlinkSync(entry, "buffer")]);
   return held.stats.isDirectory() ? Content.folder : Content.other;
 }
@@ -93,6 +114,7 @@ async function receive(
   }
   const held = hold(incoming, opened);
   if (held?.stats.isFile() === true) {
+    opened.use(await withoutLease(held, fs.constants.O_WRONLY));
     await using handle = await fs.promises.open(held.path, "a");
     await handle.truncate(offset);
     await handle.appendFile(data);
@@ -143,6 +165,7 @@ async function editFile(root: string, edit: FileEdit, isMounted: boolean): Promi
         "refused",
         `${JSON.stringify(file.path.toString())} is mounted, and must keep its kind`,
       );
+    opened.use(await withoutLease(held, fs.constants.O_WRONLY));
     await writeFile(held.path, fs.createReadStream(received.path));
     return setAttributes(entry, file, opened);
   }

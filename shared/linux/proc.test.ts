@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { namesIn } from "./proc.ts";
+import { namesIn, readText } from "./proc.ts";
 
 test("namesIn lists a folder one name at a time, and closes it when the caller stops early", () => {
   const folder = mkdtempSync(join(tmpdir(), "godwit-names-"));
@@ -24,4 +24,8 @@ test("namesIn lists a folder one name at a time, and closes it when the caller s
     rmSync(folder, { recursive: true });
   }
   expect([...namesIn(folder)]).toEqual([]);
+});
+
+test("a table without an end is refused, and not taken for an empty one", () => {
+  expect(() => readText("/dev/zero")).toThrow(/longer than 256 MiB/);
 });

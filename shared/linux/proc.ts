@@ -11,6 +11,8 @@ import {
   readSync,
 } from "node:fs";
 
+import { GodwitError } from "../error.ts";
+
 /** All reads share this buffer: a freeze reads hundreds of small files, and readFileSync allocates two for each. */
 const piece = Buffer.allocUnsafeSlow(64 * 1024);
 
@@ -55,20 +57,46 @@ export function readLink(path: string): string {
   }
 }
 
-/** Reads a file as latin1, because the names of processes and files may consist of any bytes. */
+/**
+ * The kernel escapes line feeds in the names of processes and files, but not carriage returns. Those end a line for a regular
+ * expression, so a name could pose as a line of the kernel's.
+ */
+export const escapeReturns = (text: string): string => text.replaceAll("\r", "\\015");
+
+/** Long names in many mappings or mounts make tables of gigabytes, at little cost for their container. */
+const MAX_TEXT_BYTES = 256 * 2 ** 20;
+
+/**
+ * Reads a file as latin1, because the names of processes and files may consist of any bytes.
+ * @throws GodwitError `refused` if it is too long
+ */
 export function readText(file: string): string {
-  let descriptor: number | undefined;
+  let descriptor: number;
   try {
     descriptor = openSync(file, "r");
-    let text = "";
-    for (let bytes = readSync(descriptor, piece); bytes > 0; bytes = readSync(descriptor, piece))
-      text += piece.toString("latin1", 0, bytes);
-    return text;
+  } catch {
+    return "";
+  }
+  return readAndClose(descriptor);
+}
+
+/** Does the same as `readText` with an open file. */
+export function readAndClose(descriptor: number): string {
+  try {
+    for (let text = ""; text.length <= MAX_TEXT_BYTES;) {
+      const bytes = readSync(descriptor, piece);
+      if (bytes === 0) return text;
+      text += escapeReturns(piece.toString("latin1", 0, bytes));
+    }
   } catch {
     return "";
   } finally {
-    if (descriptor !== undefined) closeSync(descriptor);
+    closeSync(descriptor);
   }
+  throw new GodwitError(
+    "refused",
+    `the list of its mappings, mounts or sockets is longer than ${MAX_TEXT_BYTES / 2 ** 20} MiB`,
+  );
 }
 
 /**
@@ -85,7 +113,7 @@ export function* linesOf(file: string): Generator<string[]> {
   try {
     let rest = "";
     for (let bytes = readPiece(descriptor); bytes > 0; bytes = readPiece(descriptor)) {
-      const lines = (rest + piece.toString("latin1", 0, bytes)).split("\n");
+      const lines = (rest + escapeReturns(piece.toString("latin1", 0, bytes))).split("\n");
       rest = lines.pop() ?? "";
       yield lines;
     }

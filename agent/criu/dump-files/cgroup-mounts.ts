@@ -4,7 +4,7 @@
  */
 
 import { edited } from "./edited-message.ts";
-import { fieldsOf, imageEntries, imageOf } from "./image-entries.ts";
+import { fieldsOf, imageEntries, imageOf, readMessages } from "./image-entries.ts";
 
 export const MOUNTS_MAGIC = 0x5556_3928;
 const Field = { type: 1, root: 6, path: 7 } as const;
@@ -15,10 +15,10 @@ export const cgroupMountedAt = (path: string): string => /^\/sys\/fs\/cgroup(\/.
 
 /** @param file CRIU's list of the mounts of one namespace */
 export function withCgroupRoots(file: Uint8Array): Buffer {
-  const mounts = Array.from(imageEntries(file, MOUNTS_MAGIC), (mount) => {
+  const corrected = (mount: Uint8Array): Uint8Array => {
     const { bytes, numbers } = fieldsOf(mount);
     const root = cgroupMountedAt(Buffer.from(bytes.get(Field.path) ?? []).toString());
     return numbers.get(Field.type) === CGROUP2 && root !== "" ? edited(mount, [Field.root], root) : mount;
-  });
-  return imageOf(MOUNTS_MAGIC, mounts);
+  };
+  return readMessages(() => imageOf(MOUNTS_MAGIC, imageEntries(file, MOUNTS_MAGIC).map(corrected)));
 }

@@ -6,7 +6,15 @@
  * "BUG at criu/sk-unix.c". That cannot happen when the end with the lowest holder is listed last.
  */
 
-import { FILES_MAGIC, FileType, imageEntries, imageOf, isOfType, numberAt } from "./image-entries.ts";
+import {
+  FILES_MAGIC,
+  FileType,
+  imageEntries,
+  imageOf,
+  isOfType,
+  numberAt,
+  readMessages,
+} from "./image-entries.ts";
 
 /** Field numbers of CRIU's messages (fdinfo.proto, sk-unix.proto). */
 const UNIX_SOCKET = 16;
@@ -25,7 +33,7 @@ export function orderSocketPairs(
   let isChanged = false;
   for (const [at, entry] of entries.entries()) {
     if (!isOfType(entry, FileType.unixSocket)) continue;
-    const read = (field: number): number => numberAt(entry, [UNIX_SOCKET, field]) ?? 0;
+    const read = (field: number): number => readMessages(() => numberAt(entry, [UNIX_SOCKET, field])) ?? 0;
     const [id, inode, peer] = [read(UnixSocket.id), read(UnixSocket.inode), read(UnixSocket.peer)];
     const first = earlier.get(peer);
     earlier.set(inode, { at, entry, id, peer });

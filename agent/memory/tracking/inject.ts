@@ -10,7 +10,7 @@
  * in a process of its own, which does nothing else (main.ts).
  */
 
-import { closeSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readSync } from "node:fs";
 
 import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
@@ -18,6 +18,7 @@ import { takeDescriptor } from "../../native/descriptors.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import { type Registers, TracedThread, type TraceStop } from "../../native/ptrace.ts";
 import { SYS_USERFAULTFD, USERFAULTFD_FLAGS } from "../../native/userfaultfd.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 
 /**
  * How long all threads of a process may take to stop, and so the longest time that the process does not run.
@@ -180,7 +181,7 @@ export function vdsoIn(maps: string): AddressRange | undefined {
 
 /** Returns the address of a `syscall` instruction in the process's vDSO. */
 function findSyscallInstruction(pid: number): bigint {
-  const range = vdsoIn(readFileSync(`/proc/${pid}/maps`, "latin1"));
+  const range = vdsoIn(readText(`/proc/${pid}/maps`));
   if (range === undefined) throw new GodwitError("refused", `process ${pid} has no vDSO`);
   const { end, start } = range;
   const bytes = Buffer.alloc(Math.min(end - start, VDSO_BYTES));

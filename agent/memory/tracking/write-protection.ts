@@ -10,7 +10,7 @@
 import { closeSync } from "node:fs";
 
 import { type AddressRange, PagemapScanner, type ScanOptions } from "../../native/pagemap-scan.ts";
-import { readText } from "../../../shared/linux/proc.ts";
+import { linesOf } from "../../../shared/linux/proc.ts";
 import { enableWriteTracking, trackWrites, unprotect } from "../../native/userfaultfd.ts";
 import type { Mapping } from "../mappings.ts";
 import { type Pages, pagesOf } from "../page-runs.ts";
@@ -132,6 +132,11 @@ const touches = (ranges: readonly AddressRange[], { start, end }: AddressRange):
   within(ranges, start, end).next().done !== true;
 
 function droppableStarts(pid: number): Set<number> {
-  const mappings = readText(`/proc/${pid}/smaps`).split(/^(?=[0-9a-f]+-)/m);
-  return new Set(mappings.filter((text) => /^VmFlags:.* dp /m.test(text)).map((text) => parseInt(text, 16)));
+  const starts = new Set<number>();
+  let start = 0;
+  for (const lines of linesOf(`/proc/${pid}/smaps`))
+    for (const line of lines)
+      if (/^[0-9a-f]+-/.test(line)) start = parseInt(line, 16);
+      else if (/^VmFlags:.* dp /.test(line)) starts.add(start);
+  return starts;
 }

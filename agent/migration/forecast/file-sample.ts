@@ -5,6 +5,7 @@ import { promisify } from "node:util";
 
 import { nextData } from "../../native/files.ts";
 import { sizeIn } from "../../stream/compression.ts";
+import { openRegular } from "../../native/read-inside.ts";
 
 const PIECE_BYTES = 32 * 1024;
 /** A piece stands for at least this much, and for this share of all bytes before it. So a terabyte takes about 100 pieces. */
@@ -38,11 +39,11 @@ export class FileSample {
 
 /** The file is opened before the first wait, while its folder is still open. */
 async function shareOf(path: Buffer): Promise<number> {
-  const { O_NOATIME, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
-  using opened = new DisposableStack();
-  const file = opened.adopt(openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOATIME), closeSync);
-  const status = fstatSync(file);
-  return status.isFile() ? await shareAt(file, Math.floor(Math.max(0, status.size - PIECE_BYTES) / 2)) : 1;
+  const file = openRegular(path, constants.O_RDONLY | constants.O_NOATIME);
+  if (file === undefined) return 1;
+  return await shareAt(file, Math.floor(Math.max(0, fstatSync(file).size - PIECE_BYTES) / 2)).finally(() =>
+    closeSync(file),
+  );
 }
 
 async function shareAt(file: number, position: number): Promise<number> {

@@ -120,8 +120,8 @@ function* staticVariables(memory: ProcessMemory, mappings: readonly AnyMapping[]
 }
 
 /** Returns the members of the list at `first`, or none unless every one of them is what SQLite would have made. */
-function listAt(
-  memory: ProcessMemory,
+export function listAt(
+  memory: Pick<ProcessMemory, "read">,
   first: number,
   byId: ReadonlyMap<string, HeldFile>,
   descriptors: number,

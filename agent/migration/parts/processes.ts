@@ -68,7 +68,7 @@ export class Processes implements Part {
     this.#withSqlite = await programsWithSqlite(this.#curable(), record.spec.volumes);
     const { files } = await runtime.watchedPaths.find(
       running.init.pid,
-      watchesOf(runtime.cgroup.processes()),
+      await watchesOf(runtime.cgroup.processes(), this.#copy.signal),
     );
     noteWatchedFiles(runtime.paths.images, files);
   }

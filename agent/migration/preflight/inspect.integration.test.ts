@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 import { inspect } from "./inspect.ts";
-import { WatchedPaths } from "../../criu/watches.ts";
+import { WatchedPaths, watchesOf } from "../../criu/watches.ts";
 import { testIf } from "../../../test/ci/test-if.ts";
 import { listFolder, readText } from "../../../shared/linux/proc.ts";
 
@@ -209,4 +209,23 @@ threading.Thread(target=breed, daemon=True).start()`);
     const { blockers } = await inspect({ ...subject(pid), pids: children });
     expect(blockers.filter(({ kind }) => kind !== "mount")).toEqual([]);
   }
+});
+
+test("a process's name is not taken for a line of its status", async () => {
+  expect(await kinds(`${LIBC}libc.prctl(15, b"\\rState: T")`)).toEqual([]);
+});
+
+test("watches count once, however many descriptors show them", async () => {
+  const pid = await program(
+    `${LIBC}i = libc.inotify_init(); libc.inotify_add_watch(i, b"/usr", 2); d = [os.dup(i) for _ in range(9)]`,
+  );
+  expect(await watchesOf([pid], new AbortController().signal)).toHaveLength(1);
+});
+
+test("an inspection that takes too long ends with what it has", async () => {
+  const pid = await program(`${LIBC}d = [os.dup(1) for _ in range(500)]; p = os.pipe2(os.O_DIRECT)`);
+  let nowMs = 0;
+  using _ = vi.spyOn(performance, "now").mockImplementation(() => (nowMs += 100));
+  const { blockers, partial } = await inspect(subject(pid));
+  expect([partial, blockers.some(({ kind }) => kind === "packet-pipe")]).toEqual([true, false]);
 });

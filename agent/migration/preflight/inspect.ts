@@ -69,6 +69,8 @@ export interface Findings {
 const MAX_BLOCKERS = 8;
 const MAX_PROCESSES = 1_000;
 const MAX_DESCRIPTORS = 20_000;
+/** One descriptor or one list of mappings can be long, so the time is limited too. */
+const LONGEST_MS = 5_000;
 /** Number of processes whose mappings are read. Reading them holds the process's memory lock for a moment. */
 const MAX_MAPS = 64;
 
@@ -92,28 +94,34 @@ export async function inspect(
     pids,
     volumes.map(({ path }) => path),
   );
+  const inspected: number[] = [];
   for (const pid of members.slice(0, MAX_PROCESSES)) {
+    for (const _ of look.process(pid)) {
+      if (look.isFull) break;
+      await turn();
+    }
     if (look.isFull) break;
-    for (const _ of look.process(pid)) await turn();
+    inspected.push(pid);
     for (const found of [hiddenState(pid), halfReadFolder(pid, volumes)])
       if (found !== undefined) look.ifLasting.set(found.key, found.blocker);
   }
+  // The freeze repeats the checks of volumes and storage, for all processes.
+  const partial = inspected.length < members.length;
   look.add(nestedMountBlocker(initPid, volumes));
   look.mounts();
   look.add(tlsBlocker(readText(`/proc/${initPid}/net/tls_stat`)));
-  const lock = await lockOnStorage(members, volumes);
+  const lock = await lockOnStorage(inspected, volumes);
   if (lock !== undefined) look.add(blocker("storage-lock", lock, "only one host can have that lock"));
-  const { obstacle } = await findOtherNames(initPid, members, volumes);
+  const { obstacle } = await findOtherNames(initPid, inspected, volumes);
   if (obstacle !== undefined)
     look.add(blocker("storage-deleted", obstacle, "it can be moved once that is closed"));
   look.sockets.finish(initPid);
-  const connection = volumes.some(({ shared }) => shared)
-    ? await connectionBlocker(initPid, pids)
-    : undefined;
+  const connection =
+    !partial && volumes.some(({ shared }) => shared) ? await connectionBlocker(initPid, pids) : undefined;
   if (connection !== undefined) look.ifLasting.set(connection.kind, connection);
   for (const [key, one] of look.ifLasting) if (before?.backlog.has(key) === true) look.add(one);
-  if (look.watches.length > 0) {
-    const { missing } = await watchedPaths.find(initPid, look.watches);
+  if (look.watches.size > 0) {
+    const { missing } = await watchedPaths.find(initPid, [...look.watches.values()]);
     if (missing.length > 0) look.add(unfound(missing.length));
   }
   const { waiting, usesIpv6 } = await readSockets(initPid, turn);
@@ -132,7 +140,7 @@ export async function inspect(
     needs: [...look.needs, ...(usesIpv6 ? ["ipv6"] : [])],
     ...(look.ringBytes === Infinity ? {} : { mostCpus: mostCpusForRing(look.ringBytes) }),
     backlog: waiting.union(look.ifLasting),
-    partial: look.isFull || members.length > MAX_PROCESSES,
+    partial,
   };
 }
 
@@ -161,7 +169,7 @@ async function own(
 
 class Look {
   readonly found: Blocker[] = [];
-  readonly watches: Watch[] = [];
+  readonly watches = new Map<string, Watch>();
   readonly needs = new Set<string>();
   /**
    * Obstacles that count only if the next inspection finds them under the same key, because programs pass through these
@@ -185,6 +193,7 @@ class Look {
   readonly #mayRaisePriority: boolean;
   /** Device of the file system that holds its POSIX message queues. */
   #queueDevice: number | undefined;
+  readonly #deadlineMs = performance.now() + LONGEST_MS;
   #descriptors = 0;
   #maps = 0;
 
@@ -215,7 +224,11 @@ class Look {
   }
 
   get isFull(): boolean {
-    return this.found.length >= MAX_BLOCKERS || this.#descriptors >= MAX_DESCRIPTORS;
+    return (
+      this.found.length >= MAX_BLOCKERS ||
+      this.#descriptors >= MAX_DESCRIPTORS ||
+      performance.now() > this.#deadlineMs
+    );
   }
 
   /** Adds a blocker unless there is one of its kind already. */
@@ -346,7 +359,7 @@ class Look {
     const info = readText(`/proc/${pid}/fdinfo/${descriptor}`);
     if (kind === "inotify") {
       const watches = parseWatches(info);
-      this.watches.push(...watches);
+      for (const watch of watches) this.watches.set(watch.file, watch);
       if (watches.some(({ once }) => once)) {
         const what = `${who} watches files with inotify, each for one event only (IN_ONESHOT)`;
         this.add(blocker("inotify-oneshot", what, "CRIU would restore that as a lasting watch"));

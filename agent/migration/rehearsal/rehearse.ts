@@ -77,8 +77,9 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   const plug = await runtime.plug(before);
   const stragglers = await plug.openStragglers(true);
   undo.defer(() => plug.dropStragglers());
-  const pids = runtime.cgroup.processes();
-  noteWatchedFiles(runtime.paths.images, (await runtime.watchedPaths.find(init.pid, watchesOf(pids))).files);
+  deadline.set(START_MS, `its open files were not listed within ${START_MS} ms`);
+  const watches = await watchesOf(runtime.cgroup.processes(), signal);
+  noteWatchedFiles(runtime.paths.images, (await runtime.watchedPaths.find(init.pid, watches)).files);
   signal.throwIfAborted();
   let frozenAtMs: number | undefined;
   let isDumped = false;

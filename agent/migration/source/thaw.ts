@@ -1,6 +1,5 @@
 /** Resumes a frozen container on its source host. */
 
-import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { withDeadline } from "../../../shared/async/deadline.ts";
@@ -9,6 +8,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { ContainerRecord, InitProcess, RunningStatus } from "../../model/record.ts";
 import { endSocketRepair } from "../../native/socket-repair.ts";
+import { readText } from "../../../shared/linux/proc.ts";
 
 const TRACE_DEADLINE_MS = 60_000;
 /** A frozen container waits no longer for the shim. Its pipes hold its output meanwhile. */
@@ -103,9 +103,5 @@ async function untraced(runtime: ContainerRuntime, init: InitProcess, withinMs: 
 
 /** Returns the process that traces this one, or 0 if there is none or the process has ended. */
 function tracerOf(pid: number): number {
-  try {
-    return Number(/^TracerPid:\s*(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0);
-  } catch {
-    return 0;
-  }
+  return Number(/^TracerPid:\s*(\d+)$/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? 0);
 }

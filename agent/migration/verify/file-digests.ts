@@ -1,20 +1,13 @@
 /** Computes digests of all entries in a tree of files, by reading every one of them. */
 
-import {
-  type BigIntStats,
-  closeSync,
-  constants,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readlinkSync,
-} from "node:fs";
+import { type BigIntStats, closeSync, constants, lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { crc32 } from "node:zlib";
 
 import type { FileDigest } from "../../../proto/gen/godwit/v1/stream.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { readAttributes } from "../../runtime/layer/attributes.ts";
 import { PageSummer } from "./page-sums.ts";
+import { openAtOnce } from "../../native/read-inside.ts";
 
 export interface TreeToDigest {
   /** Folder on this host. */
@@ -75,7 +68,7 @@ function factsOf(path: Buffer, stats: BigIntStats): Record<string, string> {
 async function contentOf(path: Buffer, size: number, summer: PageSummer): Promise<string> {
   using opened = new DisposableStack();
   const flags = constants.O_RDONLY | constants.O_NOATIME | constants.O_NOFOLLOW;
-  const { pages, sums } = await summer.ofFile(opened.adopt(openSync(path, flags), closeSync), {
+  const { pages, sums } = await summer.ofFile(opened.adopt(openAtOnce(path, flags), closeSync), {
     start: 0,
     end: size,
   });

@@ -3,7 +3,7 @@
  * of the mapped file or shared memory, else zeros. The digests have the same three layers.
  */
 
-import { closeSync, constants, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { closeSync, constants, openSync, readSync, statSync } from "node:fs";
 
 import type {
   DeletedFileDigest,
@@ -13,9 +13,10 @@ import type {
 } from "../../../proto/gen/godwit/v1/stream.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
-import { innerId, listFolder, readLink } from "../../../shared/linux/proc.ts";
+import { innerId, listFolder, readLink, readText } from "../../../shared/linux/proc.ts";
 import { type ByteRange, PageSummer, SUM_OF_ZEROS } from "./page-sums.ts";
 import { joinedRegions, type Region, regionsIn, regionsWithin } from "./regions.ts";
+import { openAtOnce } from "../../native/read-inside.ts";
 
 /** Bits in the highest byte of an entry of /proc/PID/pagemap. */
 const PRESENT_OR_SWAPPED = 0xc0;
@@ -62,7 +63,7 @@ export class MemoryDigester {
   async digest(pid: number, like?: ProcessDigest): Promise<ProcessDigest> {
     const inner = innerId(pid, pid);
     const rewritten = this.#options.rewrittenOf(inner);
-    const mapped = regionsIn(readFileSync(`/proc/${pid}/smaps`, "latin1")).filter(
+    const mapped = regionsIn(readText(`/proc/${pid}/smaps`)).filter(
       ({ start }) => !rewritten.some((range) => range.start <= start && start < range.end),
     );
     using opened = new DisposableStack();
@@ -181,7 +182,7 @@ export class MemoryDigester {
     const key = `${object} ${range.start} ${range.end}`;
     if (!this.#contentIndexes.has(key) && statSync(path).isFile()) {
       using opened = new DisposableStack();
-      const file = opened.adopt(openSync(path, constants.O_RDONLY | constants.O_NOATIME), closeSync);
+      const file = opened.adopt(openAtOnce(path, constants.O_RDONLY | constants.O_NOATIME), closeSync);
       this.#contentIndexes.set(key, this.contents.push(await this.#summer.ofFile(file, range)) - 1);
     }
     return this.#contentIndexes.get(key);

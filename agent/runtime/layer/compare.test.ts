@@ -203,6 +203,6 @@ test("all names of a file are sent together, but not those of whiteouts and fold
 });
 
 test("more files than the host can track are refused with advice", () => {
-  expect(() => checkSize(100_000)).not.toThrow();
-  expect(() => checkSize(11, 10)).toThrow(/more than 10 files.*delete some/);
+  expect(() => checkSize(100_000, 10_000_000)).not.toThrow();
+  expect(() => checkSize(1e9, 0)).toThrow(/too many files.*delete some/);
 });

@@ -1,16 +1,6 @@
 /** Packs the files of a layer into a tar stream. */
 
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  openSync,
-  read,
-  readSync,
-  readlinkSync,
-  realpathSync,
-  type BigIntStats,
-} from "node:fs";
+import { closeSync, fstatSync, read, readSync, readlinkSync, realpathSync, type BigIntStats } from "node:fs";
 import { promisify } from "node:util";
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -28,18 +18,22 @@ import {
   XATTR_PREFIX,
   type PaxRecords,
 } from "../../../shared/tar/pax.ts";
-import { isAt, statEntry, walkLayer } from "./scan.ts";
+import { openFolder, statEntry, walkLayer } from "./scan.ts";
 import { BATCH_TYPE, BatchReader } from "./small-files.ts";
 import { boundSegments, encodeSegments, type Segment } from "./sparse.ts";
-import { checkSize, stampOf, type EntryStamp } from "./stamp.ts";
+import { stampOf, type EntryStamp } from "./stamp.ts";
 import { TAR_END, encodeTarHeader, paddingOf, type TarMember } from "./tar-header.ts";
 import type { WrittenBlocks } from "./written-blocks.ts";
+import { openRegular } from "../../native/read-inside.ts";
+import { fairTurns } from "../../../shared/async/fair-turns.ts";
 
 const readAsync = promisify(read);
 /** Size of the pieces that are yielded, whatever the files' sizes are. */
 const PIECE_BYTES = 256 * 1024;
 /** Reads up to this size are synchronous: a trip to libuv's thread pool would take longer. */
 const SYNC_READ_BYTES = 16 * 1024;
+/** A file can have millions of holes, so its runs of data are joined whenever there are this many. */
+const MAX_LISTED_RUNS = 2 ** 18;
 const ZEROS = Buffer.alloc(64 * 1024);
 
 export interface PackOptions {
@@ -98,7 +92,7 @@ export async function* packLayer(
   for await (const path of paths === "all" ? everyPath(root, options.signal, isBatched) : paths) {
     options.signal.throwIfAborted();
     using source = hasParent(path, options)
-      ? openSource(root, path, links, options.lookedAtMs ?? Date.now())
+      ? await openSource(root, path, links, options.lookedAtMs ?? Date.now())
       : undefined;
     if (source === undefined) {
       // The entry may reappear with the same stamp, after its copy was changed through another hard link.
@@ -126,7 +120,6 @@ export async function* packLayer(
     }
     if (source.linkKey !== undefined && !links.has(source.linkKey)) links.set(source.linkKey, path);
     options.sent?.set(path, source.stamp);
-    checkSize(options.sent?.size ?? 0);
     if (batches !== undefined && stamp.kind === "directory")
       batched = yield* packBatches(root, source, options, [batches, pieces]);
   }
@@ -174,7 +167,6 @@ async function* packBatches(
       // A file that will be compared is sent once more, which notes the hashes of its blocks.
       if (isCompared?.(path, stamp) !== true) done.add(path);
     }
-    checkSize(sent?.size ?? 0);
   }
   return done;
 }
@@ -258,27 +250,27 @@ const isGone = (error: unknown): boolean =>
   ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "");
 
 /** Opens and describes an entry. Returns undefined when it is gone, or has become another kind of file meanwhile. */
-function openSource(
+async function openSource(
   root: Buffer,
   path: string,
   links: ReadonlyMap<bigint, string>,
   nowMs: number,
-): Source | undefined {
-  const full = atPath(root, joinPath(splitPath(path)));
+): Promise<Source | undefined> {
+  const names = splitPath(path);
+  // A running container can replace any folder on the way by a link to one of the host.
+  const folder = openFolder(atPath(root, joinPath(names.slice(0, -1))));
+  if (folder === undefined) return undefined;
+  const entry = Buffer.from(`/proc/self/fd/${folder}/${names.at(-1) ?? "."}`, "latin1");
   let descriptor: number | undefined;
   try {
-    let stats = statEntry(full);
+    let stats = statEntry(entry);
     if (stats === undefined) return undefined;
     if (stats.isFile()) {
-      // The open is non-blocking: if a FIFO has taken the file's place, it must not wait for a writer.
-      descriptor = openSync(full, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+      descriptor = openRegular(entry);
+      if (descriptor === undefined) return undefined;
       stats = fstatSync(descriptor, { bigint: true });
-      if (!stats.isFile() || !isAt(descriptor, full)) {
-        closeSync(descriptor);
-        return undefined;
-      }
     }
-    const source = describe(full, path, stats, nowMs, descriptor, links);
+    const source = await describe(entry, path, stats, nowMs, descriptor, links);
     const opened = descriptor;
     return {
       ...source,
@@ -290,17 +282,19 @@ function openSource(
     if (descriptor !== undefined) closeSync(descriptor);
     if (isGone(error)) return undefined;
     throw error;
+  } finally {
+    closeSync(folder);
   }
 }
 
-function describe(
+async function describe(
   full: Buffer,
   path: string,
   stats: BigIntStats,
   nowMs: number,
   descriptor: number | undefined,
   links: ReadonlyMap<bigint, string>,
-): Omit<Source, typeof Symbol.dispose> {
+): Promise<Omit<Source, typeof Symbol.dispose>> {
   const stamp = stampOf(stats, nowMs);
   const common = {
     name: path,
@@ -324,7 +318,7 @@ function describe(
   switch (stamp.kind) {
     case "file": {
       if (descriptor === undefined) throw new GodwitError("internal", `'${path}' was not opened`);
-      const segments = segmentsOf(descriptor, stats);
+      const segments = await segmentsOf(descriptor, stats);
       const bodyBytes = segments.reduce((sum, { length }) => sum + length, 0);
       if (bodyBytes !== stamp.sizeBytes) {
         pax[SPARSE_MAP] = encodeSegments(segments);
@@ -348,14 +342,16 @@ function describe(
 }
 
 /** Returns the runs of data up to the announced size. A file without holes has one run. */
-function segmentsOf(descriptor: number, stats: BigIntStats): Segment[] {
+async function segmentsOf(descriptor: number, stats: BigIntStats): Promise<Segment[]> {
   const sizeBytes = Number(stats.size);
   if (sizeBytes === 0) return [];
   if (stats.blocks * 512n >= stats.size) return [{ offset: 0, length: sizeBytes }];
-  const segments: Segment[] = [];
+  let segments: Segment[] = [];
+  const turn = fairTurns();
   for (let run = nextData(descriptor, 0); run !== undefined && run.offset < sizeBytes;) {
     const length = Math.min(run.length, sizeBytes - run.offset);
-    segments.push({ offset: run.offset, length });
+    if (segments.push({ offset: run.offset, length }) > MAX_LISTED_RUNS) segments = boundSegments(segments);
+    await turn();
     run = nextData(descriptor, run.offset + length);
   }
   return boundSegments(segments);

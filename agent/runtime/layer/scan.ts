@@ -45,7 +45,7 @@ const isGone = (error: unknown): boolean => {
  * Returns whether the opened file is at the path `full`. This detects a symlink race: a running container may replace a
  * folder with a symlink while its files are read, so that the opened file is not its own, and may be the host's.
  */
-export function isAt(descriptor: number, full: Buffer): boolean {
+function isAt(descriptor: number, full: Buffer): boolean {
   return readlinkSync(`/proc/self/fd/${descriptor}`, "buffer").equals(full);
 }
 
@@ -118,11 +118,15 @@ export async function listFolder(
 
 async function listLong(path: string): Promise<string[]> {
   const names: string[] = [];
+  let nameBytes = 0;
   using folder = opendirSync(path, { encoding: "latin1", bufferSize: PIECE });
   try {
-    for (let entry = folder.readSync(); entry !== null; entry = folder.readSync())
+    for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) {
+      checkSize(0, (nameBytes += entry.name.length));
       if (names.push(entry.name) % PIECE === 0) await setImmediate();
-  } catch {
+    }
+  } catch (error) {
+    if (error instanceof GodwitError) throw error;
     // If a file system does not tell the types of its entries (XFS with ftype=0), Node.js looks at each by a
     // path that may be wrong.
     return readdirSync(path, { encoding: "latin1" });
@@ -169,6 +173,7 @@ export async function* walkLayer(
       return isSkipped?.(prefix + name, folder, name) !== true;
     };
     for (const name of await listFolder(full, stats.size, isWanted)) pending.push(prefix + name);
+    checkSize(pending.length, 0);
   }
 }
 
@@ -196,7 +201,9 @@ export async function scanInto(
   known?: LayerManifest,
 ): Promise<void> {
   signal.throwIfAborted();
-  const note = (path: string, stamp: EntryStamp): void => checkSize(manifest.set(path, stamp).size);
+  let pathBytes = 0;
+  const note = (path: string, stamp: EntryStamp): void =>
+    checkSize(manifest.set(path, stamp).size, (pathBytes += path.length));
   const confirm = (path: string, folder: number, name: string): boolean => {
     const stamp = known?.get(path);
     // A folder's status says nothing about the files in it. A change of owner or mode shows in the ctime.

@@ -1,7 +1,7 @@
 /** The entries of a tree as they were last sent, indexed so that no lookup has to scan all of them. Pure. */
 
 import { parentPath, ROOT_PATH } from "./paths.ts";
-import type { EntryStamp, LayerManifest } from "./stamp.ts";
+import { checkSize, type EntryStamp, type LayerManifest } from "./stamp.ts";
 
 /** Few inodes have more than one name, and a set for each would double the memory. */
 type Names = string | Set<string>;
@@ -15,6 +15,7 @@ export class SentEntries extends Map<string, EntryStamp> {
   sizeBytes = 0;
   /** Entries whose stamps are not settled, and special files, whose times change without an event. */
   readonly restless = new Set<string>();
+  #pathBytes = 0;
   readonly #names = new Map<bigint, Names>();
   readonly #children = new Map<string, Set<string>>();
 
@@ -29,6 +30,7 @@ export class SentEntries extends Map<string, EntryStamp> {
     if (old?.kind === "directory" && stamp.kind !== "directory")
       for (const below of this.treeAt(path)) this.delete(below);
     else if (old !== undefined) this.#forget(path, old);
+    checkSize(this.size, (this.#pathBytes += path.length));
     super.set(path, stamp);
     this.sizeBytes += bytesOf(stamp);
     if (!stamp.settled || isSpecial(stamp)) this.restless.add(path);
@@ -58,6 +60,7 @@ export class SentEntries extends Map<string, EntryStamp> {
 
   #forget(path: string, stamp: EntryStamp): void {
     this.sizeBytes -= bytesOf(stamp);
+    this.#pathBytes -= path.length;
     this.restless.delete(path);
     const names = this.#names.get(stamp.inode);
     if (typeof names === "object" ? names.delete(path) && names.size === 0 : names === path)

@@ -32,21 +32,24 @@ export type LayerManifest = ReadonlyMap<string, EntryStamp>;
 
 /** Memory for each file. Copying a layer keeps an indexed manifest, and may compare it with another. */
 const BYTES_A_FILE = 600;
+/** Both manifests have a path, and so have the index and the list of changes. */
+const COPIES_OF_A_PATH = 4;
 /**
- * Largest number of files in a layer. Their manifests may take half of the agent's heap: if it were full, the
+ * The manifests of a layer may take half of the agent's heap: if it were full, the
  * agent would end, and the moves of other containers with it.
  */
-const MAX_FILES = Math.floor(getHeapStatistics().heap_size_limit / 2 / BYTES_A_FILE);
+const MAX_BYTES = getHeapStatistics().heap_size_limit / 2;
 
 /**
  * Checks the size of a manifest. Call this as it grows.
+ * @param pathBytes the length of all paths, each of which may take several times as much memory as the rest of its entry
  * @throws GodwitError `refused` when the container has too many files
  */
-export function checkSize(files: number, most = MAX_FILES): void {
-  if (files > most)
+export function checkSize(files: number, pathBytes: number): void {
+  if (Math.max(files * BYTES_A_FILE, pathBytes * COPIES_OF_A_PATH) > MAX_BYTES)
     throw new GodwitError(
       "refused",
-      `the container has written more than ${most} files, too many for this host to track; delete some`,
+      "the container has written too many files for this host to track; delete some",
     );
 }
 
