@@ -35,7 +35,8 @@ async function contained(script: string): Promise<number> {
     stdio: ["ignore", "pipe", "inherit"],
   });
   onTestFinished(() => void child.kill("SIGKILL"));
-  await once(child.stdout, "data");
+  await once(child.stdout, "readable");
+  expect(child.stdout.read(), "the script has failed").not.toBeNull();
   return parseInt(readText(`/proc/${child.pid}/task/${child.pid}/children`), 10);
 }
 
