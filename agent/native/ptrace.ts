@@ -25,6 +25,8 @@ const PTRACE_SEIZE = 0x4206;
 const PTRACE_INTERRUPT = 0x4207;
 const PTRACE_GETSIGMASK = 0x420a;
 const PTRACE_SETSIGMASK = 0x420b;
+const AUDIT_ARCH_X86_64 = 0xc000_003e;
+const PTRACE_GET_SYSCALL_INFO = 0x420e;
 const PTRACE_GET_RSEQ_CONFIGURATION = 0x420f;
 const PTRACE_O_TRACESYSGOOD = 1;
 const PTRACE_O_SUSPEND_SECCOMP = 1 << 21;
@@ -143,6 +145,20 @@ export class TracedThread {
     if (BigInt.asUintN(64, (registers.words[Word.rip] ?? 0n) - start) >= bytes) return;
     registers.words[Word.rip] = abort;
     this.setRegisters(registers);
+  }
+
+  /**
+   * Call this when the thread enters a system call. It may have run code of its own on the way, without seccomp, so any
+   * other call than the one of `wanted` is skipped, and fails with ENOSYS.
+   */
+  skipUnless({ words }: Registers): void {
+    const info = Buffer.alloc(32);
+    must(ptraceBuffer(PTRACE_GET_SYSCALL_INFO, this.tid, info.byteLength, info), "ptrace(GET_SYSCALL_INFO)");
+    const now = this.registers();
+    const isWanted = now.words[Word.origRax] === words[Word.rax] && now.words[Word.rdi] === words[Word.rdi];
+    if (isWanted && info.readUInt32LE(4) === AUDIT_ARCH_X86_64) return;
+    now.words[Word.origRax] = -1n;
+    this.setRegisters(now);
   }
 
   signalMask(): Buffer {

@@ -86,7 +86,7 @@ test(
     const kept = await until("the replaced files to be kept", async () =>
       (await copies()).find(({ container }) => container === "db"),
     );
-    expect((await copies()).flatMap(({ volume }) => volume ?? [])).toEqual(["data"]);
+    await expect.poll(async () => (await copies()).flatMap(({ volume }) => volume ?? [])).toEqual(["data"]);
     await godwit("move db n2");
     await godwit("stop db");
     await godwit("snapshot create db stopped");

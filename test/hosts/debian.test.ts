@@ -14,6 +14,7 @@ import { isLinuxFrom } from "../../shared/linux/kernel-release.ts";
 import { holderImage } from "../churn/image.ts";
 import { AS_USER, Holder } from "../churn/state/holder.ts";
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
+import { expectShares } from "../e2e/shares.ts";
 import { loggedOf, runSharer } from "../e2e/sleepers.ts";
 import { moveWarm } from "../e2e/warm-files.ts";
 import { kindsOf, PYTHON_IMAGE, workloadCommand, writtenBy } from "../e2e/workload-program.ts";
@@ -280,6 +281,24 @@ test("a system container has inotify instances of its own, and keeps them, its u
     "cat /proc/1/cgroup; stat -c %u:%g /owned; ls -l /proc/1/fd | grep -c inotify; head -n 1 /proc/meminfo";
   expect(await cluster.sh("first", look)).toMatch(/^0::\/init.scope\n33:70000\n100\nMemTotal: +65536 kB/);
 });
+
+test("an isolated container keeps its owners, limits and filters through a move and a sleep", async () => {
+  await run(
+    "--isolated --memory 64m --disk 300m --volume own:/data:size=64m --ulimit nofile=500:600 apart python",
+    "sleep",
+    "9999",
+  );
+  await cluster.sh("apart", "touch /owned /data/owned; chown 33:44 /owned /data/owned; rm /bin/vi");
+  await move("apart n2 --verify");
+  await godwit("sleep apart");
+  const look =
+    "stat -c %u:%g /owned /data/owned /bin; cat /proc/1/uid_map /sys/fs/cgroup/memory.max; ulimit -Hn; grep _filters /proc/1/status; ! test -e /bin/vi";
+  expect(await cluster.sh("apart", look)).toMatch(
+    /^33:44\n33:44\n0:0\n +0 +\d{9} +65536\n67108864\n600\nSeccomp_filters:\t2\n$/,
+  );
+});
+
+test("an isolated container gets only its share of the kernel's tables", () => expectShares(cluster));
 
 test("a process keeps its AppArmor profile where that is loaded, and no restore hangs where it is not", async () => {
   const FILE = "/run/godwit-test-profile";

@@ -156,6 +156,7 @@ function call(thread: TracedThread, registers: Registers): number {
         "internal",
         `process ${thread.tid} did not complete a system call for the tracer: ${stop.kind}`,
       );
+    if (stops === 0) thread.skipUnless(registers);
   }
   return Number(thread.registers().result);
 }

@@ -9,7 +9,7 @@ import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { testIf } from "../../../test/ci/test-if.ts";
 import { SeccompProgram } from "../../migration/admission/seccomp-program.ts";
 import { ALLOW_LIST, I386, X86_64 } from "./allow-list.ts";
-import { confinerOf } from "./runc.ts";
+import { confinerOf } from "./confiner.ts";
 
 const { EAFNOSUPPORT, EFAULT, ENOSYS } = constants.errno;
 const [AF_UNIX, AF_VSOCK, SOCK_STREAM, NO_TYPE, LAST_KNOWN] = [1, 40, 1, 15, 469];

@@ -12,10 +12,6 @@ import { Program } from "../../native/program.ts";
 import { inTime } from "../../native/run-tool.ts";
 import { openPipe } from "../../native/sockets.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
-import { isIsolated } from "../../../proto/contract/isolation.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { findOwnProgram } from "../../config.ts";
-import { ALLOW_LIST } from "./allow-list.ts";
 
 const START_MS = 30_000;
 
@@ -36,15 +32,6 @@ export function versionIn(output: string): string {
   const release = /^runc version (\S+)/m.exec(output)?.[1] ?? "unknown";
   const commit = /^commit: (\S+)/m.exec(output)?.[1] ?? "";
   return commit.startsWith(`${release}-`) ? commit : release;
-}
-
-/** Returns the words that must precede each runc that starts a process of this container. */
-export function confinerOf(spec: ContainerSpec): string[] {
-  if (!isIsolated(spec)) return [];
-  const program = findOwnProgram("confine");
-  if (program === undefined)
-    throw new GodwitError("refused", "godwit-confine is not built here; run deploy/setup.sh");
-  return [program, ALLOW_LIST.toString("hex")];
 }
 
 /** Drives the runc program, which keeps the state of its containers in folders below `root`, named by their ids. */

@@ -15,7 +15,7 @@ import { hasRootVolume } from "../../../proto/contract/volumes.ts";
 import { LIMIT_KINDS } from "../../model/amendment.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
 import { dropCarriedConfigs, saveCarriedConfigs } from "./carried-configs.ts";
-import { confinerOf } from "./runc.ts";
+import { confinerOf, specForRunc } from "./confiner.ts";
 import type { RuntimeHost } from "./runtime-host.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
@@ -408,7 +408,7 @@ export class ContainerRuntime {
     }
     const absent = rootfs === this.paths.placeholderRootfs ? lateMountsOf(record.spec, this.paths) : [];
     const bundle = ociConfig({
-      spec: record.spec,
+      spec: specForRunc(record.spec),
       isFirstStart: record.epoch === 1 && record.restarts + record.restartGeneration === 0,
       image: config,
       rootfs: reachablePath(record.spec, this.paths, rootfs),

@@ -1,6 +1,7 @@
 /** Serves requests from the API and other hosts about this host's containers. */
 
 import { environmentOf, restrictionsOf } from "../../runtime/container/bundle.ts";
+import { confinerOf, specForRunc } from "../../runtime/container/confiner.ts";
 import { serveExec } from "../../sessions/exec/exec-service.ts";
 import { serveForecasts } from "../../migration/forecast/forecast-service.ts";
 import type { AgentContext } from "../agent-context.ts";
@@ -9,7 +10,6 @@ import { serveKept } from "../../runtime/kept/kept-service.ts";
 import { serveLogs } from "../../sessions/logs/logs-service.ts";
 import { serveSignals } from "../../sessions/signal-service.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { confinerOf } from "../../runtime/container/runc.ts";
 import { hardLimit } from "../../../shared/linux/process.ts";
 import type { Node } from "./node.ts";
 import { keptCopiesOf } from "../../volumes/kept-copies.ts";
@@ -52,7 +52,7 @@ export function serveCommands(
           confiner,
           env: environmentOf(record.spec, record.image.config),
           cwd: record.spec.workingDir || record.image.config.workingDir || "/",
-          ...restrictionsOf(record.spec, hardLimit("open files")),
+          ...restrictionsOf(specForRunc(record.spec), hardLimit("open files")),
           user: record.spec.user || record.image.config.user,
           groupAdd: record.spec.sandbox?.groupAdd,
         };

@@ -1,0 +1,48 @@
+/** Lets a container's processes inherit from runc what runc cannot give them. */
+
+import { isIsolated } from "../../../proto/contract/isolation.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { readText } from "../../../shared/linux/proc.ts";
+import { hardLimit } from "../../../shared/linux/process.ts";
+import { findOwnProgram } from "../../config.ts";
+import { hasUserNamespace } from "../../model/user-ids.ts";
+import { ALLOW_LIST } from "./allow-list.ts";
+import { restrictionsOf } from "./bundle.ts";
+
+const CAP_SYS_RESOURCE = 1n << 24n;
+
+/** runc sets resource limits from outside. In a user namespace that needs this capability, which a host may lack if it is itself a container. */
+const inheritsLimits = (spec: ContainerSpec): boolean =>
+  hasUserNamespace(spec) &&
+  (BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(readText("/proc/self/status"))?.[1] ?? 0}`) & CAP_SYS_RESOURCE) ===
+    0n;
+
+/** Leaves out the resource limits that `confinerOf` sets. */
+export function specForRunc(spec: ContainerSpec): ContainerSpec {
+  if (!inheritsLimits(spec)) return spec;
+  const { limits, sandbox } = spec;
+  return {
+    ...spec,
+    limits: limits && { ...limits, openFiles: 0 },
+    sandbox: sandbox && { ...sandbox, ulimits: [] },
+  };
+}
+
+function limiterOf(spec: ContainerSpec): string[] {
+  const rlimits = inheritsLimits(spec) ? restrictionsOf(spec, hardLimit("open files")).rlimits : undefined;
+  if (rlimits === undefined) return [];
+  const flags = rlimits.map(
+    ({ hard, soft, type }) => `${type.replace("RLIMIT_", "--").toLowerCase()}=${soft}:${hard}`,
+  );
+  return ["prlimit", ...flags.map((flag) => flag.replaceAll("Infinity", "unlimited"))];
+}
+
+/** Returns the words that must precede each runc that starts a process of this container. */
+export function confinerOf(spec: ContainerSpec): string[] {
+  if (!isIsolated(spec)) return limiterOf(spec);
+  const program = findOwnProgram("confine");
+  if (program === undefined)
+    throw new GodwitError("refused", "godwit-confine is not built here; run deploy/setup.sh");
+  return [program, ALLOW_LIST.toString("hex"), ...limiterOf(spec)];
+}
