@@ -64,11 +64,13 @@ export async function makeUserNamespaces(
   // The capability is for hosts that allow no user namespaces to ordinary users.
   const asOwner = ["setpriv", `--reuid=${owner}`, "--inh-caps=+sys_admin", "--ambient-caps=+sys_admin"];
   const argv = [...asOwner, "unshare", "--user", "--net", ...(isGuest(spec) ? ownClocks() : [])];
-  const pid = await hold(holders, argv, `0 ${root} ${count}\n`);
+  const [pid, storedPid] = await Promise.all([
+    hold(holders, argv, `0 ${root} ${count}\n`),
+    isIsolated(spec) ? hold(holders, ["unshare", "--user"], storedMapOf(spec)) : undefined,
+  ]);
   await keep(pid, "user", paths.userNamespace);
   if (isGuest(spec)) await keep(pid, "time_for_children", paths.timeNamespace);
-  if (isIsolated(spec))
-    await keep(await hold(holders, ["unshare", "--user"], storedMapOf(spec)), "user", paths.storedNamespace);
+  if (storedPid !== undefined) await keep(storedPid, "user", paths.storedNamespace);
   await runTool("ip", ["netns", "attach", networkName, String(pid)]);
 }
 
