@@ -5,7 +5,7 @@ import { closeSync } from "node:fs";
 import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { runTool } from "../../native/run-tool.ts";
-import { hostIndexOf, LinkGroup } from "./container-links.ts";
+import { hostIndexOf } from "./container-links.ts";
 import {
   addressFact,
   type Fact,
