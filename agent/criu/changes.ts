@@ -23,7 +23,7 @@ export const CORRECTIONS = {
   "gate": { during: "restore", intercepts: "ptrace write", answers: "a restored container runs even if CRIU or the agent has died before the switch", proof: "the library reports that it is closed, and kills the tasks if CRIU has not bound them, or lets go early" },
   "tracking": { during: "dump", intercepts: "ioctl lseek64 open64 pread64 read recv rename unlink write", answers: "CRIU sends the memory again that the agent has sent" },
   "filled-segments": { during: "restore", intercepts: "memfd_create openat64 shmget", answers: "CRIU makes shared memory anew that the agent has filled", proof: "the kernel refuses the names and flags that such segments have in the dump" },
-  "user-namespace": { during: "restore", intercepts: "openat64 syscall", answers: "CRIU makes a user namespace with the dump's ids, from which it cannot enter the prepared network", proof: "the agent compares the namespace of the first process" },
+  "user-namespace": { during: "both", intercepts: "openat64 syscall", answers: "CRIU makes a user namespace with the dump's ids, from which it cannot enter the prepared network; it cannot dump a restored first process that has changed its user", proof: "the agent compares the namespace of the first process" },
   "cgroup-namespace": { during: "restore", intercepts: "syscall", answers: "the container sees the host's cgroups", proof: "the library reports that it has forked the first process" },
   "no-cgroups": { during: "dump", intercepts: "openat64", answers: "CRIU dumps cgroups that it is told to leave alone, and then cannot restore threads" },
   "pressure": { during: "restore", intercepts: "openat64", answers: "a program that waits for memory pressure spins" },

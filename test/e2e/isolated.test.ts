@@ -68,3 +68,16 @@ test("a user other than root can open its output by name, also after a move and 
   }
   await expect.poll(() => godwit("logs talker")).toBe("here\n".repeat(3));
 });
+
+test("a first process that has changed its user, as many servers do, moves more than once", async () => {
+  await cluster.importImages("python");
+  const program = "import os, signal; os.setuid(33); print('ready', flush=True); signal.pause()";
+  await cluster.must(
+    ..."run --node n1 --isolated --stop-signal KILL modest python -- python3 -c".split(" "),
+    program,
+  );
+  await expect.poll(() => godwit("logs modest")).toBe("ready\n");
+  for (const step of ["move modest n2", "move modest n1", "sleep modest"]) await godwit(step);
+  expect(await cluster.sh("modest", "grep Uid /proc/1/status")).toMatch(/^Uid:\t33\t/);
+  expect(await cluster.container("modest")).toMatchObject({ node: "n1", restarts: 0 });
+});

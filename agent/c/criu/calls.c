@@ -39,6 +39,7 @@ static int open_smaps(int folder, int flags)
 
 static int open_in_dump(int folder, const char *path, int flags, int mode)
 {
+	pass_namespace_check(path);
 	if (strcmp(path, "smaps") == 0)
 		return open_smaps(folder, flags);
 	if (strcmp(path, "timers") == 0 && process_of(folder) != 0)

@@ -39,6 +39,7 @@ void remove_segments(void);
 int is_first_process(const struct clone_args *child);
 long fork_into_namespaces(struct clone_args *child, size_t bytes);
 int has_its_namespaces(void);
+void pass_namespace_check(const char *path);
 int is_in_user_namespace(void);
 long userfaultfd_by_device(long flags);
 long open_tree_without_links(long folder, long path, long flags);

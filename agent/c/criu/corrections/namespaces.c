@@ -142,6 +142,16 @@ int has_its_namespaces(void)
 	return run.init > 0 && (ENTRY(guest) == NULL || has_joined);
 }
 
+/*
+ * In a dump, a child of CRIU becomes the container's root, only to check that the other namespaces belong to the user namespace.
+ * They always do. But that root cannot open those of a restored process that has changed its user, whose memory is the host's.
+ */
+void pass_namespace_check(const char *path)
+{
+	if (strcmp(path, "ns/user") == 0 && getuid() != 0 && is_on(USER_NAMESPACE))
+		_exit(0);
+}
+
 /* The prepared namespace has its maps already, and they can be written only once. */
 const char *without_id_maps(const char *path)
 {
