@@ -48,9 +48,19 @@ test.each([
     const look = "stat -c '%n %u:%g %a' / /before /after /bin/vi; ls /bin/top 2>/dev/null; true";
     const expected = "/ 0:0 755\n/before 33:44 4750\n/after 65535:1 644\n/bin/vi 0:0 644\n";
     await run(`${flags} ${name}`);
-    await cluster.sh(name, "touch /before; chown 33:44 /before; chmod 4750 /before; rm /bin/vi");
+    await cluster.sh(
+      name,
+      "touch /before; chown 33:44 /before; chmod 4750 /before; rm /bin/vi; mkdir /etc/systemd",
+    );
     await godwit(`update ${name} --isolated --restart`);
     expect(await cluster.sh(name, "cat /proc/1/uid_map")).toMatch(` ${SLOT_IDS}\n`);
+    // What the agent has made with an id outside the container's would be nobody's.
+    expect(
+      await cluster.sh(
+        name,
+        "find / /dev /run /tmp -xdev -user 65534 ! -name proc ! -name sys ! -name mqueue; true",
+      ),
+    ).toBe("");
     await cluster.sh(name, "touch /after /bin/vi; chown 65535:1 /after; rm /bin/top");
     await godwit(`sleep ${name}`);
     expect(await cluster.sh(name, look)).toBe(expected);

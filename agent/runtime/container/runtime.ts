@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { hasUserNamespace } from "../../model/user-ids.ts";
+import { hasUserNamespace, rootIdOf } from "../../model/user-ids.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
@@ -170,7 +170,7 @@ export class ContainerRuntime {
     fillEtc(this.paths.rootfs, record, (layerInVolume(spec, this.paths) ?? this.paths).upper);
     await provideSecrets(this.#host, record, this.paths, signal);
     const run = memoryMountsOf(spec, this.paths).find(({ destination }) => destination === "/run");
-    if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder);
+    if (isGuest(spec) && run !== undefined) prepareSystemd(this.paths.rootfs, run.folder, rootIdOf(spec));
     if (allowsSetuid(spec) && !capabilitiesOf(spec).includes("CAP_NET_RAW"))
       dropPingCapability(this.paths.rootfs);
     await this.writeBundle(record, this.paths.rootfs, boundFilesOf(spec, this.paths));

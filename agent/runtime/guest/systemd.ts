@@ -2,7 +2,6 @@
 
 import { chownSync, mkdirSync, writeFileSync } from "node:fs";
 
-import { GUEST_ROOT } from "../../model/guest.ts";
 import { folderInside } from "../../native/read-inside.ts";
 
 /** systemd skips most namespaces that it is not allowed to create, but PrivateUsers makes the unit fail. */
@@ -17,11 +16,11 @@ const FOLDERS = ["systemd", "systemd/system.control", "systemd/system.control/se
  * @param rootfs the mounted root file system of a container that does not run yet
  * @param run the host's folder of its /run, which is still empty
  */
-export function prepareSystemd(rootfs: string, run: string): void {
+export function prepareSystemd(rootfs: string, run: string, rootId: number): void {
   using units = folderInside(rootfs, "/etc/systemd");
   if (units === undefined) return;
   for (const folder of FOLDERS) mkdirSync(`${run}/${folder}`);
   const file = `${FOLDERS.at(-1)}/zz-godwit.conf`;
   writeFileSync(`${run}/${file}`, DROP_IN);
-  for (const path of [...FOLDERS, file]) chownSync(`${run}/${path}`, GUEST_ROOT, GUEST_ROOT);
+  for (const path of [...FOLDERS, file]) chownSync(`${run}/${path}`, rootId, rootId);
 }
