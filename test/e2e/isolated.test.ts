@@ -54,7 +54,7 @@ test.each([
     );
     await godwit(`update ${name} --isolated --restart`);
     expect(await cluster.sh(name, "cat /proc/1/uid_map")).toMatch(` ${SLOT_IDS}\n`);
-    // What the agent has made with an id outside the container's would be nobody's.
+    // A file shows as nobody's if the agent has given it an id outside the container's.
     expect(
       await cluster.sh(
         name,

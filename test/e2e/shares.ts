@@ -33,7 +33,7 @@ async function expectRefusals(cluster: TestCluster): Promise<void> {
 /** Needs the hosts n1 and n2, and the image "python". It leaves the containers "hog" and "bystander". */
 export async function expectShares(cluster: TestCluster): Promise<void> {
   const load = `inotify=${HELD_INSTANCES}`;
-  // What the bystander holds must not count against the hog.
+  // The bystander's instances must not count against the hog.
   await Promise.all([holdLoad(cluster, "hog", load, HOG_FLAGS), holdLoad(cluster, "bystander", load)]);
   await expectRefusals(cluster);
   await cluster.must("move", "hog", "n2");

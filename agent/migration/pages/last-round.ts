@@ -127,7 +127,7 @@ export class LastRound {
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
     await completed;
     await heard;
-    // After a failure, a thread might still be receiving into one of them.
+    // The buffers go back only after a success. After a failure, a thread might still be receiving into one.
     for (const buffer of this.#buffers) pageBuffers.giveBack(buffer);
     complete([...this.#named.keys()], encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
     await completed;
