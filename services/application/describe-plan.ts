@@ -2,7 +2,7 @@
 
 import { isSameImage } from "../../proto/contract/image-name.ts";
 import type { PartChange, SettingChange } from "../../proto/gen/godwit/v1/api.ts";
-import { changeDocument, changeLines, jobChangeDocument, jobChangeLines } from "../cli/manifest/compare.ts";
+import { changeDocument, changeLines, jobChangeDocument, jobChangeLines } from "../manifest/compare.ts";
 import type { Plan } from "./plan.ts";
 
 const signOf = ({ after, before }: SettingChange): string => (before === "" ? "+" : after === "" ? "-" : "~");

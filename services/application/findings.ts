@@ -1,6 +1,6 @@
 /** Turns the problems of a YAML file into findings, and findings into lines for people. Pure. */
 
-import { MAX_SHOWN, type Source } from "../cli/manifest/source.ts";
+import { MAX_SHOWN, type Source } from "../manifest/source.ts";
 import type { Finding, Place } from "./model.ts";
 
 /** No more characters than this are shown of a line. */

@@ -15,7 +15,7 @@ import {
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { formatBytes } from "../cli/quantity.ts";
+import { formatBytes } from "../text/quantity.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { GRPC, isCallFailure, isUnreachable } from "../client/call-failure.ts";
 import { type BuildPlan, planBuilds, type PlannedBuild } from "./build/plan-builds.ts";

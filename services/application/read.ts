@@ -3,8 +3,8 @@
 import { readdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { GodwitError } from "../../shared/error.ts";
-import { MAX_MANIFEST_BYTES } from "../cli/manifest/service.ts";
-import { formatBytes } from "../cli/quantity.ts";
+import { MAX_MANIFEST_BYTES } from "../manifest/service.ts";
+import { formatBytes } from "../text/quantity.ts";
 import { inputName, readText } from "../cli/read-input.ts";
 import { readCompose } from "./compose/read.ts";
 import { composeFilesAmong } from "./compose/usual-files.ts";

@@ -9,10 +9,10 @@ import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { checkJobSpec } from "../../scheduler/model/job-check.ts";
 import { checkServiceSpec } from "../../scheduler/model/service-check.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { serviceFields } from "../cli/manifest/document.ts";
-import { jobFields } from "../cli/manifest/job.ts";
-import type { KeyPath, MapReader } from "../cli/manifest/reader.ts";
-import type { Fields, Plain } from "../cli/settings/plain.ts";
+import { serviceFields } from "../manifest/document.ts";
+import { jobFields } from "../manifest/job.ts";
+import type { KeyPath, MapReader } from "../manifest/reader.ts";
+import type { Fields, Plain } from "../settings/plain.ts";
 
 /** The search ends after this many faults of one service or job. */
 const MAX_REFUSALS = 16;

@@ -2,7 +2,7 @@
 
 import { MAX_SERVICES_APPLIED } from "../../proto/contract/limits.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
-import { readManifest } from "../cli/manifest/service.ts";
+import { readManifest } from "../manifest/service.ts";
 import { findingsOf, placeText } from "./findings.ts";
 import type { Input } from "./input.ts";
 import { type Declared, EMPTY_APPLICATION, type Finding, type Reading } from "./model.ts";

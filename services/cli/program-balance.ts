@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { BalancePolicy, type BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseCount, parseDurationMs } from "./quantity.ts";
+import { parseCount, parseDurationMs } from "../text/quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import type { BalanceAction } from "./verb/balance.ts";
 

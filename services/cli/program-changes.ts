@@ -2,8 +2,8 @@
 
 import type { Command } from "commander";
 import { shortName } from "../../proto/contract/full-names.ts";
-import { changedSpec, changeOptions } from "./settings/changes.ts";
-import type { GivenFlags } from "./settings/field.ts";
+import { changedSpec, changeOptions } from "../settings/changes.ts";
+import type { GivenFlags } from "../settings/field.ts";
 import { apiOption } from "./shared-flags.ts";
 
 export function addChangeVerbs(program: Command): void {

@@ -3,13 +3,13 @@
 import { Option, type Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import { addVariable } from "./assignment.ts";
+import { addVariable } from "../settings/assignment.ts";
 import { logOptions } from "./log-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { addEndVerbs, addRunVerb } from "./program-run.ts";
-import { parseDurationMs, parseRate } from "./quantity.ts";
+import { parseDurationMs, parseRate } from "../text/quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
-import { parseMode } from "./shape/words.ts";
+import { parseMode } from "../text/words.ts";
 
 interface Assignments {
   readonly [name: string]: string;

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { logOptions } from "./log-flags.ts";
-import { parseCount } from "./quantity.ts";
+import { parseCount } from "../text/quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 
 const runOption = (byDefault: string): Option =>

@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { OutputFormat } from "./output.ts";
-import { parseDurationMs } from "./quantity.ts";
+import { parseDurationMs } from "../text/quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 interface Common {

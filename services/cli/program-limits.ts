@@ -2,9 +2,14 @@
 
 import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
-import { parseMemoryDefault, parseOpenFiles, parseProcesses, type MemoryDefault } from "./limit-flags.ts";
+import {
+  parseMemoryDefault,
+  parseOpenFiles,
+  parseProcesses,
+  type MemoryDefault,
+} from "../settings/limit-flags.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseBytes } from "./quantity.ts";
+import { parseBytes } from "../text/quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 interface Common {

@@ -4,7 +4,7 @@ import { Option, type Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { commandWords } from "./command-words.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseCount, parseDurationMs } from "./quantity.ts";
+import { parseCount, parseDurationMs } from "../text/quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import type { LeavingOptions } from "./verb/leaving.ts";
 

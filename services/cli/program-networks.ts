@@ -4,7 +4,7 @@ import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { Membership } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseMembership } from "./settings/networking.ts";
+import { parseMembership } from "../settings/networking.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 interface Common {

@@ -5,13 +5,13 @@ import { type CallLimits, DEFAULT_CALL_LIMITS } from "../../proto/contract/call-
 import { USUAL_CONTAINER_LIMITS } from "../../proto/contract/isolation.ts";
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseBytes, parseCount, parseCpuMillis } from "./quantity.ts";
-import { fromFlags, optionsOf } from "./settings/field.ts";
-import { RATE_LIMITS } from "./settings/limits.ts";
-import { sizeText } from "./settings/plain.ts";
+import { parseBytes, parseCount, parseCpuMillis } from "../text/quantity.ts";
+import { fromFlags, optionsOf } from "../settings/field.ts";
+import { RATE_LIMITS } from "../settings/limits.ts";
+import { sizeText } from "../settings/plain.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
-import { parseStrategy } from "./shape/words.ts";
-import { DOMAINS } from "./settings/routes.ts";
+import { parseStrategy } from "../text/words.ts";
+import { DOMAINS } from "../settings/routes.ts";
 
 interface Common {
   readonly api?: string;

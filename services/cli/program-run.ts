@@ -2,9 +2,9 @@
 
 import { Option, type Command } from "commander";
 import { readOrder, type Reading } from "./docker/run-order.ts";
-import { containerOptions, specFromFlags } from "./settings/container.ts";
-import type { GivenFlags } from "./settings/field.ts";
-import { flagsInOrder } from "./settings/order.ts";
+import { containerOptions, specFromFlags } from "../settings/container.ts";
+import type { GivenFlags } from "../settings/field.ts";
+import { flagsInOrder } from "../settings/order.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import type { RunFlags } from "./verb/run-request.ts";
 

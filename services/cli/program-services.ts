@@ -5,7 +5,7 @@ import { logOptions } from "./log-flags.ts";
 import { addComposeFlags, type ComposeFlags, composeOptions } from "./compose-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
-import { parseCount, parseDurationMs } from "./quantity.ts";
+import { parseCount, parseDurationMs } from "../text/quantity.ts";
 
 interface Common {
   readonly api?: string;

@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseBytes, parseCount } from "./quantity.ts";
+import { parseBytes, parseCount } from "../text/quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 

@@ -1,6 +1,6 @@
 /** Shows a progress bar on standard error if that is a terminal, and nothing otherwise. */
 
-import { formatBytes } from "./quantity.ts";
+import { formatBytes } from "../text/quantity.ts";
 import { isWatched } from "./session.ts";
 
 export interface Progress extends Disposable {

@@ -13,7 +13,7 @@ import {
   meaningOf,
   outlineOf,
 } from "../../services/application/native/outline.ts";
-import { serviceOf } from "../../services/cli/manifest/service.ts";
+import { serviceOf } from "../../services/manifest/service.ts";
 import { code, table } from "./markdown.ts";
 
 const isNamed = ({ name }: Key): boolean => name !== ANY_NAME;

@@ -6,7 +6,7 @@ import { MAX_SECRET_BYTES, secretFolderAbove } from "../../../proto/contract/sec
 import { SecretMount, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isPlainPath } from "../../../scheduler/model/sandbox-check.ts";
 import { isWithin } from "../../../scheduler/model/volume-check.ts";
-import { formatBytes } from "../../cli/quantity.ts";
+import { formatBytes } from "../../text/quantity.ts";
 import type { DeclaredVolume } from "../model.ts";
 import type { Declarations } from "./declarations.ts";
 import { type Access, NO_FILES, pathOf, whyMissing } from "./files.ts";

@@ -2,10 +2,10 @@
 
 import { isMap, stringify } from "yaml";
 
-import { MapReader } from "../../cli/manifest/reader.ts";
-import { documentsOf } from "../../cli/manifest/service.ts";
-import { Source } from "../../cli/manifest/source.ts";
-import type { Fields } from "../../cli/settings/plain.ts";
+import { MapReader } from "../../manifest/reader.ts";
+import { documentsOf } from "../../manifest/service.ts";
+import { Source } from "../../manifest/source.ts";
+import type { Fields } from "../../settings/plain.ts";
 import type { Value } from "./section.ts";
 import { entriesOf, type Tree } from "./tree.ts";
 

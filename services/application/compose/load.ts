@@ -3,7 +3,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { Source } from "../../cli/manifest/source.ts";
+import { Source } from "../../manifest/source.ts";
 import type { Input } from "../input.ts";
 import { parseEnvFile } from "./env-file.ts";
 import { type Files, pathOf, readTextFile, whyMissing } from "./files.ts";

@@ -3,7 +3,7 @@
 import { basename, join } from "node:path";
 
 import { isName } from "../../../proto/contract/ids.ts";
-import { foreignKind } from "../../cli/manifest/likely-cause.ts";
+import { foreignKind } from "../../manifest/likely-cause.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import { type Application, EMPTY_APPLICATION, type Reading } from "../model.ts";
 import { Binds } from "./binds.ts";

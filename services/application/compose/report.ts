@@ -1,6 +1,6 @@
 /** Collects what the reader has to say about compose files, and bounds its work. Pure. */
 
-import type { Source } from "../../cli/manifest/source.ts";
+import type { Source } from "../../manifest/source.ts";
 import type { Finding, Place } from "../model.ts";
 import { WAIVE_ALL } from "./options.ts";
 

@@ -2,8 +2,8 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { nearestWord } from "../../../shared/text/suggest.ts";
-import { parseBytes, parseCount, parseDurationMs } from "../../cli/quantity.ts";
-import { listOf } from "../../cli/shape/words.ts";
+import { parseBytes, parseCount, parseDurationMs } from "../../text/quantity.ts";
+import { listOf } from "../../text/words.ts";
 import type { Place } from "../model.ts";
 import { type Origin, placeOf, quoted, type Report } from "./report.ts";
 import { asMapping, childOf, entriesOf, itemsOf, type Tree } from "./tree.ts";

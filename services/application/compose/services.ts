@@ -12,9 +12,9 @@ import {
   RestartPolicy,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkSpec } from "../../../scheduler/model/spec-check.ts";
-import { serviceFields } from "../../cli/manifest/document.ts";
-import { jobFields, jobOf } from "../../cli/manifest/job.ts";
-import { serviceOf } from "../../cli/manifest/service.ts";
+import { serviceFields } from "../../manifest/document.ts";
+import { jobFields, jobOf } from "../../manifest/job.ts";
+import { serviceOf } from "../../manifest/service.ts";
 import type { Application, Declared } from "../model.ts";
 import type { Binds } from "./binds.ts";
 import { imageOf } from "./build.ts";

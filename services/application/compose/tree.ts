@@ -2,8 +2,8 @@
 
 import { isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from "yaml";
 
-import { blameOddCharacters } from "../../cli/manifest/likely-cause.ts";
-import { documentsOf } from "../../cli/manifest/service.ts";
+import { blameOddCharacters } from "../../manifest/likely-cause.ts";
+import { documentsOf } from "../../manifest/service.ts";
 import { findingsOf } from "../findings.ts";
 import { BYTES_OF_A_VALUE, type ComposeFile, type Origin, placeOf, quoted, type Report } from "./report.ts";
 

@@ -1,8 +1,8 @@
 /** Reads and writes the key `build` of a service or a job. It looks at none of the build's files. Pure. */
 
 import { resolve } from "node:path";
-import type { MapReader } from "../../cli/manifest/reader.ts";
-import { compact, type Fields } from "../../cli/settings/plain.ts";
+import type { MapReader } from "../../manifest/reader.ts";
+import { compact, type Fields } from "../../settings/plain.ts";
 import type { Build, BuildSecret } from "../model.ts";
 
 function secretOf(map: MapReader): BuildSecret {

@@ -3,9 +3,9 @@
 import type { Option } from "commander";
 import { parseDocument, YAMLMap } from "yaml";
 
-import { MapReader } from "../../cli/manifest/reader.ts";
-import { Source } from "../../cli/manifest/source.ts";
-import { CONTAINER } from "../../cli/settings/container.ts";
+import { MapReader } from "../../manifest/reader.ts";
+import { Source } from "../../manifest/source.ts";
+import { CONTAINER } from "../../settings/container.ts";
 import { MEANINGS } from "./meanings.ts";
 
 export type Schema = Readonly<Record<string, unknown>>;

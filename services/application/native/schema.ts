@@ -1,6 +1,6 @@
 /** Makes the JSON schema of application files and service files, with which editors complete and check them. Pure. */
 
-import { serviceOf } from "../../cli/manifest/service.ts";
+import { serviceOf } from "../../manifest/service.ts";
 import { documentOf } from "./keys.ts";
 import {
   ANY_NAME,

@@ -4,10 +4,10 @@ import { shortName } from "../../../proto/contract/full-names.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { formatAge } from "../quantity.ts";
+import { formatAge } from "../../text/quantity.ts";
 import { containerDetail, labelText, plainAddress, stateWord } from "../shape/container.ts";
 import { portText } from "../shape/placement.ts";
-import { restartWord, timeOrNull } from "../shape/words.ts";
+import { restartWord, timeOrNull } from "../../text/words.ts";
 
 const STATUSES: Readonly<Record<string, string>> = {
   ...{ pending: "created", starting: "created", stopped: "exited", failed: "exited", lost: "dead" },

@@ -4,12 +4,12 @@ import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { MigrationPolicy, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes, formatCpus, formatDuration } from "../quantity.ts";
-import { containerFields as writtenContainer } from "../settings/container.ts";
-import { allowanceText, networkingFields } from "../settings/networking.ts";
-import { sandboxFields } from "../settings/sandbox.ts";
-import { byKind, secretText } from "../settings/secrets.ts";
-import { volumeText } from "../settings/volumes.ts";
+import { formatAge, formatBytes, formatCpus, formatDuration } from "../../text/quantity.ts";
+import { containerFields as writtenContainer } from "../../settings/container.ts";
+import { allowanceText, networkingFields } from "../../settings/networking.ts";
+import { sandboxFields } from "../../settings/sandbox.ts";
+import { byKind, secretText } from "../../settings/secrets.ts";
+import { volumeText } from "../../settings/volumes.ts";
 import {
   diskAndRateFields,
   furtherLimitsDocument,
@@ -29,8 +29,8 @@ import {
   strategyWord,
   textOrNull,
   timeOrNull,
-} from "./words.ts";
-import { routeText } from "../settings/routes.ts";
+} from "../../text/words.ts";
+import { routeText } from "../../settings/routes.ts";
 
 /** Drops the prefix length: what remains is the address to connect to. */
 export const plainAddress = (address: string): string => address.split("/", 1)[0] ?? "";

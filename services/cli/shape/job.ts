@@ -4,11 +4,11 @@ import { overlapWord } from "../../../proto/contract/jobs.ts";
 import { conditionWord } from "../../../proto/contract/order.ts";
 import type { JobInfo, JobRunInfo } from "../../../proto/gen/godwit/v1/job.ts";
 import { EXIT } from "../failure.ts";
-import { jobFields } from "../manifest/job.ts";
+import { jobFields } from "../../manifest/job.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatDuration } from "../quantity.ts";
-import { durationText } from "../settings/plain.ts";
-import { dash, textOrNull, timeOrNull } from "./words.ts";
+import { formatAge, formatDuration } from "../../text/quantity.ts";
+import { durationText } from "../../settings/plain.ts";
+import { dash, textOrNull, timeOrNull } from "../../text/words.ts";
 
 /** A run that was stopped or timed out has not succeeded, even if its program answered the signal with 0. */
 export const exitCodeOf = ({ exitCode = 0, state }: JobRunInfo): number =>

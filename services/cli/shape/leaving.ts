@@ -2,8 +2,8 @@
 
 import type { LeavingItem, LeavingStatus } from "../../../proto/gen/godwit/v1/leaving.ts";
 import type { Column } from "../output.ts";
-import { formatDuration } from "../quantity.ts";
-import { textOrNull } from "./words.ts";
+import { formatDuration } from "../../text/quantity.ts";
+import { textOrNull } from "../../text/words.ts";
 
 const itemDocument = (item: LeavingItem): Record<string, unknown> => ({
   container: item.container,

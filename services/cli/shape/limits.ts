@@ -9,7 +9,7 @@ import {
 import { diskQuotaOf, RATES, ratesOf } from "../../../proto/contract/rates.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { DefaultLimits, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { formatBytes } from "../quantity.ts";
+import { formatBytes } from "../../text/quantity.ts";
 
 const ofContainer = ({ defaultLimits, spec }: ContainerInfo): LimitsInForce =>
   limitsInForce(spec?.limits, defaultLimits);

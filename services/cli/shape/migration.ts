@@ -7,9 +7,9 @@ import {
   MigrationMode,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes, formatDuration } from "../quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
 import { balanceDocument, gainWords } from "./balance.ts";
-import { howWord, modeWord, textOrNull, timeOrNull } from "./words.ts";
+import { howWord, modeWord, textOrNull, timeOrNull } from "../../text/words.ts";
 
 /** Returns the fields that scripts rely on, the same for `move` and `migrations`. */
 export function migrationRow(info: MigrationInfo): Record<string, unknown> {

@@ -7,7 +7,7 @@ import {
   type NetworkMember,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Column } from "../output.ts";
-import { dash, textOrNull, timeOrNull } from "./words.ts";
+import { dash, textOrNull, timeOrNull } from "../../text/words.ts";
 
 const NONE = Network.create();
 

@@ -9,9 +9,9 @@ import type {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Constraint, LabelMatch, Pressure, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type Column } from "../output.ts";
-import { formatBytes, formatCpus } from "../quantity.ts";
-import { rangeText } from "./port-range.ts";
-import { textOrNull } from "./words.ts";
+import { formatBytes, formatCpus } from "../../text/quantity.ts";
+import { rangeText } from "../../text/port-range.ts";
+import { textOrNull } from "../../text/words.ts";
 import { oneLine } from "../say.ts";
 
 export const constraintText = ({ key, unequal, value }: Constraint): string =>

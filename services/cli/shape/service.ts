@@ -3,11 +3,11 @@
 import { kindOf } from "../../../proto/contract/secrets.ts";
 import type { ContainerInfo, ServiceInfo, ServiceRevisionInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { FailureOutput } from "../../../proto/gen/godwit/v1/service.ts";
-import { serviceFields } from "../manifest/document.ts";
+import { serviceFields } from "../../manifest/document.ts";
 import type { Column } from "../output.ts";
-import { formatAge } from "../quantity.ts";
+import { formatAge } from "../../text/quantity.ts";
 import { containerColumns, containerRow } from "./container.ts";
-import { textOrNull, timeOrNull } from "./words.ts";
+import { textOrNull, timeOrNull } from "../../text/words.ts";
 
 export const serviceRow = (info: ServiceInfo): Record<string, unknown> => ({
   name: info.name,

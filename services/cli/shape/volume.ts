@@ -3,8 +3,8 @@
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import { Volume, type VolumeInfo, type VolumeSnapshot } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes } from "../quantity.ts";
-import { dash, textOrNull, timeOrNull } from "./words.ts";
+import { formatAge, formatBytes } from "../../text/quantity.ts";
+import { dash, textOrNull, timeOrNull } from "../../text/words.ts";
 
 const NONE = Volume.create();
 

@@ -2,13 +2,13 @@
 
 import type { WhyNode, WhyReport } from "../../../proto/gen/godwit/v1/api.ts";
 import { type Column } from "../output.ts";
-import { formatAge } from "../quantity.ts";
+import { formatAge } from "../../text/quantity.ts";
 import { gainWords } from "./balance.ts";
 import { memoryKillsText } from "./container.ts";
 import { reasonLines } from "./placement.ts";
 import { migrationDetail, migrationSummary } from "./migration.ts";
 import { sleepDocument, sleepPhrases } from "./sleep.ts";
-import { timeOrNull } from "./words.ts";
+import { timeOrNull } from "../../text/words.ts";
 import { oneLine } from "../say.ts";
 
 export function whyDocument(report: WhyReport): Record<string, unknown> {

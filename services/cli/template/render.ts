@@ -1,6 +1,6 @@
 /** Fills in a template, and prints values as Go does. Pure. */
 
-import { listOf } from "../shape/words.ts";
+import { listOf } from "../../text/words.ts";
 import { invalidFormat, type Node, parseTemplate, type Pipeline, type Term } from "./parse.ts";
 
 /** The variables by their names, and the present value under ".". */

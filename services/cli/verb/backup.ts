@@ -14,10 +14,10 @@ import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../progress.ts";
 import { lastOf, required } from "../progress-stream.ts";
-import { formatAge, formatBytes, formatDuration } from "../quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
-import { timeOrNull } from "../shape/words.ts";
+import { timeOrNull } from "../../text/words.ts";
 import { bringBackAll, failuresOf, isLeftAlone, withoutReplicas } from "./definitions.ts";
 import { reportStart } from "./run.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Protection } from "../../../proto/gen/godwit/v1/failover.ts";
 import { type Column, type OutputFormat, printList } from "../output.ts";
-import { formatDuration } from "../quantity.ts";
+import { formatDuration } from "../../text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 

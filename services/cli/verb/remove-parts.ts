@@ -4,7 +4,7 @@ import { partKey } from "../../../proto/contract/applications.ts";
 import type { Removal, RemovalOptions } from "../../application/down.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import type { OutputFormat } from "../output.ts";
-import { formatDuration } from "../quantity.ts";
+import { formatDuration } from "../../text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { waitInterruptibly } from "../session.ts";
 

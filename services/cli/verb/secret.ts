@@ -4,11 +4,11 @@ import { GodwitError } from "../../../shared/error.ts";
 import { checkSecretName, kindOf, MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import type { SecretInfo, SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
-import { formatAge, formatBytes } from "../quantity.ts";
+import { formatAge, formatBytes } from "../../text/quantity.ts";
 import { inputName, readInput } from "../read-input.ts";
 import { harmless, remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
-import { timeOrNull } from "../shape/words.ts";
+import { timeOrNull } from "../../text/words.ts";
 
 interface Options {
   readonly api?: string;

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { stringify } from "yaml";
 
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import { serviceFields } from "../../../services/cli/manifest/document.ts";
-import { readManifest } from "../../../services/cli/manifest/service.ts";
+import { serviceFields } from "../../../services/manifest/document.ts";
+import { readManifest } from "../../../services/manifest/service.ts";
 import { holds, sameText, type Target } from "../target.ts";
 
 const EXAMPLE = new URL("../../compat/spoken/v1/service.yaml", import.meta.url);

@@ -6,7 +6,7 @@
 import { signalNumber } from "../../../shared/linux/signals.ts";
 import { isWithin, parseWindow } from "../../../scheduler/model/maintenance-window.ts";
 import { apiAddress } from "../../../services/client/address.ts";
-import { addAssignment } from "../../../services/cli/assignment.ts";
+import { addAssignment } from "../../../services/settings/assignment.ts";
 import { commandWords } from "../../../services/cli/command-words.ts";
 import {
   addConstraint,
@@ -14,7 +14,7 @@ import {
   addPort,
   parseLabelChanges,
   parsePriority,
-} from "../../../services/cli/placement-flags.ts";
+} from "../../../services/settings/placement-flags.ts";
 import {
   formatAge,
   formatBytes,
@@ -27,8 +27,8 @@ import {
   parseKey,
   parseRate,
   parseSinceMs,
-} from "../../../services/cli/quantity.ts";
-import { durationText } from "../../../services/cli/settings/plain.ts";
+} from "../../../services/text/quantity.ts";
+import { durationText } from "../../../services/settings/plain.ts";
 import { constraintText, matchText, portText } from "../../../services/cli/shape/placement.ts";
 import { holds, readOrRefuse, sameText, type Target } from "../target.ts";
 
