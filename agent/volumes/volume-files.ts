@@ -152,8 +152,9 @@ export class VolumeFiles {
     setModified(Buffer.from(this.live), mtimeNs);
   }
 
+  /** Call `freeRoom` before the next snapshot is received. */
   async dropLive(): Promise<void> {
-    await this.#trees.remove(this.live);
+    await this.#trees.remove(this.live, true);
   }
 
   /** Does the part of `take` or `lend` that needs no freeze. */

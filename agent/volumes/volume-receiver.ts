@@ -14,7 +14,7 @@ import type { StreamRecord } from "../stream/records.ts";
 import { ImagePass } from "./image/format.ts";
 import { IncomingImage } from "./image/incoming-image.ts";
 import type { LocalVolume } from "./local-volume.ts";
-import { commonMoment, isSnapshotName, snapshotAt } from "./snapshot-names.ts";
+import { commonMoment, isSnapshotName, ofKind, snapshotAt } from "./snapshot-names.ts";
 
 const NO_ROOM = "the receiving host's disk has no room for the volume";
 /** During the freeze, up to this much of the stream is buffered ahead of the program that applies it. */
@@ -25,6 +25,8 @@ export class VolumeReceiver implements Disposable {
   readonly #kind: "move" | "replica";
   readonly #transfers = new DisposableStack();
   readonly #opened = new Set<LocalVolume>();
+  /** An image may replace these volumes as a whole. Deleting their old files one by one waits until a snapshot comes instead. */
+  readonly #uncleared = new Set<LocalVolume>();
   readonly #images = new Map<LocalVolume, IncomingImage>();
   readonly #given: AbortSignal;
   readonly #ended = new AbortController();
@@ -90,8 +92,11 @@ export class VolumeReceiver implements Disposable {
       throw new GodwitError("refused", `a move has brought ${order.name} to this host`);
     else volume.note({ group: order.group });
     await files.recover();
+    const mayGetImage =
+      this.#kind === "move" && files.hasLive && ofKind(files.snapshots(), "move").length === 0;
     await files.dropLive();
-    await volume.makeRoom();
+    if (mayGetImage) this.#uncleared.add(volume);
+    else await volume.makeRoom();
     this.#opened.add(volume);
   }
 
@@ -102,6 +107,8 @@ export class VolumeReceiver implements Disposable {
     if (volume === undefined)
       throw new GodwitError("corrupt", `unexpected record of a volume ('${header.name}')`);
     if (!this.#opened.has(volume)) await this.#open(volume);
+    const isImage = this.#kind === "move" && (snapshot === ImagePass.early || snapshot === ImagePass.last);
+    if (this.#uncleared.delete(volume) && !isImage) await volume.makeRoom();
     // A round has two steps for each volume. This backpressure bounds the memory that another host can make us use.
     if (this.#stepsBehind >= 2 * this.#volumes.length) await this.#behind;
     this.signal.throwIfAborted();
@@ -116,7 +123,6 @@ export class VolumeReceiver implements Disposable {
         if (this.#rounds.has(volume)) await this.#makeLive(volume);
       });
     }
-    const isImage = this.#kind === "move" && (snapshot === ImagePass.early || snapshot === ImagePass.last);
     if (!isImage && !isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });

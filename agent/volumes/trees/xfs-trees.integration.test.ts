@@ -81,7 +81,7 @@ test.for(SEEDS)("rounds look only at what has changed, and miss nothing (seed %i
     for (let step = 0; state.isPreparing && step < (hardLinks ? 5 : 100); step += 1)
       await nextTurn().then(change);
     await using prepared = await preparing;
-    await target.dropLive();
+    if (target.hasLive) await target.dropLive().then(() => target.freeRoom());
     using _ = parent === undefined ? undefined : await target.prepareReceive(parent);
     for (let step = 0; step < 5; step += 1) change();
 
