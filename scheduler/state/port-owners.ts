@@ -148,12 +148,14 @@ export function portsSettled(cluster: Cluster): Outcome {
  * Returns why the publisher cannot have the ports of this spec; undefined means that it can. It may always keep the
  * ports that it names already.
  * @param alongside claims that are made by the same command
+ * @param advice ends the refusal
  */
 export function portsCheck(
   cluster: Cluster,
   publisher: Publisher,
   spec: ContainerSpec | undefined,
   alongside: readonly PortClaim[] = [],
+  advice = "publish another one",
 ): Outcome {
   const { claims } = cluster.index.ports;
   for (const claim of claimsOf(publisher, spec)) {
@@ -171,7 +173,7 @@ export function portsCheck(
     ];
     return reject(
       "refused",
-      `port ${portText(hostSide(claim.port, first, last))} belongs to the project ${owner.project}: publish another one`,
+      `port ${portText(hostSide(claim.port, first, last))} belongs to the project ${owner.project}: ${advice}`,
     );
   }
   return undefined;

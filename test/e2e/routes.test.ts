@@ -34,7 +34,7 @@ test(
     await runSite(cluster, "shop", "--project=shop", "--route=shop.test", "--publish=443:80");
     expect(await warningsIn(cluster)).toContain("no route is served, because the ingress is off");
     await expect(cluster.must("ingress", "on")).rejects.toThrow(
-      "belongs to the project shop, and the proxy needs it",
+      "belongs to the project shop: the proxy needs it",
     );
     await cluster.must("update", "shop", "--unpublish=443");
     expect(await cluster.must("ingress", "on")).toContain("the internal authority");
@@ -87,10 +87,10 @@ test(
     await cluster.must("sleep", "api");
     await eventually(() => routesIn(cluster)).toMatchObject([
       { url: "https://api.test", health: "asleep" },
-      { url: "https://blog.test", health: "healthy", certificate: { issuer: "Godwit authority" } },
-      { url: "https://shop.test", health: "healthy", certificate: { fingerprint: shop["fingerprint"] } },
+      { url: "https://blog.test", health: "running", certificate: { issuer: "Godwit authority" } },
+      { url: "https://shop.test", health: "running", certificate: { fingerprint: shop["fingerprint"] } },
       { url: "https://shop.test/v1.0", health: "asleep" },
-      { url: "https://www.test", health: "healthy", problem: "" },
+      { url: "https://www.test", health: "running", problem: "" },
     ]);
     expect(await visitor.visit("api.test")).toMatchObject({ site: "api" });
   },

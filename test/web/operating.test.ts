@@ -92,7 +92,7 @@ longTest(
     await look("routes-container");
     await cluster.must("ingress", "on");
     await visit("viewer:shop", "applications");
-    await see(/^healthy$/);
+    await see(/^https:\S+ running$/);
     expect(await links(page.getByRole("main"))).toEqual(ofWeb);
     await look("routes");
     for (const name of ["web.shop", "web-1.shop"]) {

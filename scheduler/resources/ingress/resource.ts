@@ -30,9 +30,8 @@ export class IngressOperations extends Operations {
   /** Throws if something is in the way of a new proxy. */
   checkFree(spec: ContainerSpec): void {
     this.requires(this.since);
-    const taken = portsCheck(this.cluster, { kind: "container", id: "" }, spec);
-    const [owner] = taken?.message.split(": ") ?? [];
-    allow(taken && { ...taken, message: `${owner}, and the proxy needs it: replace that port with a route` });
+    const advice = "the proxy needs it, so replace that port with a route";
+    allow(portsCheck(this.cluster, { kind: "container", id: "" }, spec, [], advice));
     if (this.cluster.index.idByName.has(spec.name))
       allow({ code: "exists", message: `the container ${spec.name} is not the proxy: remove it first` });
   }

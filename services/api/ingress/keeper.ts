@@ -6,6 +6,7 @@
 import { hash } from "node:crypto";
 import { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
@@ -17,7 +18,7 @@ import { type ExecRequest, ExecStart } from "../../../proto/gen/godwit/v1/api.ts
 import { IngressSettings } from "../../../proto/gen/godwit/v1/ingress.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { runExec } from "../session/exec.ts";
-import { caddyConfig, storeOf } from "./caddy-config.ts";
+import { caddyConfig, type Sites, storeOf } from "./caddy-config.ts";
 import { proxyOf } from "./proxy.ts";
 import { type Situation, stateOf } from "./route-view.ts";
 import { type Findings, findingsIn, LOAD, LOOK } from "./scripts.ts";
@@ -36,6 +37,12 @@ interface Wanted {
   readonly config: string;
   readonly digest: string;
 }
+
+/** Returns all that the configuration is made of. Most entries of the log change none of it. */
+const inputsOf = ({
+  settings,
+  sites: { managed, routes, uploaded },
+}: Pick<Wanted, "settings" | "sites">): [IngressSettings, Sites] => [settings, { managed, routes, uploaded }];
 
 export class IngressKeeper {
   readonly #scheduler: Scheduler;
@@ -57,14 +64,11 @@ export class IngressKeeper {
     const settings = IngressSettings.create(state.ingress?.settings);
     const routes = this.#scheduler.ingress.routes().filter(({ problem }) => problem === "");
     const sites = sitesOf(state, routes, this.#sealKey);
+    const now = { sequence: state.lastSequence, settings, sites };
+    if (this.#wanted !== undefined && isDeepStrictEqual(inputsOf(this.#wanted), inputsOf(now)))
+      return (this.#wanted = { ...this.#wanted, ...now });
     const config = caddyConfig(settings, sites);
-    return (this.#wanted = {
-      sequence: state.lastSequence,
-      settings,
-      sites,
-      config,
-      digest: hash("sha256", config),
-    });
+    return (this.#wanted = { ...now, config, digest: hash("sha256", config) });
   }
 
   situation(): Situation {

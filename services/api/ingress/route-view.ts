@@ -2,7 +2,7 @@
 
 import type { RouteInfo } from "../../../proto/gen/godwit/v1/ingress.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { Route } from "../../../proto/gen/godwit/v1/spec.ts";
+import { HealthState, Route } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type DeepReadonlyState, type DeclaredRoute, someOf } from "../../../scheduler/mod.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
 import { summaryOf, validityProblem } from "./certificates.ts";
@@ -37,14 +37,20 @@ function certificateProblem(situation: Situation, host: string, nowMs: number): 
   return sites.faults.get(host) ?? problems.filter(Boolean).join("; ");
 }
 
-/** A service is as well as its best replica. */
+/** A service is as well as its best replica. Without a health check, nobody knows whether a container listens. */
 function healthOf(state: DeepReadonlyState, containers: readonly StateContainer[]): string {
   const each = containers.map((one) => {
     const condition = stateOf(state, one);
     if (condition !== "running" && condition !== "migrating") return condition;
-    return one.allocation?.readyAtMs ? "healthy" : "unhealthy";
+    if (one.allocation?.health === HealthState.UNHEALTHY) return "unhealthy";
+    if (!one.allocation?.readyAtMs) return "starting";
+    return one.allocation.health === HealthState.HEALTHY ? "healthy" : "running";
   });
-  return (["healthy", "asleep", "unhealthy"] as const).find((health) => each.includes(health)) ?? "down";
+  return (
+    (["healthy", "running", "asleep", "starting", "unhealthy"] as const).find((health) =>
+      each.includes(health),
+    ) ?? "down"
+  );
 }
 
 export function routeInfo(

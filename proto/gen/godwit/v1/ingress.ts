@@ -29,7 +29,7 @@ export interface RouteInfo {
   isService: boolean;
   /** The address for a browser. */
   url: string;
-  /** "healthy", "asleep", "unhealthy", "down" or "not served". */
+  /** "healthy", "running" (it has no health check), "asleep", "starting", "unhealthy", "down" or "not served". */
   health: string;
   /** Absent: the proxy has none for this host. */
   certificate:
