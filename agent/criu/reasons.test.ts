@@ -13,4 +13,5 @@ test.each([
   expect(words).toContain(meaning);
   expect(words).not.toMatch(/Error|\.c:|0x7/);
   expect(cause?.message).toBe(line);
+  expect(String(cause?.cause)).toContain("a consequence");
 });

@@ -95,6 +95,9 @@ const SUBJECTS: readonly (readonly [RegExp, string])[] = [
   [/^ipc/, "one of its System V objects"],
 ];
 
+/** CRIU's log is deleted with the dump, so this much of it goes into the agent's. */
+const KEPT_CHARACTERS = 2_000;
+
 export interface Reason {
   readonly words: string;
   /** CRIU's own words, for the agent's log. */
@@ -112,7 +115,9 @@ export function reasonIn(log: string, otherwise = "no reason given"): Reason {
     words:
       words ??
       `it fails at ${subject}, for a reason that Godwit does not know; the agent's log has the details`,
-    cause: new Error(line.slice(line.indexOf("Error ("))),
+    cause: new Error(line.slice(line.indexOf("Error (")), {
+      cause: new Error(`the end of CRIU's log:\n${log.slice(-KEPT_CHARACTERS)}`),
+    }),
   };
 }
 

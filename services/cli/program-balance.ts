@@ -101,58 +101,70 @@ export function addBalanceVerbs(program: Command): void {
       parseAction,
       "status",
     )
-    .option("--policy <policy>", "off, recommend (only suggest moves) or auto (make them)", parsePolicy)
+    .option(
+      "--policy <policy>",
+      "off, recommend (only suggest moves; the default) or auto (make them)",
+      parsePolicy,
+    )
     .option(
       "--threshold <points>",
-      "a node is overloaded when its load is this far above the mean, such as 15%",
+      "a node is overloaded when its load is this far above the mean (default 15%)",
       parsePoints,
     )
-    .option("--round <duration>", "how often loads are compared, such as 5s", parseDurationMs)
+    .option("--round <duration>", "how often loads are compared (default 5s)", parseDurationMs)
     .option(
       "--hold <rounds>",
-      "act only when a node was overloaded for this many rounds in a row",
+      "act only when a node was overloaded for this many rounds in a row (default 5)",
       count("number of rounds", 1),
     )
     .option(
       "--smoothing <duration>",
-      "half-life of the moving average of loads, such as 10s",
+      "half-life of the moving average of loads (default 10s)",
       parseDurationMs,
     )
-    .option("--settle <duration>", "wait this long after a move before measuring its gain", parseDurationMs)
+    .option(
+      "--settle <duration>",
+      "wait this long after a move before measuring its gain (default 10s)",
+      parseDurationMs,
+    )
     .option(
       "--cool-down <duration>",
-      "leave a container where it is for this long after a move",
+      "leave a container where it is for this long after a move (default 10m)",
       parseDurationMs,
     )
-    .option("--parallel <number>", "largest number of moves at the same time", count("number of moves", 1))
+    .option(
+      "--parallel <number>",
+      "largest number of moves at the same time (default 4)",
+      count("number of moves", 1),
+    )
     .option(
       "--parallel-per-node <number>",
-      "largest number of moves at the same time from or to one node",
+      "largest number of moves at the same time from or to one node (default 1)",
       count("number of moves", 1),
     )
     .option(
       "--blackout-budget <duration>",
-      "longest pause that a move may cause, such as 300ms; 0s: no limit",
+      "longest pause that a move may cause (default 1s); 0s: no limit",
       parseDurationMs,
     )
     .option(
       "--expected-stay <duration>",
-      "how long a container is expected to stay on its new node, such as 10m; a longer stay justifies costlier moves",
+      "how long a container is expected to stay on its new node (default 10m); a longer stay justifies costlier moves",
       parseDurationMs,
     )
     .option(
       "--gain-over-cost <factor>",
-      "move only what gains this many times its cost, such as 2",
+      "move only what gains this many times its cost (default 2)",
       parseFactor,
     )
     .option(
       "--misses <number>",
-      "pause balancing after this many wrong predictions in a row; 0: never",
+      "pause balancing after this many wrong predictions in a row (default 10); 0: never",
       count("number of misses", 0),
     )
     .option(
       "--window <times>",
-      'balance only at these times (UTC), such as "Mon-Fri 22:00-06:00"; can be repeated; none: at any time',
+      'balance only at these times (UTC), such as "Mon-Fri 22:00-06:00"; can be repeated; none (default): at any time',
       addWindow,
       [],
     )
@@ -163,7 +175,7 @@ export function addBalanceVerbs(program: Command): void {
     )
     .option(
       "--save-power",
-      "empty hosts and switch them off while the load is low; only with the policy auto",
+      "empty hosts and switch them off while the load is low; only with the policy auto (default: off)",
     )
     .option("--no-save-power", "stop saving power, and switch all hosts on")
     .option(
@@ -217,7 +229,7 @@ export function addBalanceVerbs(program: Command): void {
     });
 }
 
-function settingsOf(flags: BalanceFlags): Partial<BalanceSettings> {
+export function settingsOf(flags: BalanceFlags): Partial<BalanceSettings> {
   const { window = [] } = flags;
   if (window.length > 1 && window.includes(NONE))
     throw new GodwitError("invalid", "--window none removes all windows and cannot be combined with others");

@@ -130,6 +130,15 @@ export function addMachineVerbs(program: Command): void {
         throw new ExitWith(EXIT.usage, "'doctor' takes --api and --context only with --try");
       await (await verbs()).doctor(node, options.output);
     });
+  program
+    .command("report")
+    .description("write what a bug report needs into one text file, without secrets")
+    .argument("[file]", "a new file (default: godwit-report-TIME.txt)")
+    .addOption(apiOption())
+    .action(async (file: string | undefined, _: unknown, self: Command) => {
+      const { report } = await import("../report/verb.ts");
+      await report(file, self.optsWithGlobals());
+    });
   const certificate = program
     .command("certificate")
     .description("manage certificates: create, renew, replace-authority");

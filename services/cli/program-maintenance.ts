@@ -43,7 +43,7 @@ const waitConnectionsOption = (): Option =>
 const deadlineOption = (): Option =>
   new Option(
     "--deadline <duration>",
-    "stop and restart elsewhere what could not be moved live within this time, such as 10m, unless its migration policy is never",
+    "stop and restart elsewhere what could not be moved live within this time, such as 10m, unless its migration policy is never (default: no deadline)",
   )
     .argParser(parseDurationMs)
     .default(0);

@@ -10,7 +10,6 @@
  * Exit codes: 0 done, 1 failed, 2 wrong usage, 3 refused; for exec, the code of CMD.
  */
 
-import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 
 import { type ErrorCode, GodwitError } from "../../shared/error.ts";
@@ -21,9 +20,9 @@ import { DevCluster } from "./cluster.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
 import { httpAddress, uiAddress } from "./web-relay.ts";
-import { markerPath } from "./plan.ts";
-import { canonicalDataDir } from "./record.ts";
-import { DEFAULT_DATA_DIR, devUp } from "./up.ts";
+import { DEFAULT_DATA_DIR } from "./plan.ts";
+import { canonicalDataDir, folderOfApi } from "./record.ts";
+import { devUp } from "./up.ts";
 
 const USAGE = "usage: godwit dev up|start|down|exec|status|cut|mend [--data DIR] …; see 'godwit dev --help'";
 const HELP = `Runs a whole cluster on this machine. Each host has its own network, mount and cgroup namespaces.
@@ -50,15 +49,12 @@ const EXIT_CODES: { readonly [code in ErrorCode]?: number } = { invalid: 2, refu
 
 const named = (variable: string): string | undefined => process.env[variable] || undefined;
 
-/** Finds the data folder of the cluster whose API GODWIT_API names, if `godwit dev` made it. */
-function folderOfApi(): string | undefined {
-  const folder = /^(?:unix:)?(\/[^,]+)\/run\/api\d*\.sock(?:,|$)/.exec(named("GODWIT_API") ?? "")?.[1];
-  return folder !== undefined && existsSync(markerPath(folder)) ? folder : undefined;
-}
-
 const newData = { data: { type: "string", default: named("GODWIT_DEV_DATA") ?? DEFAULT_DATA_DIR } } as const;
 const data = {
-  data: { type: "string", default: named("GODWIT_DEV_DATA") ?? folderOfApi() ?? DEFAULT_DATA_DIR },
+  data: {
+    type: "string",
+    default: named("GODWIT_DEV_DATA") ?? folderOfApi(named("GODWIT_API")) ?? DEFAULT_DATA_DIR,
+  },
 } as const;
 
 /**

@@ -59,6 +59,7 @@ export interface NodePlan {
   readonly configPath: string;
 }
 
+export const DEFAULT_DATA_DIR = "/var/lib/godwit-dev";
 export const CONTROL_ADDRESS = "10.77.0.1";
 export const UNDERLAY_PREFIX_LENGTH = 24;
 export const UNDERLAY_MTU = 9000;

@@ -1,6 +1,6 @@
 /** Reads and writes the record of a cluster on this machine, <data>/dev.json. */
 
-import { linkSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, linkSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 
 import { readBootId } from "../../shared/linux/proc.ts";
@@ -68,6 +68,12 @@ export function canonicalDataDir(path: string): string {
       missing.unshift(basename(at));
     }
   }
+}
+
+/** Finds the data folder of the cluster whose API has this address, if `godwit dev` made it. */
+export function folderOfApi(address = ""): string | undefined {
+  const folder = /^(?:unix:)?(\/[^,]+)\/run\/api\d*\.sock(?:,|$)/.exec(address)?.[1];
+  return folder !== undefined && existsSync(markerPath(folder)) ? folder : undefined;
 }
 
 export function readRecord(dataDir: string): DevRecord | undefined {

@@ -16,7 +16,7 @@ import { mountFileSystems } from "./file-systems.ts";
 import { createNetwork, listNetns } from "./ip.ts";
 import { lastWords, type Launched } from "./launch.ts";
 import { writeNatsConfig } from "./nats.ts";
-import { type ClusterPlan, planCluster } from "./plan.ts";
+import { type ClusterPlan, DEFAULT_DATA_DIR, planCluster } from "./plan.ts";
 import {
   CONTROL_GROUP,
   launchApi,
@@ -36,7 +36,6 @@ import {
 } from "./record.ts";
 import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
 
-export const DEFAULT_DATA_DIR = "/var/lib/godwit-dev";
 const DEFAULT_NODES = 3;
 
 export interface DevUpOptions extends StartSettings {

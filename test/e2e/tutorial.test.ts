@@ -13,8 +13,7 @@ import { expect, test } from "vitest";
 
 import { listeners } from "../../agent/runtime/network/host-ports.ts";
 import { devDown } from "../../services/dev/mod.ts";
-import { ENTRY_ADDRESS } from "../../services/dev/plan.ts";
-import { DEFAULT_DATA_DIR } from "../../services/dev/up.ts";
+import { DEFAULT_DATA_DIR, ENTRY_ADDRESS } from "../../services/dev/plan.ts";
 import { mainPathOf } from "../ci/main-path.ts";
 import { newDataDir } from "./leftovers.ts";
 

@@ -137,8 +137,17 @@ export function requestTypeOf(call: CallName): DescMessage {
 }
 
 /** @param request for a stream of requests, the first one; undefined if there was none */
-export function aboutOf(call: CallName, request: unknown, nameOf: NameOf = () => undefined): string {
-  const type = requestTypeOf(call);
+export const aboutOf = (call: CallName, request: unknown, nameOf?: NameOf): string =>
+  describe(requestTypeOf(call), request, nameOf);
+
+/** Describes any other message of the API in the same way. */
+export function describeMessage(typeName: string, message: unknown): string {
+  const type = descriptors().getMessage(`godwit.v1.${typeName}`);
+  if (type === undefined) throw new GodwitError("internal", `the message ${typeName} is not described`);
+  return describe(type, message);
+}
+
+function describe(type: DescMessage, request: unknown, nameOf: NameOf = () => undefined): string {
   let text = "";
   for (const allowance of ALLOWANCES) {
     const description = new Description(allowance, nameOf);

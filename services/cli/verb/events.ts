@@ -23,9 +23,9 @@ export interface EventsOptions {
 const decodeBatch = (bytes: Buffer): Event => Event.decode(new BulkReader(bytes));
 
 /** Yields each event once, also when another scheduler has to continue the stream. */
-async function* batchesOf(
+export async function* batchesOf(
   api: ApiClient,
-  options: EventsOptions,
+  options: Pick<EventsOptions, "filter" | "follow" | "sinceMs">,
   signal: AbortSignal,
 ): AsyncGenerator<Event[]> {
   const { filter, follow, sinceMs } = options;

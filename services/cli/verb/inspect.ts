@@ -32,7 +32,7 @@ export async function status(options: ListOptions & { readonly check: boolean })
 /** Time to look for the leader before all schedulers are asked for what they know. */
 const LEADER_MS = 6_000;
 
-async function clusterStatus(api: ApiClient): Promise<ClusterStatus> {
+export async function clusterStatus(api: ApiClient): Promise<ClusterStatus> {
   try {
     return await api.call("status", {}, LEADER_MS);
   } catch (error) {
