@@ -3,6 +3,7 @@
 import { Command, type CommanderError } from "commander";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { EXIT, ExitWith } from "./failure.ts";
+import { notesOf } from "./help-notes.ts";
 import { addContextFlag } from "./program-contexts.ts";
 import { apiOption } from "./shared-flags.ts";
 
@@ -27,6 +28,7 @@ export function programOf(groups: Groups): Command {
   }
   addContextFlag(program);
   program.helpCommand(true);
+  program.addHelpText("afterAll", ({ command }) => notesOf(command));
   quieten(program);
   return program;
 }

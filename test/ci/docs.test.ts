@@ -7,6 +7,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Command, CommanderError } from "commander";
 import { describe, expect, test } from "vitest";
+import { HELP_NOTES } from "../../services/cli/help-notes.ts";
 import { makeProgram } from "../../services/cli/program.ts";
 import { REFERENCE } from "../reference/pages.ts";
 import { mainPaths } from "./main-path.ts";
@@ -102,6 +103,12 @@ describe.each([...pages, ...REFERENCE.map(({ path }) => path)])("%s", (page) => 
 
 test.for(REFERENCE)("$path is current", async ({ generate, path }) => {
   expect(textOf(path), `${path} is stale; run 'npm run docs'`).toBe(await generate());
+});
+
+test("each command that has notes exists, and its help shows them", () => {
+  const sections = textOf("docs/reference/commands.md").split(/^#+ godwit /m);
+  const noted = sections.filter((one) => one.includes("\nNotes:\n")).map((one) => one.split("\n", 1)[0]);
+  expect(new Set(noted)).toEqual(new Set(Object.keys(HELP_NOTES)));
 });
 
 /** Pages whose main path is not in `npm test`. */
