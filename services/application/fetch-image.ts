@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { isImageDigest, withoutTagIfPinned } from "../../proto/contract/image-name.ts";
-import { isWatched } from "../cli/session.ts";
+import { isWatched } from "../local/progress.ts";
 import { skopeo } from "./skopeo.ts";
 
 export interface FetchOptions {

@@ -9,7 +9,7 @@ import { shortName } from "../../proto/contract/full-names.ts";
 import type { EarlierFiles } from "../../proto/gen/godwit/v1/api.ts";
 import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
-import { importVolume, packForVolume, type Source } from "../cli/upload.ts";
+import { importVolume, packForVolume, type Source } from "../local/upload.ts";
 import { type ApiClient, messagesOf } from "../client/api-client.ts";
 import { GRPC, isCallFailure } from "../client/call-failure.ts";
 import type { Plan, Progress } from "./plan.ts";

@@ -12,8 +12,8 @@ import { DEFAULT_PROJECT, hasRight, projectsWith } from "../../proto/contract/ri
 import type { ImageInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
-import { tarOfFolder } from "../cli/folder-tar.ts";
-import { uploadImage } from "../cli/upload.ts";
+import { tarOfFolder } from "../local/folder-tar.ts";
+import { uploadImage } from "../local/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { GRPC, isCallFailure } from "../client/call-failure.ts";
 import {

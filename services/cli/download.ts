@@ -7,7 +7,7 @@ import { getSystemErrorMessage } from "node:util";
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import { startProgress } from "./progress.ts";
+import { startProgress } from "../local/progress.ts";
 import { formatBytes } from "../text/quantity.ts";
 import { remark, say } from "./say.ts";
 import { connectApi, waitInterruptibly } from "./session.ts";

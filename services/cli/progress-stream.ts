@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import { startProgress } from "./progress.ts";
+import { startProgress } from "../local/progress.ts";
 
 /** Shows the progress, and returns the last message. */
 export async function lastOf<T extends { readonly bytes: number }>(

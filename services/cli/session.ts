@@ -43,6 +43,3 @@ export async function waitInterruptibly<T>(
     process.off("SIGTERM", onSignal);
   }
 }
-
-/** Returns true when a person watches standard error; progress and remarks are shown only then. */
-export const isWatched = (): boolean => process.stderr.isTTY;

@@ -2,7 +2,7 @@
 
 import type { Attention, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { summedUp } from "../../cli/shape/warnings.ts";
+import { summedUp } from "../../text/warnings.ts";
 import { sight } from "../access/scope.ts";
 import { visibleTexts, type Warning } from "../warnings.ts";
 import { type Loss, visibleLoss } from "./loss.ts";

@@ -6,7 +6,7 @@ import { MAX_REQUEST_BYTES } from "../../../proto/contract/request-size.ts";
 import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { formatBytes } from "../../text/quantity.ts";
-import { readInput } from "../../cli/read-input.ts";
+import { readInput } from "../../local/read-input.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import type { ValueSource } from "./keys.ts";
 

@@ -1,7 +1,7 @@
 /** Shows the cluster's status and events as JSON and as lines. Pure. */
 
 import type { ClusterStatus, Event } from "../../../proto/gen/godwit/v1/api.ts";
-import { summedUp } from "./warnings.ts";
+import { summedUp } from "../../text/warnings.ts";
 import { isoTime } from "./iso-time.ts";
 
 export function statusDocument(status: ClusterStatus): Record<string, unknown> {

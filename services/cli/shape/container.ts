@@ -17,9 +17,9 @@ import {
   memoryLimitCell,
   memoryLimitText,
   processLimitFields,
-} from "./limits.ts";
+} from "../../text/limits.ts";
 import { constraintText, matchText, portText } from "./placement.ts";
-import { sleepDocument, sleepPhrases } from "./sleep.ts";
+import { sleepDocument, sleepPhrases } from "../../text/sleep.ts";
 import {
   dash,
   failoverWord,

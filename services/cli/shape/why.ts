@@ -7,7 +7,7 @@ import { gainWords } from "./balance.ts";
 import { memoryKillsText } from "./container.ts";
 import { reasonLines } from "./placement.ts";
 import { migrationDetail, migrationSummary } from "./migration.ts";
-import { sleepDocument, sleepPhrases } from "./sleep.ts";
+import { sleepDocument, sleepPhrases } from "../../text/sleep.ts";
 import { timeOrNull } from "../../text/words.ts";
 import { oneLine } from "../say.ts";
 

@@ -12,7 +12,7 @@ import type {
 import type { ApiClient } from "../../client/api-client.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
-import { startProgress } from "../progress.ts";
+import { startProgress } from "../../local/progress.ts";
 import { lastOf, required } from "../progress-stream.ts";
 import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
 import { remark, say } from "../say.ts";

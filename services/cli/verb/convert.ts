@@ -9,7 +9,7 @@ import { describeFindings } from "../../application/findings.ts";
 import type { Finding } from "../../application/model.ts";
 import { inputsAt } from "../../application/read.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { inputName } from "../read-input.ts";
+import { inputName } from "../../local/read-input.ts";
 import { harmlessJson, oneLine, remark } from "../say.ts";
 
 function say(findings: readonly Finding[]): void {

@@ -7,7 +7,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { ExecStart } from "../../../proto/gen/godwit/v1/api.ts";
 import { type ApiClient, messagesOf } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { tarOf } from "../local-tar.ts";
+import { tarOf } from "../../local/local-tar.ts";
 import { remark } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { unpackCopy } from "../unpack-copy.ts";

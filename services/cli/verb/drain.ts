@@ -8,7 +8,8 @@ import { followStream } from "../follow.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
 import { patiently, PATIENCE_MS, type WaitsFor } from "../patience.ts";
 import { formatDuration } from "../../text/quantity.ts";
-import { connectApi, isWatched, waitInterruptibly } from "../session.ts";
+import { isWatched } from "../../local/progress.ts";
+import { connectApi, waitInterruptibly } from "../session.ts";
 import { DRAIN_COLUMNS, drainDocument, drainLines, PLAN_COLUMNS } from "../shape/drain.ts";
 import { remark, say } from "../say.ts";
 

@@ -15,7 +15,7 @@ import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { imageRow } from "../shape/image.ts";
 import { remark, say } from "../say.ts";
-import { openFile, type Source, uploadImage } from "../upload.ts";
+import { openFile, type Source, uploadImage } from "../../local/upload.ts";
 
 /** A folder with one of these is taken for a root file system; "rootfs" is where Incus images have theirs. */
 const ROOT_FOLDERS = ["bin", "etc", "usr", "rootfs"];
@@ -92,7 +92,7 @@ async function openSource(path: string): Promise<Source> {
   if (file !== undefined) {
     if (file.totalBytes === 0 || (await text(createReadStream(path, { end: 3 }))) !== SQUASHFS_MAGIC)
       return file;
-    const { tarOfSquashfs } = await import("../local-tar.ts");
+    const { tarOfSquashfs } = await import("../../local/local-tar.ts");
     return { chunks: tarOfSquashfs(path), totalBytes: 0 };
   }
   const names = await readdir(path);
@@ -103,10 +103,10 @@ async function openSource(path: string): Promise<Source> {
         "invalid",
         `${path} contains neither an image (oci-layout) nor a root file system (${ROOT_FOLDERS.join(", ")}); if it is one without those folders, import it as a tar archive`,
       );
-    const { tarOfRoot } = await import("../local-tar.ts");
+    const { tarOfRoot } = await import("../../local/local-tar.ts");
     return { chunks: tarOfRoot(path), totalBytes: 0 };
   }
-  const { tarOfFolder } = await import("../folder-tar.ts");
+  const { tarOfFolder } = await import("../../local/folder-tar.ts");
   return tarOfFolder(path);
 }
 

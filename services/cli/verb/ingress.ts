@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { GodwitError } from "../../../shared/error.ts";
 import { authorityWords, LETS_ENCRYPT, MAX_ACME_ROOT_BYTES } from "../../../proto/contract/ingress.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
-import { readText } from "../read-input.ts";
+import { readText } from "../../local/read-input.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { ingressDocument, ingressFields, ROUTE_COLUMNS, routeRow } from "../shape/route.ts";

@@ -3,7 +3,7 @@
 import type { DefaultLimitsInfo, SetDefaultLimitsRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { connectApi } from "../session.ts";
-import { defaultLimitLines, defaultLimitsDocument } from "../shape/limits.ts";
+import { defaultLimitLines, defaultLimitsDocument } from "../../text/limits.ts";
 import { say } from "../say.ts";
 
 interface Options {

@@ -36,7 +36,7 @@ import {
   scopeFor,
   tokensIn,
 } from "../../web/oidc.ts";
-import { readText } from "../read-input.ts";
+import { readText } from "../../local/read-input.ts";
 import { remark, say } from "../say.ts";
 import { lastAddress } from "../session.ts";
 import { trustedAuthority, type TrustOptions } from "../trust.ts";

@@ -7,7 +7,7 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { patiently } from "../patience.ts";
-import { startProgress } from "../progress.ts";
+import { startProgress } from "../../local/progress.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { copyWords, migrationRow, migrationSummary } from "../shape/migration.ts";
 import { remark, say } from "../say.ts";

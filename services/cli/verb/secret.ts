@@ -5,7 +5,7 @@ import { checkSecretName, kindOf, MAX_SECRET_BYTES } from "../../../proto/contra
 import type { SecretInfo, SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { formatAge, formatBytes } from "../../text/quantity.ts";
-import { inputName, readInput } from "../read-input.ts";
+import { inputName, readInput } from "../../local/read-input.ts";
 import { harmless, remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";

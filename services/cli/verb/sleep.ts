@@ -6,7 +6,7 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { waitForContainer } from "../patience.ts";
 import { connectApi } from "../session.ts";
-import { sizeWords } from "../shape/sleep.ts";
+import { sizeWords } from "../../text/sleep.ts";
 import { found, nameOf, together, type WaitOptions, type Work } from "./lifecycle.ts";
 
 type Action = "sleep" | "wake";

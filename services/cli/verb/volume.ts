@@ -17,7 +17,7 @@ import { patiently } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
-import { openFile, packForVolume, importVolume } from "../upload.ts";
+import { openFile, packForVolume, importVolume } from "../../local/upload.ts";
 
 const LONGEST_MOVE_MS = 6 * 3_600_000;
 const LOOK_EVERY_MS = 500;

@@ -9,7 +9,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { ending } from "../../cli/failure.ts";
 import { waitForContainer } from "../../cli/patience.ts";
 import { lastAddress } from "../../cli/session.ts";
-import { upload } from "../../cli/upload.ts";
+import { upload } from "../../local/upload.ts";
 import { gone } from "../../cli/verb/lifecycle.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { GRPC, isCallFailure } from "../../client/call-failure.ts";

@@ -1,8 +1,8 @@
 /** Shows a container's sleep as JSON and in words. Pure. Browsers load it, so it imports only types of proto/gen. */
 
-import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { Asleep, SleepCause, WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
-import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
+import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
+import type { Asleep, SleepCause, WakeCause } from "../../proto/gen/godwit/v1/sleep.ts";
+import { formatAge, formatBytes, formatDuration } from "./quantity.ts";
 
 /** Each cause has its word in JSON, and its words for people. */
 const SLEPT: Readonly<Record<SleepCause, readonly [string | null, string]>> = {

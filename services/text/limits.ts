@@ -5,11 +5,11 @@ import {
   USUAL_LOG_BYTES,
   type LimitInForce,
   type LimitsInForce,
-} from "../../../proto/contract/limits-in-force.ts";
-import { diskQuotaOf, RATES, ratesOf } from "../../../proto/contract/rates.ts";
-import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import type { DefaultLimits, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { formatBytes } from "../../text/quantity.ts";
+} from "../../proto/contract/limits-in-force.ts";
+import { diskQuotaOf, RATES, ratesOf } from "../../proto/contract/rates.ts";
+import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
+import type { DefaultLimits, Resources } from "../../proto/gen/godwit/v1/spec.ts";
+import { formatBytes } from "./quantity.ts";
 
 const ofContainer = ({ defaultLimits, spec }: ContainerInfo): LimitsInForce =>
   limitsInForce(spec?.limits, defaultLimits);

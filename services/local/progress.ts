@@ -1,7 +1,9 @@
 /** Shows a progress bar on standard error if that is a terminal, and nothing otherwise. */
 
 import { formatBytes } from "../text/quantity.ts";
-import { isWatched } from "./session.ts";
+
+/** Returns true when a person watches standard error; progress and remarks are shown only then. */
+export const isWatched = (): boolean => process.stderr.isTTY;
 
 export interface Progress extends Disposable {
   /** Updates the bar; `totalBytes` is 0 when the total is unknown. */
