@@ -1,8 +1,8 @@
 /** Tells the kinds of files apart by their top-level keys. Pure. */
 
 import { isMap } from "yaml";
-import { documentsOf } from "../manifest/service.ts";
-import { Source } from "../manifest/source.ts";
+import { documentsOf } from "../yaml/documents.ts";
+import { Source } from "../yaml/source.ts";
 import type { Input } from "./input.ts";
 
 export type FileKind = "application" | "service" | "compose";

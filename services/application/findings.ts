@@ -1,6 +1,6 @@
 /** Turns the problems of a YAML file into findings, and findings into lines for people. Pure. */
 
-import { MAX_SHOWN, type Source } from "../manifest/source.ts";
+import { MAX_SHOWN, type Origin, type Source } from "../yaml/source.ts";
 import type { Finding, Place } from "./model.ts";
 
 /** No more characters than this are shown of a line. */
@@ -8,16 +8,22 @@ const MAX_WIDTH = 160;
 
 export const placeText = ({ file, line }: Place): string => `${file}:${line}`;
 
-export function findingsOf({ name, problems, text }: Source): Finding[] {
-  const lines = problems.length === 0 ? [] : text.split("\n");
+export const placeOf = ({ file, offset }: Origin): Place => ({
+  file: file.name,
+  line: file.positionOf(offset).line,
+});
+
+export function findingAt({ file, offset }: Origin, message: string): Finding {
+  const { column, line } = file.positionOf(offset);
+  const start = file.counter.lineStarts[line - 1] ?? 0;
+  const [excerpt = ""] = file.text.slice(start, start + MAX_WIDTH).split("\n", 1);
+  return { place: { file: file.name, line }, column, message, excerpt };
+}
+
+export function findingsOf(file: Source): Finding[] {
   // A mistake under an anchor is found once for each alias.
-  const distinct = new Map(problems.map((problem) => [`${problem.offset} ${problem.message}`, problem]));
-  return [...distinct.values()].map(({ column, line, message }) => ({
-    place: { file: name, line },
-    column,
-    message,
-    excerpt: (lines[line - 1] ?? "").slice(0, MAX_WIDTH),
-  }));
+  const distinct = new Map(file.problems.map((problem) => [`${problem.offset} ${problem.message}`, problem]));
+  return Array.from(distinct.values(), ({ message, offset }) => findingAt({ file, offset }, message));
 }
 
 /** Sorts by line within each file, and keeps the files in the order in which they first appear. */

@@ -3,6 +3,7 @@
 import { MAX_SERVICES_APPLIED } from "../../proto/contract/limits.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { readManifest } from "../manifest/service.ts";
+import { TreeParser } from "../yaml/parser.ts";
 import { findingsOf, placeText } from "./findings.ts";
 import type { Input } from "./input.ts";
 import { type Declared, EMPTY_APPLICATION, type Finding, type Reading } from "./model.ts";
@@ -11,8 +12,9 @@ import { reportServiceRefusals } from "./refusals.ts";
 export function readServiceFiles(inputs: readonly Input[]): Reading {
   const services: Declared<ServiceSpec>[] = [];
   const mistakes: Finding[] = [];
+  const parser = new TreeParser();
   for (const { name: file, text } of inputs) {
-    const { services: found, source } = readManifest(file, text);
+    const { services: found, source } = readManifest(file, text, parser);
     // The API judges a file that reads well, as in released versions. Other files never get that far.
     const hasMistakes = source.problems.length > 0;
     const earlier = new Map(services.map(({ place, spec }) => [spec.name, place]));
@@ -26,11 +28,7 @@ export function readServiceFiles(inputs: readonly Input[]): Reading {
           "name",
           `the files have more than ${MAX_SERVICES_APPLIED} services; apply them separately`,
         );
-      services.push({
-        spec,
-        place: { file, line },
-        imagePlace: { file, line: map.lineAt(["container", "image"]) },
-      });
+      services.push({ spec, place: { file, line }, imagePlace: map.placeAt(["container", "image"]) });
     }
     for (const finding of findingsOf(source)) mistakes.push(finding);
   }

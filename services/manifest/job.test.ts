@@ -1,14 +1,17 @@
 import { expect, test } from "vitest";
-import { parseDocument, stringify, type YAMLMap } from "yaml";
+import { stringify } from "yaml";
 import { JobChange } from "../../proto/gen/godwit/v1/job.ts";
 import { jobChangeLines } from "./compare.ts";
 import { jobFields, jobOf } from "./job.ts";
 import { MapReader } from "./reader.ts";
-import { Source } from "./source.ts";
+import { TreeParser } from "../yaml/parser.ts";
+import type { Mapping } from "../yaml/tree.ts";
+import { Source } from "../yaml/source.ts";
 
 function read(text: string) {
-  const [source, document] = [new Source("job.yaml", text), parseDocument(text)];
-  const map = new MapReader(source, document, document.contents as YAMLMap);
+  const source = new Source("job.yaml", text);
+  const [document] = new TreeParser().parse(source);
+  const map = new MapReader(document?.tree as Mapping);
   const spec = jobOf(map, "report");
   map.finish();
   return { spec, problems: source.problems.map(({ message }) => message) };

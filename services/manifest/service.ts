@@ -1,6 +1,5 @@
 /** Reads services from a file with one YAML document for each. */
 
-import { Composer, isMap, isScalar, Parser, type CST, type Document } from "yaml";
 import { MAX_SERVICES_APPLIED } from "../../proto/contract/limits.ts";
 import {
   OnFailure,
@@ -12,10 +11,10 @@ import {
 } from "../../proto/gen/godwit/v1/service.ts";
 import { specFromFile } from "../settings/container.ts";
 import { afterOf } from "./after.ts";
-import { blameOddCharacters, foreignKind } from "./likely-cause.ts";
+import { blameOddCharacters, foreignKind } from "../yaml/likely-cause.ts";
 import { MapReader } from "./reader.ts";
-import { shapeFault } from "./shape-limits.ts";
-import { Source } from "./source.ts";
+import { TreeParser } from "../yaml/parser.ts";
+import { Source } from "../yaml/source.ts";
 
 export const ORDERS = {
   "stop-first": UpdateOrder.STOP_FIRST,
@@ -111,57 +110,41 @@ const template = (map: MapReader): Pick<ServiceSpec, "template"> | object => {
   return container === undefined ? {} : { template: container };
 };
 
-/** Yields the documents one by one, and stops with a report at the first that is too deep or too wide. */
-export function* documentsOf(source: Source): Generator<Document.Parsed> {
-  function* bounded(tokens: Iterable<CST.Token>): Generator<CST.Token> {
-    for (const token of tokens) {
-      const fault = token.type === "document" ? shapeFault(token) : undefined;
-      if (fault === undefined) yield token;
-      else return source.report(fault.offset, fault.message);
-    }
-  }
-  // The composer's own search for duplicate keys takes quadratic time; MapReader reports them instead.
-  const composer = new Composer({ prettyErrors: false, uniqueKeys: false });
-  yield* composer.compose(bounded(new Parser(source.counter.addNewLine).parse(source.text)));
-}
-
 /**
  * Reads the services of a file.
  * @param name Name of the file, for messages.
  */
-export function readManifest(name: string, text: string): Manifest {
+export function readManifest(name: string, text: string, parser = new TreeParser()): Manifest {
   const source = new Source(name, text);
   const services: ManifestService[] = [];
   const lines = new Map<string, number>();
   let read = 0;
-  for (const document of documentsOf(source)) {
+  for (const document of parser.parse(source)) {
     read += 1;
     if (read > MAX_SERVICES_APPLIED) {
       source.report(
-        document.range[0],
+        document.offset,
         `more than ${MAX_SERVICES_APPLIED} documents; split them into several files`,
       );
       break;
     }
-    for (const { message, pos } of document.errors) source.report(pos[0], message);
-    const { contents } = document;
-    const isEmpty = contents === null || (isScalar(contents) && contents.value === null);
-    if (document.errors.length > 0 || isEmpty) continue;
-    const offset = contents.range[0];
-    if (!isMap(contents)) {
+    const { tree } = document;
+    if (tree === undefined) continue;
+    const { offset } = tree.origin;
+    if (tree.kind !== "map") {
       source.report(offset, "expected a service: a mapping with name, replicas and container");
       continue;
     }
-    const foreign = foreignKind(contents);
+    const foreign = foreignKind(tree);
     if (foreign !== undefined) {
       source.report(offset, foreign);
       break;
     }
-    const map = new MapReader(source, document, contents);
+    const map = new MapReader(tree);
     const spec = serviceOf(map);
     // As in docker-compose, these keys hold what anchors name.
     map.finish((key) => key.startsWith("x-"));
-    const line = source.lineOf(offset);
+    const { line } = source.positionOf(offset);
     const before = lines.get(spec.name);
     if (before !== undefined && spec.name !== "")
       map.report("name", `service ${spec.name} is already defined in line ${before}`);

@@ -9,7 +9,7 @@ import { type Files, pathOf, whyMissing } from "./files.ts";
 import { digestOf, plainName } from "../../../shared/text/path-name.ts";
 import { Register } from "./register.ts";
 import type { Section, Value } from "./section.ts";
-import { childOf } from "./tree.ts";
+import { childOf } from "../../yaml/tree.ts";
 
 /** `convert` writes where a value comes from, and not the value. */
 export interface SourcedValue extends DeclaredValue {

@@ -7,7 +7,7 @@ import {
   UpdatePolicy,
 } from "../../../proto/gen/godwit/v1/service.ts";
 import { type Constraint, type HealthCheck, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
 const POLICIES = {

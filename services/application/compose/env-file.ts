@@ -1,6 +1,7 @@
 /** Parses .env, and the files that `env_file` and `label_file` name. Pure. */
 
-import { BYTES_OF_A_VALUE, type Report, type Variables } from "./report.ts";
+import type { Variables } from "../../yaml/source.ts";
+import { BYTES_OF_A_VALUE, type Report } from "./report.ts";
 import { interpolate, type Lookup } from "./variables.ts";
 
 const SKIPPED = /\s*(?:#[^\n]*)?/y;

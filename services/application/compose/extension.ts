@@ -1,13 +1,13 @@
 /** Lays the keys of a service's `x-godwit` over what its other keys say. They are those of Godwit's own files. Pure. */
 
-import { isMap, stringify } from "yaml";
+import { stringify } from "yaml";
 
 import { MapReader } from "../../manifest/reader.ts";
-import { documentsOf } from "../../manifest/service.ts";
-import { Source } from "../../manifest/source.ts";
+import { TreeParser } from "../../yaml/parser.ts";
+import { Source } from "../../yaml/source.ts";
 import type { Fields } from "../../settings/plain.ts";
 import type { Value } from "./section.ts";
-import { entriesOf, type Tree } from "./tree.ts";
+import { entriesOf, type Tree } from "../../yaml/tree.ts";
 
 /** The compose file has to know of these, to create and pull what they name. */
 const OF_COMPOSE = ["name", "replicas", "image", "configs", "secrets", "networks"];
@@ -58,8 +58,8 @@ export function extended<Spec extends { readonly name: string }>(
     else fields?.set(key, over(fields.get(key), tree, key));
   }
   const source = new Source("", stringify(outer?.set("container", inner), { aliasDuplicateObjects: false }));
-  const [document] = documentsOf(source);
-  const map = isMap(document?.contents) ? new MapReader(source, document, document.contents) : undefined;
+  const [document] = new TreeParser().parse(source);
+  const map = document?.tree?.kind === "map" ? new MapReader(document.tree) : undefined;
   const result = map && read(map, spec.name);
   map?.finish();
   for (const { message } of source.problems) extension.mistake(message);

@@ -8,7 +8,7 @@ import { MAX_MANIFEST_BYTES } from "../../manifest/service.ts";
 import { formatBytes } from "../../text/quantity.ts";
 import { decodeText } from "../../local/read-input.ts";
 import { cleanText } from "../input.ts";
-import type { Origin } from "./report.ts";
+import type { Origin } from "../../yaml/source.ts";
 
 export type Access = Readonly<Record<"gid" | "mode" | "uid", number>>;
 

@@ -3,20 +3,25 @@
 import { basename, dirname, join, resolve } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { Source } from "../../manifest/source.ts";
+import { blameOddCharacters } from "../../yaml/likely-cause.ts";
+import { TreeParser } from "../../yaml/parser.ts";
+import { type Origin, Source, type Variables } from "../../yaml/source.ts";
+import { findingsOf, placeOf } from "../findings.ts";
 import type { Input } from "../input.ts";
 import { parseEnvFile } from "./env-file.ts";
 import { type Files, pathOf, readTextFile, whyMissing } from "./files.ts";
 import { merged } from "./merge.ts";
 import type { ComposeOptions } from "./options.ts";
-import { type ComposeFile, placeOf, type Report, type Variables } from "./report.ts";
+import { BYTES_OF_A_VALUE, type Report } from "./report.ts";
 import { Value } from "./section.ts";
-import { childOf, entriesOf, mapTexts, parseTrees, type Tree } from "./tree.ts";
+import { childOf, entriesOf, startOf, type Tree } from "../../yaml/tree.ts";
 import { interpolate } from "./variables.ts";
 
 /** No more files than this are read for `extends` and `include`. */
 const MAX_FILES = 100;
 const MAX_EXTENDS = 32;
+/** Aliases can nest values more deeply than the text does. */
+const MAX_LEVELS = 64;
 const KINDS_OF_THINGS = ["services", "volumes", "networks", "configs", "secrets"];
 
 export interface Loaded {
@@ -30,7 +35,27 @@ export interface Loaded {
 const withEntries = (tree: Tree, changes: Iterable<readonly [string, Tree]>): Tree =>
   tree.kind === "map" ? { ...tree, entries: new Map([...tree.entries, ...changes]) } : tree;
 
+/** Copies a tree with other texts, and reports its faults. Values that aliases share are copied each time, so this counts them. */
+function mapTexts(tree: Tree, report: Report, change: (text: string, at: Origin) => string, level = 0): Tree {
+  const place = placeOf(tree.origin);
+  if (level > MAX_LEVELS) report.stop(place, `nested more than ${MAX_LEVELS} levels deep`);
+  report.spend(place, BYTES_OF_A_VALUE + (tree.kind === "text" ? tree.text.length : 0));
+  const inner = (one: Tree): Tree => mapTexts(one, report, change, level + 1);
+  if (tree.kind === "text") return { ...tree, text: change(tree.text, tree.origin) };
+  if (tree.kind === "list") return { ...tree, items: tree.items.map(inner) };
+  const { file } = tree.origin;
+  if (tree.kind === "null") {
+    if (tree.unknownAlias !== undefined)
+      report.mistake({ file, offset: startOf(tree) }, `*${tree.unknownAlias} is not defined above`);
+    return tree;
+  }
+  for (const { message, offset } of tree.faults ?? []) report.mistake({ file, offset }, message);
+  for (const key of tree.entries.keys()) report.spend(place, key.length);
+  return { ...tree, entries: new Map(Array.from(tree.entries, ([key, one]) => [key, inner(one)])) };
+}
+
 export class Loader {
+  readonly #parser = new TreeParser("compose");
   readonly #files: Files;
   readonly #report: Report;
   /** The files that `extends` names, for each set of variables. */
@@ -49,9 +74,7 @@ export class Loader {
   load(inputs: readonly Input[], environment: Variables, { envFiles, projectName }: ComposeOptions): Loaded {
     const folder = inputs[0]?.folder;
     const variables = this.#variables(environment, folder, envFiles?.map((path) => resolve(path)) ?? []);
-    const trees = inputs.flatMap(({ name, text }) =>
-      this.#parse({ source: new Source(name, text), folder, variables }),
-    );
+    const trees = inputs.flatMap(({ name, text }) => this.#parse(new Source(name, text, folder, variables)));
     const given = trees.map((tree) => childOf(tree, "name")).findLast(Boolean);
     const name =
       projectName ||
@@ -81,11 +104,18 @@ export class Loader {
     return new Map([...own, ...outer]);
   }
 
-  #parse(file: ComposeFile): Tree[] {
-    return parseTrees(file, this.#report).filter(
-      ({ kind, origin }) =>
-        kind === "map" || this.#report.mistake(origin, 'expected a mapping with "services"'),
-    );
+  /** Returns a tree for each document that is not empty, and none if the file is not valid YAML. */
+  #parse(file: Source): Tree[] {
+    const trees = [...this.#parser.parse(file)].flatMap(({ tree }) => tree ?? []);
+    if (file.problems.length === 0)
+      return trees.filter(
+        ({ kind, origin }) =>
+          kind === "map" || this.#report.mistake(origin, 'expected a mapping with "services"'),
+      );
+    this.#report.hasInvalidYaml = true;
+    blameOddCharacters(file);
+    for (const finding of findingsOf(file)) this.#report.mistakes.push(finding);
+    return [];
   }
 
   #open(by: Value, path: string, folder: string, variables: Variables): Tree[] {
@@ -97,7 +127,7 @@ export class Loader {
     );
     if (found === undefined) return [];
     this.#report.spend(by.place, found.text.length);
-    return this.#parse({ source: new Source(found.name, found.text), folder, variables });
+    return this.#parse(new Source(found.name, found.text, folder, variables));
   }
 
   #interpolated(tree: Tree): Tree {

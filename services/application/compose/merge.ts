@@ -1,6 +1,6 @@
 /** Merges an override file, or a service that extends another, as the Compose specification says. Pure. */
 
-import { asMapping, childOf, itemsOf, type Tree } from "./tree.ts";
+import { asMapping, childOf, itemsOf, type Tree } from "../../yaml/tree.ts";
 
 /** These rules name keys of a service. */
 const REPLACED =

@@ -9,7 +9,7 @@ import { tmpfsOption } from "../../settings/sandbox.ts";
 import type { Binds } from "./binds.ts";
 import { type Declarations, volumeSettings } from "./declarations.ts";
 import { nameOfPath } from "../../../shared/text/path-name.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
 export type Mount = { readonly value: Value; readonly path: string } & (

@@ -3,7 +3,7 @@
 import { DEFAULT_NETWORK, isAlias } from "../../../proto/contract/network.ts";
 import { type Membership, Networking } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Declarations } from "./declarations.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
 /** In Compose, a name holds for those who share one of these networks with its bearer, or for one client. */

@@ -5,7 +5,7 @@ import { LOOPBACK } from "../../../proto/contract/network.ts";
 import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isIpv4 } from "../../../shared/net/ipv4.ts";
 import { digestOf } from "../../../shared/text/path-name.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import type { Value } from "./section.ts";
 
 /** Docker takes a port from about this range if the file names none. */

@@ -4,7 +4,7 @@ import { isLabelKey } from "../../../proto/contract/node-labels.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { parseEnvFile, parseRawEnvFile } from "./env-file.ts";
 import { type Files, pathOf, readTextFile, whyMissing } from "./files.ts";
-import { quoted, type Variables } from "./report.ts";
+import { quoted, type Variables } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
 /** Compose's interval and timeout of a health check are longer than Godwit's. */

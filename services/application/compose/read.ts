@@ -3,7 +3,7 @@
 import { basename, join } from "node:path";
 
 import { isName } from "../../../proto/contract/ids.ts";
-import { foreignKind } from "../../manifest/likely-cause.ts";
+import { foreignKind } from "../../yaml/likely-cause.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import { type Application, EMPTY_APPLICATION, type Reading } from "../model.ts";
 import { Binds } from "./binds.ts";
@@ -15,7 +15,7 @@ import type { ComposeOptions } from "./options.ts";
 import { Report, TooLarge } from "./report.ts";
 import { Value } from "./section.ts";
 import { servicesOf } from "./services.ts";
-import { childOf, type Tree } from "./tree.ts";
+import { childOf, type Tree } from "../../yaml/tree.ts";
 import { overridesOf } from "./usual-files.ts";
 
 export interface ComposeApplication extends Application {
@@ -121,8 +121,7 @@ export function readCompose(
     else if (report.mistakes.length === 0)
       report.mistakeAt(
         { file: inputs[0]?.name ?? "", line: 1 },
-        foreignKind({ has: (key) => childOf(tree, String(key)) !== undefined }) ??
-          'this is not a compose file: it has no "services"',
+        foreignKind(tree) ?? 'this is not a compose file: it has no "services"',
       );
   } catch (error) {
     if (!(error instanceof TooLarge)) throw error;

@@ -1,44 +1,20 @@
 /** Collects what the reader has to say about compose files, and bounds its work. Pure. */
 
-import type { Source } from "../../manifest/source.ts";
+import type { Origin } from "../../yaml/source.ts";
+import { findingAt, placeOf } from "../findings.ts";
 import type { Finding, Place } from "../model.ts";
 import { WAIVE_ALL } from "./options.ts";
-
-export type Variables = Map<string, string>;
-
-/** A compose file, with all that its values depend on. */
-export interface ComposeFile {
-  readonly source: Source;
-  /** Relative paths start here. A text without a folder cannot refer to files. */
-  readonly folder: string | undefined;
-  readonly variables: Variables;
-}
-
-/** A value remembers its file, because merging brings those of several files together. */
-export interface Origin {
-  readonly file: ComposeFile;
-  readonly offset: number;
-}
 
 /** Anchors, `extends`, variables and other files may not add up to more than this. */
 const MAX_EXPANDED_BYTES = 16 * 2 ** 20;
 /** Each value counts as this many bytes besides its text. */
 export const BYTES_OF_A_VALUE = 128;
 const MAX_FINDINGS = 2_000;
-const MAX_EXCERPT = 160;
 
 /** Ends the reading. The report has the reason among its mistakes. */
 export class TooLarge extends Error {
   override readonly name = "TooLarge";
 }
-
-export const placeOf = ({ file: { source }, offset }: Origin): Place => ({
-  file: source.name,
-  line: source.lineOf(offset),
-});
-
-export const quoted = (text: string): string =>
-  JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
 
 export class Report {
   readonly mistakes: Finding[] = [];
@@ -54,11 +30,7 @@ export class Report {
   }
 
   mistake(origin: Origin, message: string): undefined {
-    const { counter, text } = origin.file.source;
-    const column = Math.max(1, counter.linePos(origin.offset).col);
-    const start = origin.offset - column + 1;
-    const [excerpt = ""] = text.slice(start, start + MAX_EXCERPT).split("\n", 1);
-    this.#add(this.mistakes, { place: placeOf(origin), message, column, excerpt });
+    this.#add(this.mistakes, findingAt(origin, message));
   }
 
   /** Reports a mistake without showing its line, which may hold a password. */

@@ -7,7 +7,7 @@ import type { Declarations } from "./declarations.ts";
 import { givenLabels } from "./process.ts";
 import type { Section } from "./section.ts";
 import { traefikRoutes } from "./traefik.ts";
-import { childOf, itemsOf } from "./tree.ts";
+import { childOf, itemsOf } from "../../yaml/tree.ts";
 
 export interface Routable {
   readonly section: Section;

@@ -4,7 +4,7 @@ import { ALL_CAPABILITIES, CAPABILITIES_NEEDING_FILTER } from "../../../proto/co
 import { Sandbox, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isIpv4 } from "../../../shared/net/ipv4.ts";
 import { parseExtraHost, sandboxFields } from "../../settings/sandbox.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
 const TUNNELS = "/dev/net/tun";

@@ -5,10 +5,11 @@ import { nearestWord } from "../../../shared/text/suggest.ts";
 import { parseBytes, parseCount, parseDurationMs } from "../../text/quantity.ts";
 import { listOf } from "../../text/words.ts";
 import type { Place } from "../model.ts";
-import { type Origin, placeOf, quoted, type Report } from "./report.ts";
-import { asMapping, childOf, entriesOf, itemsOf, type Tree } from "./tree.ts";
+import { type Origin, quoted } from "../../yaml/source.ts";
+import { placeOf } from "../findings.ts";
+import type { Report } from "./report.ts";
+import { asMapping, childOf, entriesOf, itemsOf, KIND_WORDS, type Tree } from "../../yaml/tree.ts";
 
-const KINDS = { null: "nothing", text: "a text", list: "a list", map: "a mapping" };
 const FLAGS = new Map([
   ...["true", "yes", "y", "on"].map((word) => [word, true] as const),
   ...["false", "no", "n", "off"].map((word) => [word, false] as const),
@@ -57,7 +58,7 @@ export class Value {
     this.report.loss(this.origin, this.key, this.#said(why), instead);
   }
   #expected(what: string): undefined {
-    if (this.tree !== undefined) this.mistake(`expected ${what}, found ${KINDS[this.tree.kind]}`);
+    if (this.tree !== undefined) this.mistake(`expected ${what}, found ${KIND_WORDS[this.tree.kind]}`);
   }
 
   /** Makes a value whose unused keys are reported together with this one's. */

@@ -8,7 +8,7 @@ import { checkRoutes, routeKey } from "../../../proto/contract/routes.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { asciiHost } from "../../settings/routes.ts";
 import type { Label } from "./process.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import { matchesOf } from "./traefik-rule.ts";
 
 type Labels = ReadonlyMap<string, Label>;

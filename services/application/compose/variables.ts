@@ -1,7 +1,8 @@
 /** Replaces $NAME and ${NAME…} in a text, as the Compose specification says. Pure. */
 
 import type { Place } from "../model.ts";
-import { quoted, type Report } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
+import type { Report } from "./report.ts";
 
 export type Lookup = (name: string) => string | undefined;
 

@@ -9,7 +9,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MapReader } from "../../manifest/reader.ts";
 import { compact, type Fields } from "../../settings/plain.ts";
 import { plainName } from "../../../shared/text/path-name.ts";
-import { asMapping, childOf, entriesOf, itemsOf, type Tree } from "../compose/tree.ts";
+import { asMapping, childOf, entriesOf, itemsOf, type Tree } from "../../yaml/tree.ts";
 import type { Application, ComposeOrigin } from "../model.ts";
 
 /** Version 0.3 ignores keys that begin with "x-", so it can still apply the file. */

@@ -1,10 +1,9 @@
 /** Describes every key of files, by noting what the real readers ask for. Pure. */
 
 import type { Option } from "commander";
-import { parseDocument, YAMLMap } from "yaml";
 
 import { MapReader } from "../../manifest/reader.ts";
-import { Source } from "../../manifest/source.ts";
+import { Source } from "../../yaml/source.ts";
 import { CONTAINER } from "../../settings/container.ts";
 import { MEANINGS } from "./meanings.ts";
 
@@ -41,7 +40,7 @@ class Recorder extends MapReader {
   #schema: Schema = TEXT;
 
   constructor(prefix: string) {
-    super(new Source("", ""), parseDocument(""), new YAMLMap());
+    super({ kind: "map", entries: new Map(), origin: { file: new Source("", ""), offset: 0 } });
     this.#prefix = prefix;
   }
 

@@ -1,7 +1,6 @@
 /** Makes one application of Godwit's own files. */
 
 import { resolve } from "node:path";
-import { isMap, isScalar } from "yaml";
 import { isName } from "../../../proto/contract/ids.ts";
 import { MAX_JOB_NAME } from "../../../proto/contract/jobs.ts";
 import { MAX_SERVICE_NAME, MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
@@ -9,11 +8,10 @@ import { DEFAULT_NETWORK } from "../../../proto/contract/network.ts";
 import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { expandedBytes } from "../../manifest/aliases.ts";
-import { blameOddCharacters } from "../../manifest/likely-cause.ts";
+import { blameOddCharacters } from "../../yaml/likely-cause.ts";
 import { MapReader } from "../../manifest/reader.ts";
-import { documentsOf } from "../../manifest/service.ts";
-import { Source } from "../../manifest/source.ts";
+import { TreeParser } from "../../yaml/parser.ts";
+import { Source } from "../../yaml/source.ts";
 import { formatBytes } from "../../text/quantity.ts";
 import { readOrigin } from "../converted/origin.ts";
 import { findingsOf, placeText } from "../findings.ts";
@@ -50,27 +48,24 @@ interface Parsed {
 
 function parse(inputs: readonly Input[]): Parsed {
   const parsed: Parsed = { sources: [], documents: [], isWhole: true };
-  let bytes = 0;
+  const parser = new TreeParser();
   for (const input of inputs) {
     const source = new Source(input.name, input.text);
     parsed.sources.push(source);
     const before = parsed.documents.length;
-    for (const document of documentsOf(source)) {
-      const { contents, errors } = document;
-      for (const { message, pos } of errors) source.report(pos[0], message);
-      if (errors.length > 0) parsed.isWhole = false;
-      if (errors.length > 0 || contents === null || (isScalar(contents) && contents.value === null)) continue;
-      const refuse = (message: string): void => source.report(contents.range[0], message);
-      bytes += expandedBytes(document);
-      if (bytes > MAX_EXPANDED_BYTES) {
+    for (const { isValid, tree } of parser.parse(source)) {
+      if (!isValid) parsed.isWhole = false;
+      if (tree === undefined) continue;
+      const refuse = (message: string): void => source.report(tree.origin.offset, message);
+      if (parser.expandedBytes > MAX_EXPANDED_BYTES) {
         refuse(`with their aliases written out, the files have more than ${formatBytes(MAX_EXPANDED_BYTES)}`);
         return { ...parsed, isWhole: false };
       }
-      if (!isMap(contents)) refuse("expected a mapping with application, services, jobs, …");
-      else if (contents.has("container"))
+      if (tree.kind !== "map") refuse("expected a mapping with application, services, jobs, …");
+      else if (tree.entries.has("container"))
         refuse('this is a service file; in an application, it goes under "services"');
       else {
-        const map = new MapReader(source, document, contents);
+        const map = new MapReader(tree);
         parsed.documents.push({ ...documentOf(map), input });
         // These keys hold what anchors name.
         map.finish((key) => key.startsWith("x-"));
@@ -83,11 +78,6 @@ function parse(inputs: readonly Input[]): Parsed {
   return parsed;
 }
 
-const placeOf = ({ name }: Input, map: MapReader, ...path: string[]): Place => ({
-  file: name,
-  line: map.lineAt(path),
-});
-
 /** Several documents may give the name or the project, if they agree. */
 function agreed(documents: readonly Document[], field: "name" | "project", key: string): string | undefined {
   const [first, ...others] = documents.filter((document) => document[field] !== undefined);
@@ -95,7 +85,7 @@ function agreed(documents: readonly Document[], field: "name" | "project", key: 
     if (first !== undefined)
       map.report(
         key,
-        `${key}: ${placeText(placeOf(first.input, first.map, key))} says ${first[field]}; apply one application at a time`,
+        `${key}: ${placeText(first.map.placeAt([key]))} says ${first[field]}; apply one application at a time`,
       );
   return first?.[field];
 }
@@ -116,7 +106,7 @@ function collect<T>(
       if (earlier !== undefined)
         section.report(name, `${kind} ${name} is already defined in ${placeText(earlier.place)}`);
       else if (found.size < MAX_OF_A_KIND)
-        found.set(name, { ...entry, input, place: placeOf(input, section, name) });
+        found.set(name, { ...entry, input, place: section.placeAt([name]) });
       else {
         section.report(name, `an application has at most ${MAX_OF_A_KIND} ${kind}s`);
         return [...found.values()];
@@ -177,7 +167,7 @@ function declaredWorkloads<Spec extends ServiceSpec | JobSpec>(
     const [{ map }, { build, spec: value }] = [body, body.value];
     const built = build && { build: located(build, input.folder, environment) };
     const spec = { ...value, template: value.template && withSharedVolumes(value.template, defined) };
-    return [{ spec, map, place, imagePlace: placeOf(input, map, "container", "image"), ...built }];
+    return [{ spec, map, place, imagePlace: map.placeAt(["container", "image"]), ...built }];
   });
 }
 
@@ -278,7 +268,7 @@ export async function readNative(inputs: readonly Input[], options: ReadOptions)
     name,
     project,
     ...(withQuota?.quota && {
-      quota: { limits: withQuota.quota, place: placeOf(withQuota.input, withQuota.map, "quota") },
+      quota: { limits: withQuota.quota, place: withQuota.map.placeAt(["quota"]) },
     }),
     services: services.map(({ build, imagePlace, place, spec }) => ({ spec, place, imagePlace, build })),
     jobs: jobs.map(({ build, imagePlace, place, spec }) => ({ spec, place, imagePlace, build })),

@@ -1,12 +1,14 @@
 /** Names the one cause behind what would otherwise be many confusing errors in a file. Pure. */
 
-import type { YAMLMap } from "yaml";
-
 import type { Source } from "./source.ts";
+import type { Tree } from "./tree.ts";
 
 /** Returns undefined unless the document is meant for another tool. */
-export const foreignKind = (document: Pick<YAMLMap, "has">): string | undefined =>
-  !document.has("container") && document.has("apiVersion") && document.has("kind")
+export const foreignKind = (tree: Tree | undefined): string | undefined =>
+  tree?.kind === "map" &&
+  !tree.entries.has("container") &&
+  tree.entries.has("apiVersion") &&
+  tree.entries.has("kind")
     ? "this is a file for Kubernetes; docs/services.md shows Godwit's form, in which a Deployment is a service"
     : undefined;
 

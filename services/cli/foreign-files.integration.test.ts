@@ -10,8 +10,8 @@ import { requestOf } from "../application/plan.ts";
 import { readApplication } from "../application/read.ts";
 import { addPort } from "../settings/placement-flags.ts";
 import { parseBytes, parseCpuMillis, parseDurationMs } from "../text/quantity.ts";
-import { runCommand } from "../cli/testing/run-command.ts";
-import { readManifest } from "./service.ts";
+import { runCommand } from "./testing/run-command.ts";
+import { readManifest } from "../manifest/service.ts";
 
 const problemsOf = (text: string): string[] =>
   readManifest("f.yaml", text).source.problems.map(({ line, message }) => `${line}: ${message}`);
