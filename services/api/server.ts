@@ -61,7 +61,7 @@ import { loginService } from "./service/login.ts";
 import { MaintenanceService, maintenanceHandlers } from "./service/maintenance.ts";
 import { MigrationService, migrationHandlers } from "./service/migrations.ts";
 import { NodeService, nodeHandlers } from "./service/nodes.ts";
-import { ServiceService, serviceHandlers } from "./service/services.ts";
+import { serviceHandlers } from "./service/services.ts";
 import { PlacementService, placementHandlers } from "./service/placement.ts";
 import { SnapshotService, snapshotHandlers } from "./service/snapshots.ts";
 import { NetworkService, networkHandlers } from "./service/networks.ts";
@@ -241,11 +241,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     ...nodeHandlers(calls, nodes),
     ...placementHandlers(calls, new PlacementService(scheduler)),
     ...secretHandlers(calls, new SecretService(scheduler, sealKey)),
-    ...serviceHandlers(calls, new ServiceService(scheduler, volumes), (assumed) => {
-      const rehearsal = scheduler.rehearse();
-      for (const name of assumed) rehearsal.assumeImage(name);
-      return new ServiceService(rehearsal, volumes);
-    }),
+    ...serviceHandlers(calls, scheduler, volumes),
     ...snapshotHandlers(calls, new SnapshotService(copying, removal)),
     ...sourceHandlers(calls, { scheduler, connection, volumes, layers: options.layers }),
     ...volumeHandlers(calls, volumes),

@@ -6,6 +6,7 @@ import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import type { PlannedBuild } from "./build/plan-builds.ts";
+import { applyRequest } from "./calls.ts";
 import { prune } from "./down.ts";
 import { configInRegistry } from "./fetch-image.ts";
 import { fillVolumes, Stops } from "./fill.ts";
@@ -87,14 +88,6 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
   if (shown.refusals.length > 0) throw new PlanRefused(shown);
   const plan = await withImages(api, shown, progress);
   progress.signal.throwIfAborted();
-  if (plan.application.name === undefined) {
-    const services = plan.application.services.map(({ spec }, at) => ({
-      spec,
-      expectedVersion: plan.changes[at]?.service?.version ?? 0,
-    }));
-    await api.call("applyServices", { services, dryRun: false });
-    return plan;
-  }
   const application = requestOf(plan.application, plan.options, plan.sources);
   const filled = plan.changes.flatMap(({ fill }) => fill?.name ?? []);
   const edited = plan.sources.filter(({ edits }) => edits.length > 0);
@@ -107,11 +100,7 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
     await fillVolumes(api, plan, stops, progress);
     const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
     await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
-    return await api.call("applyApplication", {
-      application: { ...application, filled },
-      basis,
-      claimOnly: false,
-    });
+    return await applyRequest(api, { ...application, filled }, { ...plan, basis });
   });
   for (const { name, next } of plan.sources)
     if (next !== undefined) await recordSource(api, name, next, progress.onStep);

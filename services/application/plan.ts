@@ -3,25 +3,22 @@
 import { isChange, partsWithout } from "../../proto/contract/applications.ts";
 import { shortName } from "../../proto/contract/full-names.ts";
 import { isSameImage } from "../../proto/contract/image-name.ts";
-import { MAX_REQUEST_BYTES } from "../../proto/contract/request-size.ts";
 import {
-  ApplicationPlan,
   ApplicationRequest,
   PartChange,
   type PartRemark,
   type RenamedService,
-  type ServiceChange,
 } from "../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { formatBytes } from "../text/quantity.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import { GRPC, isCallFailure, isUnreachable } from "../client/call-failure.ts";
-import { type BuildPlan, planBuilds, type PlannedBuild } from "./build/plan-builds.ts";
+import { planBuilds, type PlannedBuild } from "./build/plan-builds.ts";
+import { askForPlan } from "./calls.ts";
 import { earlierServices } from "./converted/earlier-services.ts";
+import { placeText } from "./findings.ts";
 import type { Application, DeclaredValue, Place } from "./model.ts";
-import { mayPull, missingImages } from "./pull.ts";
+import { mayPull } from "./pull.ts";
 import { compareSource, type SourcePlan } from "./source/compare.ts";
 
 export interface PlanOptions {
@@ -80,7 +77,7 @@ export const changesAnything = ({ changes, firstRemovals, removals }: Plan): boo
   changes.some(isChange) || firstRemovals.length + removals.length > 0;
 
 export const refusalText = ({ message, place }: Refusal): string =>
-  place === undefined ? message : `${place.file}:${place.line}: ${message}`;
+  place === undefined ? message : `${placeText(place)}: ${message}`;
 
 const workloadsOf = ({ jobs, services }: Application) => [...jobs, ...services];
 
@@ -97,7 +94,7 @@ export function requestOf(
     ...{ name: one.name, config },
     ...(one.value === "external" ? { external: true } : { value: one.value }),
   });
-  const request = ApplicationRequest.fromPartial({
+  return ApplicationRequest.fromPartial({
     ...{ name: name ?? "", project: project ?? "", adopt, networks: [...networks], quota: quota?.limits },
     services: services.map(({ spec }) => spec),
     jobs: jobs.map(({ spec }) => spec),
@@ -108,14 +105,6 @@ export function requestOf(
     volumes: volumes.map((one) => ({ ...one, filled: one.fillFrom !== undefined })),
     values: [...configs.map(valueOf(true)), ...secrets.map(valueOf(false))],
   });
-  const { length } = ApplicationRequest.encode(request).finish();
-  // The request that applies it has a few more fields.
-  const most = MAX_REQUEST_BYTES - 1_024;
-  if (length <= most) return request;
-  throw new GodwitError(
-    "invalid",
-    `the application takes ${formatBytes(length)} of at most ${formatBytes(most)}: put large configs into a volume, or make them external`,
-  );
 }
 
 function placeOf(application: Application, { kind, message, name }: PartRemark): Place | undefined {
@@ -145,59 +134,9 @@ function missingImage(application: Application, name: string): Refusal {
   return { place: users[0]?.imagePlace, message: `there is no image ${name}: ${remedy}`, byRule: false };
 }
 
-const NO_BUILDS: BuildPlan = { builds: [], refusals: [], notices: [] };
-
-/** Service files go through ApplyServices, which released versions of the API have too. */
-async function planServices(api: ApiClient, application: Application, pull: boolean) {
-  const { services } = application;
-  const assumedImages = new Set<string>();
-  const dryRun = async (some: typeof services): Promise<ServiceChange[]> => {
-    const list = some.map(({ spec }) => ({ spec, expectedVersion: undefined }));
-    const request = { services: list, dryRun: true, assumed: { images: [...assumedImages] } };
-    return (await api.call("applyServices", request)).services;
-  };
-  // Images are listed only after a refusal, so a file whose images are there needs the same calls as ever.
-  const assumeMissingImages = async (error: unknown): Promise<ServiceChange[]> => {
-    if (!pull || !isCallFailure(error) || isUnreachable(error)) throw error;
-    for (const [project, list] of Map.groupBy(services, ({ spec }) => spec.template?.project)) {
-      const names = list.map(({ spec }) => spec.template?.image ?? "").filter(mayPull);
-      for (const name of await missingImages(api, names, project)) assumedImages.add(name);
-    }
-    if (assumedImages.size === 0) throw error;
-    return await dryRun(services);
-  };
-  const plan = ApplicationPlan.create();
-  const refuse = (name: string, error: unknown): void => {
-    if (!isCallFailure(error) || isUnreachable(error) || error.code === GRPC.unauthenticated) throw error;
-    const isRule = error.code === GRPC.failedPrecondition || error.code === GRPC.resourceExhausted;
-    plan.refusals.push({
-      kind: "service",
-      name,
-      message: error.details,
-      code: isRule ? "refused" : "invalid",
-    });
-  };
-  try {
-    const changes = await dryRun(services).catch(assumeMissingImages);
-    plan.changes = [
-      ...[...assumedImages].map((name) => PartChange.create({ kind: "image", name, action: "create" })),
-      ...changes.map((service) => ({ ...PartChange.create({ ...service, kind: "service" }), service })),
-    ];
-    plan.notices = changes.flatMap(({ name, notices }) =>
-      notices.map((message) => ({ kind: "service", name, message, code: "" })),
-    );
-    plan.basis = changes.map(({ name, version }) => `${name}@${version}`).join();
-  } catch (error) {
-    if (!isCallFailure(error) || isUnreachable(error)) throw error;
-    for (const one of services) await dryRun([one]).catch((own: unknown) => refuse(one.spec.name, own));
-    if (plan.refusals.length === 0) refuse("", error);
-  }
-  return plan;
-}
-
 /** Asks the API for its plan, and adds the builds and the edits of volumes to that. */
-async function planParts(api: ApiClient, application: Application, options: PlanOptions) {
-  const first = await api.call("planApplication", requestOf(application, options));
+async function planChanges(api: ApiClient, application: Application, options: PlanOptions) {
+  const first = await askForPlan(api, requestOf(application, options), options.pull);
   const sources: SourcePlan[] = [];
   for (const { fill, kind, name } of first.changes) {
     const { fillFrom: source, follows } =
@@ -212,7 +151,7 @@ async function planParts(api: ApiClient, application: Application, options: Plan
   const rebuiltImages = built.builds.flatMap(({ name, reason }) => (reason === undefined ? [] : name));
   const answer =
     sources.some(({ restarts }) => restarts) || rebuiltImages.length > 0
-      ? await api.call("planApplication", { ...requestOf(application, options, sources), rebuiltImages })
+      ? await askForPlan(api, { ...requestOf(application, options, sources), rebuiltImages })
       : first;
   answer.changes.unshift(
     ...rebuiltImages.map((name) => PartChange.create({ kind: "image", name, action: "update" })),
@@ -248,10 +187,7 @@ export async function planApplication(
     const notice = `this compose file already runs as services of no application, so they are updated to what "convert --services" prints, and keep their volumes`;
     return { ...plan, notices: [notice, ...plan.notices] };
   }
-  const { answer, built, sources } =
-    application.name === undefined
-      ? { answer: await planServices(api, application, pull), sources: [], built: NO_BUILDS }
-      : await planParts(api, application, options);
+  const { answer, built, sources } = await planChanges(api, application, options);
   const { basis, changes, inTheWay, leftovers, name, project, renamed, version } = answer;
   const firstRemovals = inTheWay.filter((part) => prune || renamed.some(({ from }) => from === part.name));
   const { builds } = built;

@@ -12,7 +12,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { seesImage } from "../access/images.ts";
 import { withFullNames } from "../access/own-names.ts";
 import { applyJobs } from "../service/jobs.ts";
-import { ServiceService } from "../service/services.ts";
+import { applyServices } from "../service/apply-services.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import type { WantedPart } from "./wanted.ts";
 import { wavesOf } from "./waves.ts";
@@ -113,7 +113,6 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
     await pass.attempt(waves.cycle[0] ?? WHOLE, () => Promise.reject(new GodwitError("invalid", message)));
   }
   for (const part of wanted.services) await pass.attempt(part, () => checkPlaceable(pass, part));
-  const services = new ServiceService(target, means.volumes);
   const owned = target.state().applications[applicationKey(wanted)]?.parts ?? [];
   const siblings = owned.flatMap(({ kind, name }) => (kind === "service" ? name : []));
   // A rehearsal stores no services or jobs, so it has to check all of a kind at once.
@@ -131,8 +130,8 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
     await together(
       pass,
       wave.services,
-      async (list, dryRun) =>
-        (await services.apply({ services: list, dryRun }, true, wanted.restarts, siblings)).services,
+      async (services, dryRun) =>
+        (await applyServices(target, means.volumes, { services, dryRun }, { ...wanted, siblings })).services,
       (part, service) => {
         pass.change(part, service.action, { service });
         for (const notice of service.notices) pass.notice(part, notice);

@@ -62,7 +62,7 @@ export class ApplicationService {
   constructor(options: Options) {
     this.#options = options;
     this.#scheduler = options.scheduler;
-    this.#services = new ServiceService(options.scheduler, options.volumes);
+    this.#services = new ServiceService(options.scheduler);
   }
 
   /**

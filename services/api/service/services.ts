@@ -1,9 +1,7 @@
 /** Handles the API's calls about services. */
 
-import { fullName } from "../access/own-names.ts";
 import type {
   ApplyServicesRequest,
-  ApplyServicesResponse,
   ListServicesResponse,
   RollBackServiceRequest,
   ScaleServiceRequest,
@@ -12,107 +10,33 @@ import type {
   ServiceInfo,
   ServiceRef,
 } from "../../../proto/gen/godwit/v1/api.ts";
-import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { shortName } from "../../../proto/contract/full-names.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
-import type { Operable } from "../../../scheduler/mod.ts";
+import type { Scheduler } from "../../../scheduler/mod.ts";
 import { follow, waitFor } from "../follow.ts";
-import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
-import { authorizeSpec } from "../access/specs.ts";
+import { demand, lookUpOwn, may } from "../access/scope.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import { checkUnowned } from "../applications/ownership.ts";
 import { containerInfo } from "../view/container.ts";
-import { serviceChange, serviceInfo } from "../view/service.ts";
+import { serviceInfo } from "../view/service.ts";
+import { applyServices, charged, REPLICAS_A_CALL } from "./apply-services.ts";
 import type { VolumeService } from "./volumes.ts";
 import { charge } from "../access/call-meter.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
-/** The scheduler makes and removes replicas after the call. This many of them count as one call against the project's rate. */
-const REPLICAS_A_CALL = 50;
 /** A failure is recorded a moment before its output. A call waits this long for that. */
 const OUTPUT_MS = 10_000;
 
 export class ServiceService {
-  readonly #scheduler: Operable;
-  readonly #volumes: Pick<VolumeService, "checkSize">;
+  readonly #scheduler: Scheduler;
 
-  constructor(scheduler: Operable, volumes: Pick<VolumeService, "checkSize">) {
-    this.#volumes = volumes;
+  constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler;
-  }
-
-  /** @param ofApplication is true if the caller has checked who owns the services */
-  async apply(
-    { dryRun, services }: ApplyServicesRequest,
-    ofApplication = false,
-    restarts: readonly string[] = [],
-    siblings: readonly string[] = [],
-  ): Promise<ApplyServicesResponse> {
-    if (services.length === 0) throw new GodwitError("invalid", "the request contains no service");
-    if (services.length > MAX_SERVICES_APPLIED)
-      throw new GodwitError(
-        "invalid",
-        `${services.length} services are too many for one request; send at most ${MAX_SERVICES_APPLIED}`,
-      );
-    const applications = services.map(({ expectedVersion, spec }) => {
-      if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");
-      return {
-        spec: this.#authorize(spec),
-        restarts: restarts.includes(spec.name),
-        siblings,
-        ...(expectedVersion === undefined ? {} : { expectedVersion }),
-      };
-    });
-    const planned = this.#scheduler.services.plan(applications);
-    if (!ofApplication)
-      for (const { spec } of applications) checkUnowned(this.#scheduler.state(), "service", spec);
-    for (const { name, sizeBytes } of planned.flatMap(({ volumes }) => volumes))
-      await this.#volumes.checkSize(name, sizeBytes);
-    if (dryRun) return { services: planned.map(serviceChange) };
-    const specs = applications.map(({ spec }) => spec);
-    const plans = await this.#charged(specs, () => this.#scheduler.services.apply(applications));
-    return { services: plans.map(serviceChange) };
-  }
-
-  /** Charges the caller's project for the replicas that a successful change adds or removes. */
-  async #charged<T>(
-    wanted: readonly Pick<ServiceSpec, "name" | "replicas">[],
-    change: () => Promise<T>,
-  ): Promise<T> {
-    const { services } = this.#scheduler.state();
-    const changed = wanted.map(({ name, replicas }) =>
-      Math.abs(replicas - (services[name]?.spec?.replicas ?? 0)),
-    );
-    const result = await change();
-    for (const replicas of changed) charge(replicas / REPLICAS_A_CALL);
-    return result;
   }
 
   #projectOf(name: string): string | undefined {
     return projectOfSpec(this.#scheduler.state().services[name]?.spec?.template);
-  }
-
-  #authorize({ template, ...spec }: ServiceSpec): ServiceSpec {
-    const name = fullName(
-      this.#scheduler,
-      "service",
-      spec.name,
-      projectFor(template?.project ?? "", "run", spec.name),
-    );
-    const before = this.#scheduler.state().services[name]?.spec?.template;
-    const was = projectOfSpec(before);
-    if (was !== undefined) demand(was);
-    const after = template && authorizeSpec(this.#scheduler, template, { name, before });
-    const project = projectOfSpec(after) ?? was;
-    if (was !== undefined && project !== was)
-      throw new GodwitError(
-        "refused",
-        `the service ${name} belongs to the project ${was}: call this one ${shortName(name)}.${project}, or remove the other first`,
-      );
-    return { ...spec, name, template: after };
   }
 
   async list(): Promise<ListServicesResponse> {
@@ -141,7 +65,9 @@ export class ServiceService {
 
   async scale({ name, replicas }: ScaleServiceRequest): Promise<ServiceInfo> {
     const found = this.#find(name);
-    await this.#charged([{ name: found, replicas }], () => this.#scheduler.services.scale(found, replicas));
+    await charged(this.#scheduler, [{ name: found, replicas }], () =>
+      this.#scheduler.services.scale(found, replicas),
+    );
     return this.#info(found);
   }
 
@@ -184,7 +110,7 @@ export class ServiceService {
   async remove({ name }: ServiceRef, dependents?: string[]): Promise<ServiceInfo> {
     const found = this.#find(name);
     const before = this.#info(found);
-    await this.#charged([{ name: found, replicas: 0 }], () =>
+    await charged(this.#scheduler, [{ name: found, replicas: 0 }], () =>
       this.#scheduler.services.remove(found, dependents),
     );
     return this.#view(found) ?? before;
@@ -230,17 +156,15 @@ export class ServiceService {
   }
 }
 
-/** @param assuming returns the service of a rehearsal in which these images exist */
-export const serviceHandlers = (
-  calls: Calls,
-  services: ServiceService,
-  assuming: (images: readonly string[]) => ServiceService,
-) => {
+export const serviceHandlers = (calls: Calls, scheduler: Scheduler, volumes: VolumeService) => {
+  const services = new ServiceService(scheduler);
   const planned = calls.unary((request: ApplyServicesRequest) => {
     const images = request.assumed?.images.slice(0, MAX_SERVICES_APPLIED) ?? [];
-    return (images.length === 0 ? services : assuming(images)).apply(request);
+    const copy = images.length === 0 ? undefined : scheduler.rehearse();
+    for (const name of images) copy?.assumeImage(name);
+    return applyServices(copy ?? scheduler, volumes, request);
   });
-  const applied = calls.change((request: ApplyServicesRequest) => services.apply(request));
+  const applied = calls.change((request: ApplyServicesRequest) => applyServices(scheduler, volumes, request));
   return {
     // A dry run only reads, and what it reads must not be stale.
     applyServices: [
