@@ -33,7 +33,7 @@ export type {
   MigrationRuntime,
   NodeRuntime,
   Operable,
-  Rehearsal,
+  DryRun,
   Scheduler,
   SchedulerMember,
   SchedulerOptions,

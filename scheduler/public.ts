@@ -149,11 +149,11 @@ export interface Runtime {
 }
 
 /** The scheduler. It has the operations of each resource under its name, such as `scheduler.volumes.create`. */
-/** The part of a scheduler that a rehearsal has too. */
+/** The part of a scheduler that a dry run has too. */
 export type Operable = ResourceOperations & Pick<Scheduler, "changes" | "idOf" | "runtime" | "state">;
 
-/** See scheduler/resources/rehearsal.ts. */
-export interface Rehearsal extends Operable {
+/** See scheduler/resources/dry-run.ts. */
+export interface DryRun extends Operable {
   /** Goes on as if the image had been imported, or with `keepsConfig` as if only its files had changed. */
   assumeImage(name: string, keepsConfig?: boolean): void;
 }
@@ -194,7 +194,7 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
   lead(): Promise<void>;
   runtime(): Runtime;
   /** Returns a stand-in for this scheduler on which changes can be tried. */
-  rehearse(): Rehearsal;
+  dryRun(): DryRun;
   /** Returns the id of the container with this full name. */
   idOf(name: string): string | undefined;
   /** With many containers this is far quicker than listing the keys of the state. */

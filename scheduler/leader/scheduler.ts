@@ -25,7 +25,7 @@ import { strandedWarning } from "../plan/stranded.ts";
 import type {
   DeepReadonlyState,
   LogServer,
-  Rehearsal,
+  DryRun,
   Runtime,
   Scheduler,
   SchedulerMember,
@@ -52,7 +52,7 @@ import { withItsAuthor, requestId, takeRequestId } from "./requests/request.ts";
 import { initialSettings } from "./election/initial-settings.ts";
 import { operationsOf, type ResourceOperations } from "../resources/all.ts";
 import type { OperationsContext } from "../resources/operations.ts";
-import { rehearsalOf } from "../resources/rehearsal.ts";
+import { dryRunOf } from "../resources/dry-run.ts";
 import type { EventDraft } from "../resources/event.ts";
 import { powerWarnings } from "../plan/power/warnings.ts";
 import { controlHostsOf, type PowerSwitch } from "./hosts/power-switch.ts";
@@ -413,9 +413,9 @@ export class RunningScheduler implements Scheduler {
   state(): DeepReadonlyState {
     return this.#cluster.state;
   }
-  rehearse(): Rehearsal {
+  dryRun(): DryRun {
     return {
-      ...rehearsalOf(this.#context),
+      ...dryRunOf(this.#context),
       changes: (signal) => this.changes(signal),
       idOf: (name) => this.idOf(name),
       runtime: () => this.runtime(),

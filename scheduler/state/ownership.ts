@@ -1,6 +1,6 @@
-/** Says which application owns what. Records are replaced and never changed, so that a rehearsal can share them. */
+/** Says which application owns what. Records are replaced and never changed, so that a dry run can share them. */
 
-import { applicationKey, partsWithout } from "../../proto/contract/applications.ts";
+import { applicationKey, componentsWithout } from "../../proto/contract/applications.ts";
 import { projectInName, shortName } from "../../proto/contract/full-names.ts";
 import type { ApplicationPart, ApplicationRecord } from "../../proto/gen/godwit/v1/application.ts";
 import type { Cluster } from "./cluster.ts";
@@ -16,7 +16,7 @@ export const ownerOf = <T extends Owner>(
   { kind, name }: ApplicationPart,
 ): T | undefined =>
   Object.values(applications).find(
-    (one) => one.project === project && one.parts.some((part) => part.kind === kind && part.name === name),
+    (one) => one.project === project && one.parts.some((one) => one.kind === kind && one.name === name),
   );
 
 /** For example, "db-1-data.shop" is a volume of a replica of "db.shop", for the mount "data". */
@@ -26,7 +26,7 @@ export function isReplicaVolume(volume: string, service: string, mount: string):
   return /^[1-9][0-9]*-(.+)$/.exec(shortName(volume).slice(prefix.length))?.[1] === mount;
 }
 
-/** Stores the record, or deletes it if it has no parts. */
+/** Stores the record, or deletes it if it has no components. */
 export function storeApplication({ state }: Pick<Cluster, "state">, record: ApplicationRecord): void {
   if (record.parts.length === 0) delete state.applications[applicationKey(record)];
   else state.applications[applicationKey(record)] = record;
@@ -34,22 +34,25 @@ export function storeApplication({ state }: Pick<Cluster, "state">, record: Appl
 
 /**
  * Call this when something is removed that an application may own. The volumes of a service's replicas outlive the
- * service, so they become parts of their own: no other application's service of that name may get them.
+ * service, so they become components of their own: no other application's service of that name may get them.
  * @param mounts the mounts that a removed service has had
  */
 export function disown(
   { state }: Pick<Cluster, "state">,
   project: string | undefined,
-  part: ApplicationPart,
+  component: ApplicationPart,
   mounts: readonly { readonly name: string }[] = [],
 ): void {
-  const owner = ownerOf(state, project, part);
+  const owner = ownerOf(state, project, component);
   if (owner === undefined) return;
   const heirs = (mounts.length > 0 ? Object.keys(state.volumes) : [])
     .filter((name) => state.volumes[name]?.project === project)
-    .filter((name) => mounts.some((mount) => isReplicaVolume(name, part.name, mount.name)))
+    .filter((name) => mounts.some((mount) => isReplicaVolume(name, component.name, mount.name)))
     .sort()
     .map((name) => ({ kind: "volume", name }))
     .filter((volume) => ownerOf(state, project, volume) === undefined);
-  storeApplication({ state }, { ...owner, parts: [...partsWithout(owner.parts, [part]), ...heirs] });
+  storeApplication(
+    { state },
+    { ...owner, parts: [...componentsWithout(owner.parts, [component]), ...heirs] },
+  );
 }

@@ -98,7 +98,7 @@ const refusalsOf = async (application: Application, options: PlanOptions = {}, a
   (await planApplication(api, application, options)).refusals.map(refusalText);
 const heads = async (application: Application, options: PlanOptions = {}) =>
   planLines(await planApplication(root, application, options)).filter((line) => !line.startsWith(" "));
-const partsOf = async (name: string) =>
+const componentsOf = async (name: string) =>
   (await root.call("inspectApplication", { name, project: "" })).parts.map(
     (one) => `${one.kind} ${one.name}`,
   );
@@ -124,7 +124,7 @@ test("a plan works before anything exists and changes nothing, and a second appl
   ]);
   expect(stored()).toBe(before);
   await apply(blog);
-  expect(await partsOf("blog")).toEqual([
+  expect(await componentsOf("blog")).toEqual([
     "service db.blog",
     "config db.conf",
     "secret password",
@@ -211,10 +211,10 @@ test("an apply that broke off owns what it made, and the next one completes it",
   expect(changesAnything(await planApplication(root, whole("half")))).toBe(false);
 });
 
-test("parts that were claimed and never created are forgotten once they leave the files", async () => {
+test("components that were claimed and never created are forgotten once they leave the files", async () => {
   await root.call("applyApplication", { application: requestOf(whole("never"), {}), claimOnly: true });
   expect((await apply(app("never", { services: [service("web")] }))).notices).toEqual([]);
-  expect(await partsOf("never")).toEqual(["service web.never"]);
+  expect(await componentsOf("never")).toEqual(["service web.never"]);
 });
 
 test("volumes of one service are filled once and on one node, and again after an import that broke off", async () => {
@@ -253,7 +253,7 @@ test("an application takes nothing of another one, not even the volumes that its
   expect(await refusalsOf(serviceFile, {}, team)).toEqual([
     expect.stringMatching(/db-1-data.shop belongs to/),
   ]);
-  expect(await partsOf("first")).toEqual(["volume db-1-data.shop"]);
+  expect(await componentsOf("first")).toEqual(["volume db-1-data.shop"]);
   expect(await refusalsOf(second, { adopt: true }, team)).toEqual([
     expect.stringMatching(
       /db would mount other data: the volume db-1-data.shop belongs to the application first/,
@@ -276,7 +276,7 @@ test("a service file cannot replace a service of another project, and an applica
   expect(await refusalsOf(news)).toEqual([expect.stringMatching(/exists and is not part of news.*--adopt/)]);
   expect(await heads(news, { adopt: true })).toEqual(["~ cache: adopted"]);
   await apply(news, { adopt: true });
-  expect(await partsOf("news")).toEqual(["service cache"]);
+  expect(await componentsOf("news")).toEqual(["service cache"]);
 });
 
 test("what has left the files stays until it is pruned, and volumes stay even then", async () => {
@@ -288,7 +288,7 @@ test("what has left the files stays until it is pruned, and volumes stay even th
     expect.stringMatching(/volume data.old is no longer in the files, and stays/),
   ]);
   expect(await prune(root, plan, progress)).toEqual({ left: [], notices: [] });
-  expect(await partsOf("old")).toEqual(["service web.old", "volume data.old"]);
+  expect(await componentsOf("old")).toEqual(["service web.old", "volume data.old"]);
   expect(Object.keys(cluster.scheduler.state().secrets).filter((key) => key.startsWith("old/"))).toEqual([]);
 });
 
@@ -297,7 +297,7 @@ test("a removal stops when somebody has applied the application since", async ()
   const plan = await apply(app("back", { services: [service("web")] }), { prune: true });
   await apply(whole("back", "another"));
   await expect(prune(root, plan, progress)).rejects.toThrow(/changed by somebody else/);
-  expect(await partsOf("back")).toContain("service db.back");
+  expect(await componentsOf("back")).toContain("service db.back");
 });
 
 test("a renamed service is gone before its successor mounts its volume", async () => {
@@ -393,7 +393,7 @@ test("a restore of definitions brings back who owns what, without claiming a str
   const restoring = { scheduler: cluster.scheduler, signal: progress.signal } as Restoring;
   const source = { stored: { id: "1" }, definitions } as Source;
   await Array.fromAsync(restoreDefinitions(restoring, [source], { ofCluster: undefined, ofRepository: "" }));
-  expect(await partsOf("saved")).toEqual(["network front.saved"]);
+  expect(await componentsOf("saved")).toEqual(["network front.saved"]);
 });
 
 test("secrets and quotas need their own rights, also in a plan", async () => {

@@ -1,6 +1,6 @@
 /** Brings a cluster to a plan. Only the steps that need this machine's files or network run here. */
 
-import { partKey } from "../../proto/contract/applications.ts";
+import { componentKey } from "../../proto/contract/applications.ts";
 import { isSameImage } from "../../proto/contract/image-name.ts";
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
@@ -80,7 +80,7 @@ async function withImages(api: ApiClient, plan: Plan, progress: Progress): Promi
 
 /**
  * Makes the plan's changes, and returns when the cluster has recorded them. Roll-outs and jobs continue there. The
- * removals are left to `prune`, because the old containers may need those parts until they are replaced.
+ * removals are left to `prune`, because the old containers may need those components until they are replaced.
  * @returns The plan as it was carried out, with the application's new version.
  * @throws PlanRefused, or an error that says that somebody has changed the application since the plan was made.
  */
@@ -98,7 +98,8 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
   for (const source of edited) await sendEdits(api, source, progress.signal);
   const done = await Stops.undoneOnFailure(api, progress, async (stops) => {
     await fillVolumes(api, plan, stops, progress);
-    const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
+    const onRemoved = (component: ApplicationPart): void =>
+      progress.onStep?.(`${componentKey(component)} removed`);
     await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
     return await applyRequest(api, { ...application, filled }, { ...plan, basis });
   });

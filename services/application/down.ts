@@ -1,7 +1,7 @@
-/** Removes parts of an application: those that have left its files, or all. */
+/** Removes components of an application: those that have left its files, or all. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { partKey, partsWithout } from "../../proto/contract/applications.ts";
+import { componentKey, componentsWithout } from "../../proto/contract/applications.ts";
 import { projectsWith } from "../../proto/contract/rights.ts";
 import type {
   ApplicationInfo,
@@ -18,8 +18,8 @@ const LOOK_EVERY_MS = 500;
 export interface RemovalOptions extends Progress {
   /** Returns after the first call. What the stopping containers still use then stays until the next removal. */
   readonly detach?: boolean;
-  /** It is told about each part that is gone. */
-  readonly onRemoved?: (part: ApplicationPart) => void;
+  /** It is told about each component that is gone. */
+  readonly onRemoved?: (component: ApplicationPart) => void;
 }
 
 export interface Removal {
@@ -41,11 +41,11 @@ async function remove(
     const answer = await api.call("pruneApplication", { name, project, expectedVersion, parts, down });
     const { left } = answer;
     notices.push(...answer.notices);
-    for (const part of partsWithout(parts, left)) onRemoved?.(part);
+    for (const component of componentsWithout(parts, left)) onRemoved?.(component);
     const going = left.filter(({ state }) => state !== "in-use");
     if (detach || going.length === 0) return { left, notices };
-    for (const part of going) {
-      const line = `removing the ${partKey(part)}${part.message && `: ${part.message}`}`;
+    for (const component of going) {
+      const line = `removing the ${componentKey(component)}${component.message && `: ${component.message}`}`;
       if (!said.has(line)) onStep?.(line);
       said.add(line);
     }

@@ -1,6 +1,6 @@
 /** Compares an application with a cluster. The API decides what would change; this adds the places in the files. */
 
-import { isChange, partsWithout } from "../../proto/contract/applications.ts";
+import { isChange, componentsWithout } from "../../proto/contract/applications.ts";
 import { shortName } from "../../proto/contract/full-names.ts";
 import { isSameImage } from "../../proto/contract/image-name.ts";
 import {
@@ -168,7 +168,7 @@ async function planChanges(api: ApiClient, application: Application, options: Pl
 
 /**
  * Says what `carryOut` would do, and changes nothing.
- * @throws The API's error if it refuses the whole call. Refusals of parts are returned.
+ * @throws The API's error if it refuses the whole call. Refusals of components are returned.
  */
 export async function planApplication(
   api: ApiClient,
@@ -189,7 +189,7 @@ export async function planApplication(
   }
   const { answer, built, sources } = await planChanges(api, application, options);
   const { basis, changes, inTheWay, leftovers, name, project, renamed, version } = answer;
-  const firstRemovals = inTheWay.filter((part) => prune || renamed.some(({ from }) => from === part.name));
+  const firstRemovals = inTheWay.filter((one) => prune || renamed.some(({ from }) => from === one.name));
   const { builds } = built;
   const unpullable = changes
     .filter((one) => one.kind === "image" && !(pull && mayPull(one.name)))
@@ -206,15 +206,17 @@ export async function planApplication(
     ...built.refusals,
     ...unpullable.map((image) => missingImage(application, image.name)),
   ];
-  const removals = partsWithout(prune ? leftovers : [], inTheWay).filter(({ kind }) => kind !== "volume");
-  const stays = (part: ApplicationPart): string => {
-    const remedy = part.kind === "volume" ? `"godwit volume rm ${part.name}"` : "--prune";
-    return `the ${part.kind} ${part.name} is no longer in the files, and stays: ${remedy} removes it`;
+  const removals = componentsWithout(prune ? leftovers : [], inTheWay).filter(
+    ({ kind }) => kind !== "volume",
+  );
+  const stays = (component: ApplicationPart): string => {
+    const remedy = component.kind === "volume" ? `"godwit volume rm ${component.name}"` : "--prune";
+    return `the ${component.kind} ${component.name} is no longer in the files, and stays: ${remedy} removes it`;
   };
   const notices = [
     ...built.notices,
     ...answer.notices.map(({ message }) => message),
-    ...partsWithout(leftovers, [...firstRemovals, ...removals]).map(stays),
+    ...componentsWithout(leftovers, [...firstRemovals, ...removals]).map(stays),
   ];
   return {
     ...{ application, options, name, project, basis, version },

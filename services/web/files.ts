@@ -6,7 +6,7 @@
 import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { partKey, partsWithout } from "../../proto/contract/applications.ts";
+import { componentKey, componentsWithout } from "../../proto/contract/applications.ts";
 import { projectsWith } from "../../proto/contract/rights.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { carryOut } from "../application/carry-out.ts";
@@ -78,15 +78,17 @@ async function read({ files, name, profiles, project, variables, waived }: Files
 async function pruneAfterRollOut(api: ApiClient, plan: Plan, signal: AbortSignal): Promise<string[]> {
   for (;;) {
     const { parts } = await api.call("inspectApplication", { name: plan.name, project: plan.project });
-    const staying = partsWithout(parts, plan.removals);
+    const staying = componentsWithout(parts, plan.removals);
     const failed = staying.find(({ state }) => FAILED.has(state));
     if (failed !== undefined)
-      return [`nothing was removed, because the ${partKey(failed)} is ${failed.state}: ${failed.message}`];
+      return [
+        `nothing was removed, because the ${componentKey(failed)} is ${failed.state}: ${failed.message}`,
+      ];
     if (!staying.some(({ state }) => UNDER_WAY.has(state))) break;
     await delay(LOOK_EVERY_MS, undefined, { signal });
   }
   const { left, notices } = await prune(api, plan, { signal });
-  return [...notices, ...left.map((part) => `the ${partKey(part)} stays: ${part.message}`)];
+  return [...notices, ...left.map((one) => `the ${componentKey(one)} stays: ${one.message}`)];
 }
 
 /** @param given what the browser has sent as a `FilesRequest` */

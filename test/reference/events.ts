@@ -126,7 +126,7 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "backup.damaged": "A verification found a damaged backup.",
   },
   Applications: {
-    "application.applied": "An application was created or changed. Its parts have events of their own.",
+    "application.applied": "An application was created or changed. Its components have events of their own.",
     "application.down": "Somebody began to take an application down.",
   },
   "Images, networks and secrets": {

@@ -1,6 +1,11 @@
-/** Commands that record which application owns what. The parts themselves have their own commands. */
+/** Commands that record which application owns what. The components themselves have their own commands. */
 
-import { applicationKey, PART_KINDS, partKey, partsWithout } from "../../../proto/contract/applications.ts";
+import {
+  applicationKey,
+  COMPONENT_KINDS,
+  componentKey,
+  componentsWithout,
+} from "../../../proto/contract/applications.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
 import { quoted } from "../../model/invalid.ts";
@@ -10,7 +15,7 @@ import { type ApplyContext, type Outcome, reject } from "../../state/rejection.t
 
 /** Every scheduler keeps all records in memory. */
 const MAX_OF_PROJECT = 1_000;
-const MAX_PARTS = 2_000;
+const MAX_COMPONENTS = 2_000;
 /** The longest names are those of secrets. */
 const MAX_NAME_LENGTH = 127;
 
@@ -23,19 +28,19 @@ export const applicationSet = ({ state }: Cluster, set: ApplicationSet, { atMs }
       `${quoted(invalid)} is not a valid name of an application or project: use 1 to 63 lower-case letters, digits and dashes`,
     );
   const odd = set.parts.find(
-    (part) => !PART_KINDS.some((kind) => kind === part.kind) || part.name.length > MAX_NAME_LENGTH,
+    (one) => !COMPONENT_KINDS.some((kind) => kind === one.kind) || one.name.length > MAX_NAME_LENGTH,
   );
-  if (odd !== undefined) return reject("invalid", `an application cannot own ${quoted(partKey(odd))}`);
+  if (odd !== undefined) return reject("invalid", `an application cannot own ${quoted(componentKey(odd))}`);
   const known = state.applications[applicationKey(set)];
   if ((known?.version ?? 0) !== expectedVersion)
     return reject("refused", `the application ${name} was just changed by somebody else`);
   const others = Object.values(state.applications).filter((one) => one.project === project && one !== known);
   if (others.length >= MAX_OF_PROJECT)
     return reject("exhausted", `a project can have at most ${MAX_OF_PROJECT} applications`);
-  const parts = new Map([...(known?.parts ?? []), ...set.parts].map((part) => [partKey(part), part]));
-  if (partsWithout(set.parts, known?.parts ?? []).length > 0 && parts.size > MAX_PARTS)
-    return reject("exhausted", `an application can have at most ${MAX_PARTS} parts`);
-  const taken = others.flatMap((other) => other.parts.map(partKey)).filter((key) => parts.has(key));
+  const parts = new Map([...(known?.parts ?? []), ...set.parts].map((one) => [componentKey(one), one]));
+  if (componentsWithout(set.parts, known?.parts ?? []).length > 0 && parts.size > MAX_COMPONENTS)
+    return reject("exhausted", `an application can have at most ${MAX_COMPONENTS} parts`);
+  const taken = others.flatMap((other) => other.parts.map(componentKey)).filter((key) => parts.has(key));
   if (taken.length > 0) return reject("refused", `the ${taken.sort()[0]} belongs to another application`);
   storeApplication(
     { state },
@@ -50,6 +55,6 @@ export const applicationSet = ({ state }: Cluster, set: ApplicationSet, { atMs }
 export const applicationPartsDropped = ({ state }: Cluster, dropped: ApplicationPartsDropped): Outcome => {
   const known = state.applications[applicationKey(dropped)];
   if (known === undefined) return reject("not-found", `there is no application ${dropped.name}`);
-  storeApplication({ state }, { ...known, parts: partsWithout(known.parts, dropped.parts) });
+  storeApplication({ state }, { ...known, parts: componentsWithout(known.parts, dropped.parts) });
   return undefined;
 };

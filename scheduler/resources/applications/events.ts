@@ -1,4 +1,4 @@
-/** The events of applications. Their parts have events of their own. */
+/** The events of applications. Their components have events of their own. */
 
 import { event, type Events } from "../event.ts";
 

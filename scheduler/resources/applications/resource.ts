@@ -1,4 +1,4 @@
-/** Applications, and the parts that they own. */
+/** Applications, and the components that they own. */
 
 import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
 import { command } from "../../plan/command.ts";

@@ -81,7 +81,7 @@ export const networkShared = (cluster: Cluster, { ends, name, project }: Network
   const refused = ends ? unusedCheck(cluster, name, project) : undefined;
   if (refused !== undefined) return refused;
   const others = network.guests?.projects.filter((one) => one !== project) ?? [];
-  // A rehearsal shares the record, so it is replaced.
+  // A dry run shares the record, so it is replaced.
   cluster.state.networks[name] = {
     ...network,
     guests: { projects: ends ? others : [...others, project].sort() },

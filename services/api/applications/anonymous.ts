@@ -3,7 +3,7 @@
  * one, and finds the files that it must begin with when a service is renamed or scaled, or had no volume there. Pure.
  */
 
-import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
+import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { derivedName, isFullName, shortName } from "../../../proto/contract/full-names.ts";
 import { secretFolders, targetOf } from "../../../proto/contract/secrets.ts";
 import { isOwnVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
@@ -16,7 +16,7 @@ import { storedImageName } from "../access/images.ts";
 import type { Names } from "../access/own-names.ts";
 import type { StateContainer } from "../view/container.ts";
 import { formerNames, isAnonymous } from "./leftovers.ts";
-import type { Wanted, WantedPart, WantedVolume } from "./wanted.ts";
+import type { Wanted, Component, WantedVolume } from "./wanted.ts";
 
 /** Nothing here is meant to last, and most images have links among these. */
 const TRANSIENT = /^(\/var)?\/(run|lock)(\/|$)|^\/(dev|proc|sys)(\/|$)/;
@@ -41,7 +41,7 @@ function withImageVolumes(state: DeepReadonlyState, spec: ServiceSpec): ServiceS
   const mounts = imagePaths(state, spec).map((path) => {
     const fits = isFullName(derivedName(spec.name, `999-${nameOfPath(path)}`));
     const name = fits ? nameOfPath(path) : digestOf(path).slice(0, 4);
-    return VolumeMount.create({ name, path, sizeBytes: DEFAULT_VOLUME_BYTES });
+    return VolumeMount.create({ name, path, sizeBytes: APPLICATION_VOLUME_BYTES });
   });
   if (template === undefined || mounts.length === 0) return spec;
   return {
@@ -161,9 +161,9 @@ function* carriedOver(
 
 /** @param filled The client has just filled these volumes. */
 export function withAnonymousVolumes(names: Names, given: Wanted, filled: readonly string[]): Wanted {
-  const services = given.services.map((part): WantedPart<ServiceSpec> => ({
-    ...part,
-    spec: withImageVolumes(names.state(), part.spec),
+  const services = given.services.map((component): Component<ServiceSpec> => ({
+    ...component,
+    spec: withImageVolumes(names.state(), component.spec),
   }));
   const wanted = { ...given, services };
   const former = formerNames(names.state(), wanted);

@@ -1,6 +1,6 @@
-/** Brings the cluster to an application, each part before those that need it. Every step can be repeated. */
+/** Brings the cluster to an application, each component before those that need it. Every step can be repeated. */
 
-import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
 import {
   type ApplicationNetwork,
@@ -16,7 +16,7 @@ import { SecretService } from "../service/secrets.ts";
 import { checkReplicaVolumes, isAdopted, versionOf } from "./ownership.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import { convergeVolumes } from "./volumes.ts";
-import { isOfReplicas, partsOf, type WantedPart } from "./wanted.ts";
+import { isOfReplicas, componentsOf, type Component } from "./wanted.ts";
 import { assumeImages, convergeWorkloads } from "./workloads.ts";
 
 export async function converge(pass: Pass, requestId: string): Promise<void> {
@@ -25,11 +25,12 @@ export async function converge(pass: Pass, requestId: string): Promise<void> {
   await pass.attempt({ kind: "quota", given: "" }, () => setQuota(pass));
   const before = { ...pass.target.state().networks };
   // A removed network leaves the application, so this comes before the claim.
-  for (const part of networks) await pass.attempt(part, () => removeIfOutdated(pass, part));
+  for (const component of networks) await pass.attempt(component, () => removeIfOutdated(pass, component));
   await pass.attempt(WHOLE, () => claim(pass, requestId));
   assumeImages(pass);
-  for (const part of networks) await pass.attempt(part, () => createNetwork(pass, part, before[part.name]));
-  for (const part of values) await pass.attempt(part, () => setValue(pass, part));
+  for (const component of networks)
+    await pass.attempt(component, () => createNetwork(pass, component, before[component.name]));
+  for (const component of values) await pass.attempt(component, () => setValue(pass, component));
   await convergeVolumes(pass);
   await convergeWorkloads(pass);
 }
@@ -37,40 +38,40 @@ export async function converge(pass: Pass, requestId: string): Promise<void> {
 async function checkOwners(pass: Pass): Promise<void> {
   const { target, wanted } = pass;
   const seen = new Set<string>();
-  for (const part of partsOf(wanted))
-    await pass.attempt(part, () => {
-      const key = partKey(part);
+  for (const component of componentsOf(wanted))
+    await pass.attempt(component, () => {
+      const key = componentKey(component);
       if (seen.has(key)) throw new GodwitError("invalid", `the ${key} is given twice`);
       seen.add(key);
-      if (!part.external) {
-        // The volumes of replicas are not listed as parts, and are checked below.
-        const isOfReplica = "earlier" in part && isOfReplicas(wanted, part.name);
-        if (!isOfReplica && isAdopted(target.state(), wanted, part)) pass.adopted.add(key);
+      if (!component.external) {
+        // The volumes of replicas are not listed as components, and are checked below.
+        const isOfReplica = "earlier" in component && isOfReplicas(wanted, component.name);
+        if (!isOfReplica && isAdopted(target.state(), wanted, component)) pass.adopted.add(key);
         return;
       }
-      if (part.kind !== "network" && versionOf(target.state(), wanted.project, part) === undefined)
+      if (component.kind !== "network" && versionOf(target.state(), wanted.project, component) === undefined)
         throw new GodwitError(
           "not-found",
-          `the external ${part.kind} ${part.given} does not exist in the project ${wanted.project}: create it first`,
+          `the external ${component.kind} ${component.given} does not exist in the project ${wanted.project}: create it first`,
         );
     });
-  for (const part of [...wanted.jobs, ...wanted.services])
-    await pass.attempt(part, () => {
-      const { template } = part.spec;
+  for (const component of [...wanted.jobs, ...wanted.services])
+    await pass.attempt(component, () => {
+      const { template } = component.spec;
       if (template?.project !== wanted.project)
         throw new GodwitError(
           "invalid",
-          `${part.given} names another project than ${wanted.project}, which is that of its application`,
+          `${component.given} names another project than ${wanted.project}, which is that of its application`,
         );
-      if (part.kind === "service") checkReplicaVolumes(target.state(), wanted, part.name, template);
+      if (component.kind === "service") checkReplicaVolumes(target.state(), wanted, component.name, template);
     });
 }
 
-/** Lists the parts as the application's before they are created, so that none is orphaned if this process dies. */
+/** Lists the components as the application's before they are created, so that none is orphaned if this process dies. */
 export async function claim(pass: Pass, requestId: string): Promise<void> {
   const { target, wanted } = pass;
-  const parts = partsOf(wanted)
-    .filter((part) => !part.external && !pass.isRefused(part))
+  const parts = componentsOf(wanted)
+    .filter((one) => !one.external && !pass.isRefused(one))
     .map(({ kind, name }) => ({ kind, name }));
   const expectedVersion = target.state().applications[applicationKey(wanted)]?.version ?? 0;
   const { name, project } = wanted;
@@ -105,11 +106,12 @@ const rangeChanges = (before: Ranges | undefined, after: Ranges) =>
     .map((name) => ({ name, before: before?.[name] ?? "", after: after[name] }))
     .filter((one) => one.before !== one.after && (one.after !== "" || one.name === "range6"));
 
-async function removeIfOutdated({ target }: Pass, part: WantedPart<ApplicationNetwork>): Promise<void> {
-  const present = target.state().networks[part.name];
-  if (part.external || present === undefined || rangeChanges(present, part.spec).length === 0) return;
+async function removeIfOutdated({ target }: Pass, component: Component<ApplicationNetwork>): Promise<void> {
+  const present = target.state().networks[component.name];
+  if (component.external || present === undefined || rangeChanges(present, component.spec).length === 0)
+    return;
   try {
-    await target.networks.remove(part.name);
+    await target.networks.remove(component.name);
   } catch (error) {
     const { code, message } = GodwitError.from(error);
     if (code !== "refused") throw error;
@@ -118,51 +120,51 @@ async function removeIfOutdated({ target }: Pass, part: WantedPart<ApplicationNe
 }
 
 /** An admin who applies the file thereby lets its project into another project's network. */
-async function joinNetwork(pass: Pass, part: WantedPart): Promise<void> {
+async function joinNetwork(pass: Pass, component: Component): Promise<void> {
   const { project } = pass.wanted;
-  const network = pass.target.state().networks[part.name];
+  const network = pass.target.state().networks[component.name];
   if (network && (["", project].includes(network.project) || network.guests?.projects.includes(project)))
     return;
   if (network === undefined || !may("admin"))
     throw new GodwitError(
       "not-found",
-      `the external network ${part.given} does not exist in the project ${project}: create it first, or have an admin run "godwit network share NETWORK ${project}"`,
+      `the external network ${component.given} does not exist in the project ${project}: create it first, or have an admin run "godwit network share NETWORK ${project}"`,
     );
-  await pass.target.networks.share({ name: part.name, project, ends: false });
-  pass.change(part, "update", { settings: [{ name: "shared with", before: "", after: project }] });
+  await pass.target.networks.share({ name: component.name, project, ends: false });
+  pass.change(component, "update", { settings: [{ name: "shared with", before: "", after: project }] });
 }
 
 async function createNetwork(
   pass: Pass,
-  part: WantedPart<ApplicationNetwork>,
+  component: Component<ApplicationNetwork>,
   before: Ranges | undefined,
 ): Promise<void> {
-  if (part.external) return await joinNetwork(pass, part);
+  if (component.external) return await joinNetwork(pass, component);
   const { target, wanted } = pass;
-  if (target.state().networks[part.name] !== undefined) return pass.change(part, "none");
-  const { name, range, range6 } = part.spec;
+  if (target.state().networks[component.name] !== undefined) return pass.change(component, "none");
+  const { name, range, range6 } = component.spec;
   await target.networks.create(Network.fromPartial({ name, range, range6, project: wanted.project }));
-  pass.change(part, before === undefined ? "create" : "update", {
-    settings: rangeChanges(before, part.spec),
+  pass.change(component, before === undefined ? "create" : "update", {
+    settings: rangeChanges(before, component.spec),
   });
 }
 
 /** The plan says of a secret only whether it changes. */
-async function setValue(pass: Pass, part: WantedPart<ApplicationValue>): Promise<void> {
-  if (part.external) return;
+async function setValue(pass: Pass, component: Component<ApplicationValue>): Promise<void> {
+  if (component.external) return;
   const { means, target, wanted } = pass;
-  const { config, name, value } = part.spec;
+  const { config, name, value } = component.spec;
   const secret = { project: wanted.project, name, config };
   // Even "no change" would confirm a guess of a secret.
   if (!config) demand(wanted.project, "secrets", `the secret ${name.slice(0, 127)}`);
   const present = target.state().secrets[secretKey(secret)];
   if (present !== undefined && hasValue(() => unseal(means.sealKey, secret, present.sealed), value))
-    return pass.change(part, "none");
+    return pass.change(component, "none");
   demand(wanted.project, "secrets", `the config ${name.slice(0, 127)}`);
   await new SecretService(target, means.sealKey).set({ secret, value });
   const before = present === undefined ? "" : formatBytes(present.sizeBytes);
   const after = formatBytes(value.length);
-  pass.change(part, present === undefined ? "create" : "update", {
+  pass.change(component, present === undefined ? "create" : "update", {
     settings: config && before !== after ? [{ name: "size", before, after }] : [],
   });
 }

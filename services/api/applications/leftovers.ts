@@ -1,6 +1,6 @@
 /** Finds what an application owns and no longer wants, and which of its services were only renamed. Pure. */
 
-import { applicationKey, partsWithout } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentsWithout } from "../../../proto/contract/applications.ts";
 import { shortName } from "../../../proto/contract/full-names.ts";
 import { programOf } from "../../../proto/contract/image-name.ts";
 import { routeKey } from "../../../proto/contract/routes.ts";
@@ -12,7 +12,7 @@ import { type DeepReadonlyState, portsOverlap, sameValue } from "../../../schedu
 import { nameOfPath } from "../../../shared/text/path-name.ts";
 import type { StateContainer } from "../view/container.ts";
 import { versionOf } from "./ownership.ts";
-import { isOfReplicas, partsOf, type Wanted } from "./wanted.ts";
+import { isOfReplicas, componentsOf, type Wanted } from "./wanted.ts";
 
 interface Workload {
   readonly name: string;
@@ -55,13 +55,13 @@ function unwanted(state: DeepReadonlyState, wanted: Wanted): ApplicationPart[] {
   const isMounted = ({ kind, name }: ApplicationPart): boolean =>
     kind === "volume" && isOfReplicas(wanted, name);
   const owned = state.applications[applicationKey(wanted)]?.parts ?? [];
-  return partsWithout(owned, partsOf(wanted)).filter(
-    (part) => !isMounted(part) && versionOf(state, wanted.project, part) !== undefined,
+  return componentsWithout(owned, componentsOf(wanted)).filter(
+    (one) => !isMounted(one) && versionOf(state, wanted.project, one) !== undefined,
   );
 }
 
-const servicesAmong = (state: DeepReadonlyState, parts: readonly ApplicationPart[]): Workload[] =>
-  parts.flatMap(({ kind, name }) => (kind === "service" && state.services[name]?.spec) || []);
+const servicesAmong = (state: DeepReadonlyState, components: readonly ApplicationPart[]): Workload[] =>
+  components.flatMap(({ kind, name }) => (kind === "service" && state.services[name]?.spec) || []);
 
 /** Maps the name of each new service to that of the leftover which it fits, unless either fits another too. */
 function pairs(state: DeepReadonlyState, wanted: Wanted, fits: typeof isTwin): Map<string, string> {

@@ -1,4 +1,4 @@
-/** Decides whether an application may have a part. Pure. */
+/** Decides whether an application may have a component. Pure. */
 
 import { shortName } from "../../../proto/contract/full-names.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
@@ -12,7 +12,7 @@ import type { Wanted } from "./wanted.ts";
 
 type Application = Pick<Wanted, "adopt" | "name" | "project">;
 
-/** Returns undefined if the project has no such part. The version is 0 for kinds that have none. */
+/** Returns undefined if the project has no such component. The version is 0 for kinds that have none. */
 export function versionOf(
   state: DeepReadonlyState,
   project: string,
@@ -26,21 +26,25 @@ export function versionOf(
   return projectOfSpec(workload?.spec?.template) === project ? workload?.version : undefined;
 }
 
-/** Returns true if the application takes the part over from nobody. Throws if it must not have it. */
-export function isAdopted(state: DeepReadonlyState, wanted: Application, part: ApplicationPart): boolean {
+/** Returns true if the application takes the component over from nobody. Throws if it must not have it. */
+export function isAdopted(
+  state: DeepReadonlyState,
+  wanted: Application,
+  component: ApplicationPart,
+): boolean {
   const { adopt, name, project } = wanted;
-  const owner = ownerOf(state, project, part)?.name;
+  const owner = ownerOf(state, project, component)?.name;
   if (owner === name) return false;
   if (owner !== undefined)
     throw new GodwitError(
       "refused",
-      `the ${part.kind} ${part.name} belongs to the application ${owner}: give this one another name or project`,
+      `the ${component.kind} ${component.name} belongs to the application ${owner}: give this one another name or project`,
     );
-  if (versionOf(state, project, part) === undefined) return false;
+  if (versionOf(state, project, component) === undefined) return false;
   if (adopt) return true;
   throw new GodwitError(
     "refused",
-    `the ${part.kind} ${part.name} exists and is not part of ${name}: give this one another name, or take it over with --adopt`,
+    `the ${component.kind} ${component.name} exists and is not part of ${name}: give this one another name, or take it over with --adopt`,
   );
 }
 
@@ -75,17 +79,17 @@ export function checkUnowned(
   { name, template }: { readonly name: string; readonly template: ContainerSpec | undefined },
 ): void {
   const mounts = kind === "service" ? (template?.volumes ?? []) : [];
-  const isTaken = (part: ApplicationPart): boolean =>
-    part.kind === "volume"
-      ? mounts.some((mount) => mount.shared !== true && isReplicaVolume(part.name, name, mount.name))
-      : part.kind === kind && part.name === name;
+  const isTaken = (component: ApplicationPart): boolean =>
+    component.kind === "volume"
+      ? mounts.some((mount) => mount.shared !== true && isReplicaVolume(component.name, name, mount.name))
+      : component.kind === kind && component.name === name;
   for (const application of Object.values(state.applications)) {
-    const part =
+    const component =
       application.project === projectOfSpec(template) ? application.parts.find(isTaken) : undefined;
-    if (part !== undefined)
+    if (component !== undefined)
       throw new GodwitError(
         "refused",
-        `the ${part.kind} ${part.name} belongs to the application ${application.name}: apply that, or choose another name`,
+        `the ${component.kind} ${component.name} belongs to the application ${application.name}: apply that, or choose another name`,
       );
   }
 }

@@ -1,22 +1,22 @@
 /**
- * One pass over an application's parts. The first pass of every call runs on a rehearsal, and collects all refusals.
+ * One pass over an application's components. The first pass of every call is a dry run, and collects all refusals.
  * The second runs the same steps on the scheduler, so a dry run refuses what the real one would.
  */
 
-import { partKey } from "../../../proto/contract/applications.ts";
+import { componentKey } from "../../../proto/contract/applications.ts";
 import { PartChange, type PartRemark } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
-import type { Operable, Rehearsal } from "../../../scheduler/mod.ts";
+import type { Operable, DryRun } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { VolumeService } from "../service/volumes.ts";
-import type { Wanted, WantedPart } from "./wanted.ts";
+import type { Wanted, Component } from "./wanted.ts";
 
 export interface Means {
   readonly volumes: Pick<VolumeService, "checkSize" | "isFilling">;
   readonly sealKey: string | undefined;
 }
 
-type Subject = Pick<WantedPart, "given" | "kind">;
+type Subject = Pick<Component, "given" | "kind">;
 export const WHOLE: Subject = { kind: "", given: "" };
 
 export class Pass {
@@ -27,7 +27,7 @@ export class Pass {
   readonly refusals: PartRemark[] = [];
   readonly notices: PartRemark[] = [];
   readonly adopted = new Set<string>();
-  /** The versions that the parts had when the call began. */
+  /** The versions that the components had when the call began. */
   readonly versions: ReadonlyMap<string, number>;
 
   constructor(target: Operable, wanted: Wanted, means: Means, versions: ReadonlyMap<string, number>) {
@@ -37,18 +37,18 @@ export class Pass {
     this.versions = versions;
   }
 
-  get rehearsal(): Rehearsal | undefined {
-    return "assumeImage" in this.target ? (this.target as Rehearsal) : undefined;
+  get dryRun(): DryRun | undefined {
+    return "assumeImage" in this.target ? (this.target as DryRun) : undefined;
   }
 
-  /** A rehearsal notes a refusal and goes on. It takes no further steps for that part. */
+  /** A dry run notes a refusal and goes on. It takes no further steps for that component. */
   async attempt({ given: name, kind }: Subject, step: () => Promise<unknown> | void): Promise<void> {
     if (this.isRefused({ given: name, kind })) return;
     try {
       await step();
     } catch (error) {
       const { code, message } = GodwitError.from(error);
-      if (this.rehearsal === undefined || code === "internal" || code === "unavailable") throw error;
+      if (this.dryRun === undefined || code === "internal" || code === "unavailable") throw error;
       this.refusals.push({ kind, name, message, code });
     }
   }
@@ -62,7 +62,7 @@ export class Pass {
   }
 
   change({ kind, name }: ApplicationPart, action: string, details: Partial<PartChange> = {}): void {
-    const adopted = this.adopted.has(partKey({ kind, name }));
+    const adopted = this.adopted.has(componentKey({ kind, name }));
     this.changes.push({ ...PartChange.create({ kind, name, action, adopted }), ...details });
   }
 }

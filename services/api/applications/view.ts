@@ -1,9 +1,9 @@
-/** Sums up the states of an application's parts. Pure. */
+/** Sums up the states of an application's components. Pure. */
 
 import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
 
-/** The first line that a part fits gives the application its state. */
-const STATES: readonly (readonly [application: string, parts: readonly string[]])[] = [
+/** The first line that a component fits gives the application its state. */
+const STATES: readonly (readonly [application: string, components: readonly string[]])[] = [
   ["failed", ["paused", "rolled-back", "rolling-back", "failed"]],
   ["incomplete", ["missing"]],
   ["updating", ["rolling-out", "removing"]],
@@ -11,17 +11,17 @@ const STATES: readonly (readonly [application: string, parts: readonly string[]]
 ];
 
 export function stateOf(
-  parts: readonly ApplicationPartInfo[],
+  components: readonly ApplicationPartInfo[],
   isDown: boolean,
 ): Pick<ApplicationInfo, "message" | "state"> {
   const about = ({ kind, message, name, state }: ApplicationPartInfo): string =>
     `${kind} ${name} is ${state}${message && `: ${message}`}`;
   if (isDown) {
-    const left = parts.find(({ kind }) => kind !== "volume");
+    const left = components.find(({ kind }) => kind !== "volume");
     return left === undefined ? { state: "down", message: "" } : { state: "removing", message: about(left) };
   }
-  for (const [state, ofParts] of STATES) {
-    const reason = parts.find((part) => ofParts.includes(part.state));
+  for (const [state, ofComponents] of STATES) {
+    const reason = components.find((one) => ofComponents.includes(one.state));
     if (reason !== undefined) return { state, message: about(reason) };
   }
   return { state: "running", message: "" };

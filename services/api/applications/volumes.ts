@@ -1,6 +1,6 @@
 /** Creates and grows the named volumes of an application. A file never shrinks a volume or drops its replica. */
 
-import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
+import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { SettingChange } from "../../../proto/gen/godwit/v1/api.ts";
 import type { CreateVolumeRequest } from "../../../proto/gen/godwit/v1/volume.ts";
@@ -11,65 +11,68 @@ import type { Pass } from "./pass.ts";
 import { namedMounts, type WantedVolume } from "./wanted.ts";
 import { defaultCopies } from "../../../scheduler/mod.ts";
 
-type Part = WantedVolume;
 type Present = DeepReadonlyState["volumes"][string];
 
 export async function convergeVolumes(pass: Pass): Promise<void> {
-  for (const part of pass.wanted.volumes.filter(({ external }) => !external))
-    await pass.attempt(part, () => {
-      const present = pass.target.state().volumes[part.name];
-      if (present === undefined) return create(pass, part);
-      return present.importing || part.earlier !== undefined
-        ? fillAgain(pass, part, present)
-        : grow(pass, part, present);
+  for (const volume of pass.wanted.volumes.filter(({ external }) => !external))
+    await pass.attempt(volume, () => {
+      const present = pass.target.state().volumes[volume.name];
+      if (present === undefined) return create(pass, volume);
+      return present.importing || volume.earlier !== undefined
+        ? fillAgain(pass, volume, present)
+        : grow(pass, volume, present);
     });
 }
 
-const requestOf = ({ target, wanted }: Pass, { name, spec }: Part, node: string): CreateVolumeRequest => ({
+const requestOf = (
+  { target, wanted }: Pass,
+  { name, spec }: WantedVolume,
+  node: string,
+): CreateVolumeRequest => ({
   ...{ name, project: wanted.project, node, fileSystem: spec.fileSystem },
   ...{
-    sizeBytes: spec.sizeBytes || DEFAULT_VOLUME_BYTES,
+    sizeBytes: spec.sizeBytes || APPLICATION_VOLUME_BYTES,
     copies: spec.copies || defaultCopies(target.state(), wanted.project),
   },
 });
 
-async function create(pass: Pass, part: Part): Promise<void> {
+async function create(pass: Pass, volume: WantedVolume): Promise<void> {
   const { target } = pass;
-  const { filled } = part.spec;
-  if (filled && pass.rehearsal === undefined)
-    throw new GodwitError("refused", `the volume ${part.name} was just removed by somebody else`);
-  const request = requestOf(pass, part, filled ? nodeFor(pass, part) : "");
+  const { filled } = volume.spec;
+  if (filled && pass.dryRun === undefined)
+    throw new GodwitError("refused", `the volume ${volume.name} was just removed by somebody else`);
+  const request = requestOf(pass, volume, filled ? nodeFor(pass, volume) : "");
   await target.volumes.create(request, filled);
   const settings = [
     { name: "size", before: "", after: formatBytes(request.sizeBytes) },
     { name: "copies", before: "", after: request.copies > 1 ? String(request.copies) : "" },
     { name: "fileSystem", before: "", after: request.fileSystem ?? "" },
   ].filter(({ after }) => after !== "");
-  if (!filled) return pass.change(part, "create", { settings });
-  await target.volumes.change({ name: part.name, imported: true });
-  const fill = { ...request, node: target.state().volumes[part.name]?.node ?? "" };
-  pass.change(part, "create", {
+  if (!filled) return pass.change(volume, "create", { settings });
+  await target.volumes.change({ name: volume.name, imported: true });
+  const fill = { ...request, node: target.state().volumes[volume.name]?.node ?? "" };
+  pass.change(volume, "create", {
     settings,
     fill,
-    earlier: part.earlier,
-    otherConfigs: part.otherConfigs ?? [],
+    earlier: volume.earlier,
+    otherConfigs: volume.otherConfigs ?? [],
   });
 }
 
-async function fillAgain(pass: Pass, part: Part, { id, node }: Present): Promise<void> {
-  if (!part.spec.filled || pass.rehearsal === undefined || pass.means.volumes.isFilling(id))
-    throw new GodwitError("refused", `the import of the volume ${part.name} has not finished`);
-  await pass.target.volumes.change({ name: part.name, imported: true });
-  pass.change(part, "update", {
-    fill: requestOf(pass, part, part.earlier ? nodeFor(pass, part) : node),
-    earlier: part.earlier,
-    otherConfigs: part.otherConfigs ?? [],
+async function fillAgain(pass: Pass, volume: WantedVolume, { id, node }: Present): Promise<void> {
+  if (!volume.spec.filled || pass.dryRun === undefined || pass.means.volumes.isFilling(id))
+    throw new GodwitError("refused", `the import of the volume ${volume.name} has not finished`);
+  await pass.target.volumes.change({ name: volume.name, imported: true });
+  pass.change(volume, "update", {
+    fill: requestOf(pass, volume, volume.earlier ? nodeFor(pass, volume) : node),
+    earlier: volume.earlier,
+    otherConfigs: volume.otherConfigs ?? [],
   });
 }
 
-async function grow(pass: Pass, part: Part, present: Present): Promise<void> {
-  const { copies, fileSystem, name, sizeBytes } = part.spec;
-  const keeps = (what: string): void => pass.notice(part, `the volume ${name} keeps ${what}`);
+async function grow(pass: Pass, volume: WantedVolume, present: Present): Promise<void> {
+  const { copies, fileSystem, name, sizeBytes } = volume.spec;
+  const keeps = (what: string): void => pass.notice(volume, `the volume ${name} keeps ${what}`);
   if (fileSystem !== undefined && fileSystem !== fileSystemOf(present))
     keeps(`${fileSystemOf(present)}: "godwit volume convert ${name} ${fileSystem}" changes that`);
   if (sizeBytes > 0 && sizeBytes < present.sizeBytes)
@@ -85,22 +88,22 @@ async function grow(pass: Pass, part: Part, present: Present): Promise<void> {
   if (change.copies !== undefined)
     settings.push({ name: "copies", before: String(present.copies), after: String(copies) });
   if (settings.length > 0) await pass.target.volumes.change({ name, imported: false, ...change });
-  pass.change(part, settings.length > 0 ? "update" : "none", { settings });
+  pass.change(volume, settings.length > 0 ? "update" : "none", { settings });
 }
 
 /**
  * A volume is filled before its containers are placed, and then decides where they run. So it goes to the node of the
  * other volumes that they mount, or else to one on which they fit. An empty result leaves the choice to the scheduler.
  */
-function nodeFor({ target, wanted }: Pass, { earlier, name: volume }: Part): string {
+function nodeFor({ target, wanted }: Pass, { earlier, name: volume }: WantedVolume): string {
   const group = new Set([volume]);
   const users = new Set<(typeof wanted.services | typeof wanted.jobs)[number]>();
   for (const name of group)
-    for (const part of [...wanted.services, ...wanted.jobs]) {
-      const shared = namedMounts(part.kind, part.spec.template).map((mount) => mount.name);
-      const isOwn = part.spec.template?.volumes.some((one) => isReplicaVolume(name, part.name, one.name));
+    for (const user of [...wanted.services, ...wanted.jobs]) {
+      const shared = namedMounts(user.kind, user.spec.template).map((mount) => mount.name);
+      const isOwn = user.spec.template?.volumes.some((one) => isReplicaVolume(name, user.name, one.name));
       if (!shared.includes(name) && !(isOwn && shared.length > 0)) continue;
-      users.add(part);
+      users.add(user);
       for (const other of shared) group.add(other);
     }
   const isOfUser = (name: string): boolean =>

@@ -1,4 +1,4 @@
-/** Gives the parts of an application their project and their full names. */
+/** Gives the components of an application their project and their full names. */
 
 import { shortName } from "../../../proto/contract/full-names.ts";
 import { isName } from "../../../proto/contract/ids.ts";
@@ -27,14 +27,14 @@ import { demand, may, presentScope } from "../access/scope.ts";
 const MAX_OTHERS = 1_000;
 const MAX_REFERENCES = 5_000;
 
-export interface WantedPart<T = unknown> extends ApplicationPart {
+export interface Component<T = unknown> extends ApplicationPart {
   /** The name in the request. */
   readonly given: string;
   readonly external: boolean;
   readonly spec: T;
 }
 
-export interface WantedVolume extends WantedPart<ApplicationVolume> {
+export interface WantedVolume extends Component<ApplicationVolume> {
   readonly earlier?: EarlierFiles;
   readonly otherConfigs?: EarlierFiles[];
 }
@@ -48,14 +48,14 @@ export interface Wanted {
   readonly restarts: readonly string[];
   readonly rebuiltImages: readonly string[];
   readonly quota: SetProjectRequest | undefined;
-  readonly networks: readonly WantedPart<ApplicationNetwork>[];
-  readonly values: readonly WantedPart<ApplicationValue>[];
+  readonly networks: readonly Component<ApplicationNetwork>[];
+  readonly values: readonly Component<ApplicationValue>[];
   readonly volumes: readonly WantedVolume[];
-  readonly jobs: readonly WantedPart<JobSpec>[];
-  readonly services: readonly WantedPart<ServiceSpec>[];
+  readonly jobs: readonly Component<JobSpec>[];
+  readonly services: readonly Component<ServiceSpec>[];
 }
 
-export const partsOf = ({ jobs, networks, services, values, volumes }: Wanted): WantedPart[] => [
+export const componentsOf = ({ jobs, networks, services, values, volumes }: Wanted): Component[] => [
   ...networks,
   ...values,
   ...volumes,
@@ -99,7 +99,7 @@ function volumesOf({ jobs, services, volumes }: ApplicationRequest): Application
   return all;
 }
 
-/** The checks of single parts come too late to limit the work that a request causes. */
+/** The checks of single components come too late to limit the work that a request causes. */
 function checkSize({ jobs, networks, services, values, volumes }: ApplicationRequest): void {
   const references = [...services, ...jobs]
     .flatMap(({ after, template }) => [after, template?.volumes, template?.ports])
@@ -168,16 +168,16 @@ export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
       allow: networking.allow.map((rule) => ({ ...rule, from: ofRule(rule.from) })),
     },
   });
-  const part = <T extends { name: string; external?: boolean }>(
+  const component = <T extends { name: string; external?: boolean }>(
     kind: string,
     name: string,
     spec: T,
-  ): WantedPart<T> => ({
+  ): Component<T> => ({
     ...{ kind, name, given: spec.name },
     ...{ external: spec.external ?? false, spec: { ...spec, name } },
   });
-  const workload = <T extends ServiceSpec | JobSpec>(kind: "service" | "job", spec: T): WantedPart<T> =>
-    part(kind, own(kind, spec.name), {
+  const workload = <T extends ServiceSpec | JobSpec>(kind: "service" | "job", spec: T): Component<T> =>
+    component(kind, own(kind, spec.name), {
       ...spec,
       template: templateOf(kind, spec.template),
       after: spec.after.map((one) => ({ ...one, name: own(kindAwaited(one), one.name) })),
@@ -188,9 +188,9 @@ export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
     keepsLeftovers: request.keepsLeftovers,
     rebuiltImages: request.rebuiltImages.slice(0, 2 * MAX_SERVICES_APPLIED),
     restarts: request.restarts.slice(0, MAX_SERVICES_APPLIED).map((name) => own("service", name)),
-    networks: request.networks.map((one) => part("network", ownNetwork(one.name), one)),
-    values: request.values.map((one) => part(kindOf(one), one.name, one)),
-    volumes: volumesOf(request).map((one) => part("volume", own("volume", one.name), one)),
+    networks: request.networks.map((one) => component("network", ownNetwork(one.name), one)),
+    values: request.values.map((one) => component(kindOf(one), one.name, one)),
+    volumes: volumesOf(request).map((one) => component("volume", own("volume", one.name), one)),
     jobs: request.jobs.map((one) => workload("job", one)),
     services: request.services.map((one) => workload("service", one)),
   };

@@ -1,6 +1,6 @@
 /** Applies the jobs and services of an application, through the same handlers as their own calls. */
 
-import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { derivedName } from "../../../proto/contract/full-names.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { scheduleNotice } from "../../../proto/contract/schedule.ts";
@@ -14,26 +14,26 @@ import { withFullNames } from "../access/own-names.ts";
 import { applyJobs } from "../service/jobs.ts";
 import { applyServices } from "../service/apply-services.ts";
 import { type Pass, WHOLE } from "./pass.ts";
-import type { WantedPart } from "./wanted.ts";
+import type { Component } from "./wanted.ts";
 import { wavesOf } from "./waves.ts";
 
 type Workload = { readonly template: ContainerSpec | undefined };
 
 /** Lists the images that the client has to add, and goes on as if it had added them and built its own again. */
 export function assumeImages(pass: Pass): void {
-  const { rehearsal, wanted } = pass;
-  if (rehearsal === undefined) return;
+  const { dryRun, wanted } = pass;
+  if (dryRun === undefined) return;
   for (const { spec } of [...wanted.jobs, ...wanted.services]) {
     if (spec.template === undefined || spec.template.image === "") continue;
-    const { image: name } = withFullNames(rehearsal, spec.template, undefined, true);
-    const image = rehearsal.state().images[name];
+    const { image: name } = withFullNames(dryRun, spec.template, undefined, true);
+    const image = dryRun.state().images[name];
     if (image !== undefined && seesImage(image)) {
-      if (wanted.rebuiltImages.includes(spec.template.image)) rehearsal.assumeImage(name, true);
+      if (wanted.rebuiltImages.includes(spec.template.image)) dryRun.assumeImage(name, true);
       if (/:[^/@]*[A-Z][^/]*$/.test(spec.template.image) && name === name.toLowerCase())
         pass.notice(WHOLE, `${name} stands in for ${spec.template.image}: pull that if it is another image`);
       continue;
     }
-    rehearsal.assumeImage(name);
+    dryRun.assumeImage(name);
     pass.change({ kind: "image", name: spec.template.image }, "create");
   }
 }
@@ -44,45 +44,47 @@ function withKnownPorts<T extends Workload>({ changes }: Pass, spec: T): T {
   return isPulled ? { ...spec, template: { ...spec.template, publishExposed: false } } : spec;
 }
 
-/** Applies all of the parts in one request. If a rehearsal refuses that, it tries each alone to find all refusals. */
+/** Applies all of the components in one request. If a dry run refuses that, it tries each alone to find all refusals. */
 async function together<T extends Workload, C>(
   pass: Pass,
-  all: readonly WantedPart<T>[],
+  all: readonly Component<T>[],
   apply: (list: { spec: T; expectedVersion: number }[], dryRun: boolean) => Promise<C[]>,
-  note: (part: WantedPart<T>, change: C) => void,
+  note: (component: Component<T>, change: C) => void,
 ): Promise<void> {
-  const applySome = async (parts: readonly WantedPart<T>[]): Promise<void> => {
-    const list = parts.map((part) => ({
-      spec: withKnownPorts(pass, part.spec),
-      expectedVersion: pass.versions.get(partKey(part)) ?? 0,
+  const applySome = async (components: readonly Component<T>[]): Promise<void> => {
+    const list = components.map((component) => ({
+      spec: withKnownPorts(pass, component.spec),
+      expectedVersion: pass.versions.get(componentKey(component)) ?? 0,
     }));
-    const changes = list.length === 0 ? [] : await apply(list, pass.rehearsal !== undefined);
-    for (const [at, change] of changes.entries()) if (parts[at] !== undefined) note(parts[at], change);
+    const changes = list.length === 0 ? [] : await apply(list, pass.dryRun !== undefined);
+    for (const [at, change] of changes.entries())
+      if (components[at] !== undefined) note(components[at], change);
   };
-  const parts = all.filter((part) => !pass.isRefused(part));
+  const components = all.filter((one) => !pass.isRefused(one));
   try {
-    await applySome(parts);
+    await applySome(components);
   } catch (error) {
-    if (pass.rehearsal === undefined || !(error instanceof GodwitError)) throw error;
-    for (const part of parts) await pass.attempt(part, () => applySome([part]));
-    if (!parts.some((part) => pass.isRefused(part))) await pass.attempt(WHOLE, () => Promise.reject(error));
+    if (pass.dryRun === undefined || !(error instanceof GodwitError)) throw error;
+    for (const component of components) await pass.attempt(component, () => applySome([component]));
+    if (!components.some((one) => pass.isRefused(one)))
+      await pass.attempt(WHOLE, () => Promise.reject(error));
   }
 }
 
 /** Docker gives each VOLUME of an image a volume that outlasts updates, and people rely on that without knowing. */
-function noteUnkeptData(pass: Pass, part: WantedPart, template: ContainerSpec | undefined): void {
+function noteUnkeptData(pass: Pass, component: Component, template: ContainerSpec | undefined): void {
   if (template === undefined) return;
   const mounts = [...template.volumes, ...(template.sandbox?.tmpfs ?? [])];
   for (const path of pass.target.state().images[template.image]?.config?.volumes ?? [])
     if (!mounts.some((mount) => isWithin(path, mount.path) || isWithin(mount.path, path)))
       pass.notice(
-        part,
-        `${part.name}: its image keeps data in ${path}, which each update loses: mount a volume there`,
+        component,
+        `${component.name}: its image keeps data in ${path}, which each update loses: mount a volume there`,
       );
 }
 
 /** The roll-out would stop the old container, and then find that it cannot make a new one. */
-function checkPlaceable({ target }: Pass, { name: service, spec }: WantedPart<Workload>): void {
+function checkPlaceable({ target }: Pass, { name: service, spec }: Component<Workload>): void {
   const [old] =
     Object.entries(target.state().nodes).find(
       ([, { info, state }]) =>
@@ -106,25 +108,26 @@ function checkPlaceable({ target }: Pass, { name: service, spec }: WantedPart<Wo
 }
 
 export async function convergeWorkloads(pass: Pass): Promise<void> {
-  const { means, rehearsal, target, wanted } = pass;
+  const { means, target, wanted } = pass;
   const waves = wavesOf(wanted);
   if ("cycle" in waves) {
     const message = `these would wait for each other: ${waves.cycle.map(({ given }) => given).join(" → ")}`;
     await pass.attempt(waves.cycle[0] ?? WHOLE, () => Promise.reject(new GodwitError("invalid", message)));
   }
-  for (const part of wanted.services) await pass.attempt(part, () => checkPlaceable(pass, part));
+  for (const component of wanted.services)
+    await pass.attempt(component, () => checkPlaceable(pass, component));
   const owned = target.state().applications[applicationKey(wanted)]?.parts ?? [];
   const siblings = owned.flatMap(({ kind, name }) => (kind === "service" ? name : []));
-  // A rehearsal stores no services or jobs, so it has to check all of a kind at once.
-  for (const wave of rehearsal === undefined && "list" in waves ? waves.list : [wanted]) {
+  // A dry run stores no services or jobs, so it has to check all of a kind at once.
+  for (const wave of pass.dryRun === undefined && "list" in waves ? waves.list : [wanted]) {
     await together(
       pass,
       wave.jobs,
       async (jobs, dryRun) => (await applyJobs(target, { jobs, dryRun }, true)).jobs,
-      (part, job) => {
-        pass.change(part, job.action, { job });
-        const notice = scheduleNotice(part.spec.schedule);
-        if (notice !== undefined) pass.notice(part, `${part.name}: ${notice}`);
+      (component, job) => {
+        pass.change(component, job.action, { job });
+        const notice = scheduleNotice(component.spec.schedule);
+        if (notice !== undefined) pass.notice(component, `${component.name}: ${notice}`);
       },
     );
     await together(
@@ -132,10 +135,10 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
       wave.services,
       async (services, dryRun) =>
         (await applyServices(target, means.volumes, { services, dryRun }, { ...wanted, siblings })).services,
-      (part, service) => {
-        pass.change(part, service.action, { service });
-        for (const notice of service.notices) pass.notice(part, notice);
-        if (service.action !== "none") noteUnkeptData(pass, part, service.after?.template);
+      (component, service) => {
+        pass.change(component, service.action, { service });
+        for (const notice of service.notices) pass.notice(component, notice);
+        if (service.action !== "none") noteUnkeptData(pass, component, service.after?.template);
       },
     );
   }

@@ -1,6 +1,6 @@
 /** Says what a backup of a cluster's definitions contains, and which of several backups count. Pure. */
 
-import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { derivedName, shortName } from "../../../proto/contract/full-names.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
 import { isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
@@ -55,7 +55,7 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
     protections: [...(state.protections?.list ?? [])],
     applications: inOrder(state.applications).map(({ down, name, parts, project }) => ({
       ...{ name, project, down },
-      parts: parts.toSorted((a, b) => (partKey(a) < partKey(b) ? -1 : 1)),
+      parts: parts.toSorted((a, b) => (componentKey(a) < componentKey(b) ? -1 : 1)),
     })),
     networks: inOrder(state.networks).map(definedNetwork),
     secrets: inOrder(state.secrets).map((secret) => ({ ...secret, version: 0, setAtMs: 0 })),

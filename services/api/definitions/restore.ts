@@ -1,7 +1,7 @@
 /** Creates the definitions that the cluster lacks, each before those that need it. It changes none that exists. */
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
-import { applicationKey, partKey, partsWithout } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentKey, componentsWithout } from "../../../proto/contract/applications.ts";
 import { INGRESS_NAME } from "../../../proto/contract/ingress.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import type { ApplicationPart, ApplicationRecord } from "../../../proto/gen/godwit/v1/application.ts";
@@ -121,14 +121,14 @@ function ofApplication(
 ): Step {
   const { down, name, project } = saved;
   const present = scheduler.state().applications[applicationKey(saved)];
-  const isForeign = (part: ApplicationPart): boolean =>
-    strangers.has(partKey(part)) ||
-    strangers.has(partKey({ ...part, name: `${project}/${part.name}` })) ||
-    ownerOf(scheduler.state(), project, part) !== undefined;
-  const missing = partsWithout(saved.parts, present?.parts ?? []);
-  const parts = missing.filter((part) => !isForeign(part));
+  const isForeign = (component: ApplicationPart): boolean =>
+    strangers.has(componentKey(component)) ||
+    strangers.has(componentKey({ ...component, name: `${project}/${component.name}` })) ||
+    ownerOf(scheduler.state(), project, component) !== undefined;
+  const missing = componentsWithout(saved.parts, present?.parts ?? []);
+  const parts = missing.filter((one) => !isForeign(one));
   return {
-    // A repeated restore adds the parts that an earlier one had to leave out.
+    // A repeated restore adds the components that an earlier one had to leave out.
     isSame: present !== undefined && parts.length === 0 ? missing.length === 0 : undefined,
     async create() {
       demand(project, "run");
@@ -136,7 +136,7 @@ function ofApplication(
       await scheduler.applications.set({ ...set, down: present?.down ?? down });
       return missing
         .filter(isForeign)
-        .map((part) => `another ${partKey(part)} exists, and is not made its part`);
+        .map((one) => `another ${componentKey(one)} exists, and is not made its part`);
     },
   };
 }
@@ -155,7 +155,7 @@ export async function* restoreDefinitions(
     step: Step,
   ): Promise<DefinitionOutcome> {
     const outcome = { kind, name, source: stored.id, notes: [], replicas: [] };
-    if (step.isSame === false) strangers.add(partKey({ kind, name }));
+    if (step.isSame === false) strangers.add(componentKey({ kind, name }));
     if (step.isSame !== undefined)
       return { ...outcome, result: step.isSame ? DefinitionResult.SAME : DefinitionResult.DIFFERENT };
     try {

@@ -2,7 +2,7 @@
 
 import { setImmediate as turn } from "node:timers/promises";
 
-import { partKey } from "../../../proto/contract/applications.ts";
+import { componentKey } from "../../../proto/contract/applications.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { OverviewRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import { type WorkloadList, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
@@ -79,7 +79,7 @@ export async function takeWorkloads(scheduler: Scheduler): Promise<WorkloadRow[]
   const { applications, jobs, services } = scheduler.state();
   const owners = new Map<string, string>();
   for (const { name, parts, project } of Object.values(applications))
-    for (const part of parts) owners.set(`${project} ${partKey(part)}`, name);
+    for (const component of parts) owners.set(`${project} ${componentKey(component)}`, name);
   for (const [all, rowOf] of [
     [services, serviceRow],
     [jobs, jobRow],
@@ -87,7 +87,7 @@ export async function takeWorkloads(scheduler: Scheduler): Promise<WorkloadRow[]
     for (const name of Object.keys(all)) {
       const row = rowOf(scheduler, name);
       if (row === undefined) continue;
-      rows.push({ ...row, application: owners.get(`${row.project} ${partKey(row)}`) ?? "" });
+      rows.push({ ...row, application: owners.get(`${row.project} ${componentKey(row)}`) ?? "" });
       if ((looked += COST_OF_A_ROW + row.replicas) < SLICE) continue;
       looked = 0;
       await turn();

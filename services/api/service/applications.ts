@@ -4,9 +4,9 @@ import { createHash } from "node:crypto";
 import {
   applicationKey,
   isChange,
-  PART_KINDS,
-  partKey,
-  partsWithout,
+  COMPONENT_KINDS,
+  componentKey,
+  componentsWithout,
 } from "../../../proto/contract/applications.ts";
 import type {
   ApplicationPlan,
@@ -34,7 +34,7 @@ import { versionOf } from "../applications/ownership.ts";
 import { type Means, Pass } from "../applications/pass.ts";
 import { stopOrder } from "../applications/stop-order.ts";
 import { stateOf } from "../applications/view.ts";
-import { partsOf, projectOf, type Wanted, wantedOf } from "../applications/wanted.ts";
+import { componentsOf, projectOf, type Wanted, wantedOf } from "../applications/wanted.ts";
 import type { Calls } from "../calls.ts";
 import { ServiceService } from "./services.ts";
 import type { VolumeService } from "./volumes.ts";
@@ -90,8 +90,8 @@ export class ApplicationService {
   /** Volumes have no versions, and some are wanted only until they are filled. */
   #versions(wanted: Wanted): Map<string, number> {
     const state = this.#scheduler.state();
-    const parts = partsOf(wanted).filter(({ external, kind }) => !external && kind !== "volume");
-    return new Map(parts.map((part) => [partKey(part), versionOf(state, wanted.project, part) ?? 0]));
+    const owned = componentsOf(wanted).filter(({ external, kind }) => !external && kind !== "volume");
+    return new Map(owned.map((one) => [componentKey(one), versionOf(state, wanted.project, one) ?? 0]));
   }
 
   /** The basis changes with everything that a change would overwrite. */
@@ -101,9 +101,9 @@ export class ApplicationService {
     return { version, basis: createHash("sha256").update(all).digest("hex").slice(0, 32) };
   }
 
-  async #rehearse(wanted: Wanted, versions: ReadonlyMap<string, number>): Promise<ApplicationPlan> {
+  async #dryRun(wanted: Wanted, versions: ReadonlyMap<string, number>): Promise<ApplicationPlan> {
     const standing = { ...this.#standing(wanted), ...leftoversOf(this.#scheduler.state(), wanted) };
-    const pass = new Pass(this.#scheduler.rehearse(), wanted, this.#options, versions);
+    const pass = new Pass(this.#scheduler.dryRun(), wanted, this.#options, versions);
     await converge(pass, "");
     const { changes, notices, refusals } = pass;
     for (const { name } of wanted.keepsLeftovers ? standing.inTheWay : []) {
@@ -117,7 +117,7 @@ export class ApplicationService {
   async plan(request: ApplicationRequest): Promise<ApplicationPlan> {
     return await this.#inTurn(projectOf(request), () => {
       const wanted = this.#wanted(request);
-      return this.#rehearse(wanted, this.#versions(wanted));
+      return this.#dryRun(wanted, this.#versions(wanted));
     });
   }
 
@@ -127,7 +127,7 @@ export class ApplicationService {
     return await this.#inTurn(projectOf(application), async () => {
       const wanted = this.#wanted(application);
       const versions = this.#versions(wanted);
-      const plan = await this.#rehearse(wanted, versions);
+      const plan = await this.#dryRun(wanted, versions);
       const record = this.#record(wanted);
       const isRepeated = requestId !== "" && record?.requestId === requestId;
       if ((basis ?? plan.basis) !== plan.basis && !isRepeated) throw changedMeanwhile(wanted.name);
@@ -142,10 +142,13 @@ export class ApplicationService {
             await this.#options.volumes.remove({ name, now: earlier === undefined });
         await claim(pass, requestId);
       } else if (undone !== undefined)
-        throw new GodwitError("not-found", `the ${partKey(undone)} has to be imported first`);
+        throw new GodwitError("not-found", `the ${componentKey(undone)} has to be imported first`);
       else if (plan.changes.some(isChange) || (record !== undefined && this.#isOutdated(record)))
         await converge(pass, requestId);
-      await this.#dropMissing(wanted, partsWithout(this.#record(wanted)?.parts ?? [], partsOf(wanted)));
+      await this.#dropMissing(
+        wanted,
+        componentsWithout(this.#record(wanted)?.parts ?? [], componentsOf(wanted)),
+      );
       return { ...plan, ...this.#standing(wanted) };
     });
   }
@@ -156,9 +159,9 @@ export class ApplicationService {
     return rollout?.state === RolloutState.ROLLED_BACK && rollout.endedAtMs >= changedAtMs;
   }
 
-  /** Such a record is renewed even by an apply that changes no part. */
+  /** Such a record is renewed even by an apply that changes no component. */
   #isOutdated(record: ApplicationRecord): boolean {
-    return record.down || record.parts.some((part) => this.#hasRolledBack(record, part));
+    return record.down || record.parts.some((one) => this.#hasRolledBack(record, one));
   }
 
   async prune(request: PruneApplicationRequest): Promise<PruneApplicationResponse> {
@@ -170,11 +173,11 @@ export class ApplicationService {
       if (record === undefined) return { version: 0, left: [], notices: [] };
       if (record.version !== request.expectedVersion && (requestId === "" || record.requestId !== requestId))
         throw changedMeanwhile(name);
-      const keys = new Set(request.parts.map(partKey));
-      const parts = PART_KINDS.flatMap((kind) =>
-        record.parts.filter((part) => part.kind === kind && keys.has(partKey(part))),
+      const keys = new Set(request.parts.map(componentKey));
+      const doomed = COMPONENT_KINDS.flatMap((kind) =>
+        record.parts.filter((one) => one.kind === kind && keys.has(componentKey(one))),
       );
-      if (parts.some(({ kind }) => kind === "config" || kind === "secret"))
+      if (doomed.some(({ kind }) => kind === "config" || kind === "secret"))
         demand(project, "secrets", "removing its configs and secrets");
       if (request.down && !record.down) {
         const set = { name, project, parts: [], expectedVersion: record.version, down: true, requestId };
@@ -182,24 +185,32 @@ export class ApplicationService {
       }
       const version = this.#record(request)?.version ?? 0;
       const answer: PruneApplicationResponse = { version, left: [], notices: [] };
-      const missing = await this.#dropMissing(request, request.down ? record.parts : parts);
-      for (const [service, dependents] of stopOrder(this.#scheduler.state(), partsWithout(parts, missing)))
+      const missing = await this.#dropMissing(request, request.down ? record.parts : doomed);
+      for (const [service, dependents] of stopOrder(
+        this.#scheduler.state(),
+        componentsWithout(doomed, missing),
+      ))
         if (this.#scheduler.state().services[service]?.removing === false)
           await this.#services.remove({ name: service }, dependents);
-      for (const part of partsWithout(parts, missing)) await this.#remove(project, part, answer);
+      for (const component of componentsWithout(doomed, missing))
+        await this.#remove(project, component, answer);
       return answer;
     });
   }
 
-  /** Gives up those of the parts that an apply has claimed and never created, and returns them. */
+  /** Gives up those of the components that an apply has claimed and never created, and returns them. */
   async #dropMissing({ name, project }: ApplicationRef, among: readonly ApplicationPart[]) {
-    const parts = among.filter((part) => versionOf(this.#scheduler.state(), project, part) === undefined);
+    const parts = among.filter((one) => versionOf(this.#scheduler.state(), project, one) === undefined);
     if (parts.length > 0) await this.#scheduler.applications.drop({ name, project, parts });
     return parts;
   }
 
-  async #remove(project: string, part: ApplicationPart, answer: PruneApplicationResponse): Promise<void> {
-    const { kind, name } = part;
+  async #remove(
+    project: string,
+    component: ApplicationPart,
+    answer: PruneApplicationResponse,
+  ): Promise<void> {
+    const { kind, name } = component;
     const scheduler = this.#scheduler;
     try {
       if (kind === "job") {
@@ -218,27 +229,27 @@ export class ApplicationService {
       else if (code !== "not-found") throw error;
       return;
     }
-    const info = await this.#partInfo(project, part);
+    const info = await this.#componentInfo(project, component);
     if (info.state !== "missing") answer.left.push(info);
   }
 
-  async #partInfo(project: string, part: ApplicationPart): Promise<ApplicationPartInfo> {
-    if (versionOf(this.#scheduler.state(), project, part) === undefined)
-      return { ...part, state: "missing", message: "" };
-    const service = part.kind === "service" ? await this.#services.inspect(part) : undefined;
-    const job = part.kind === "job" ? this.#scheduler.jobs.view(part.name) : undefined;
+  async #componentInfo(project: string, component: ApplicationPart): Promise<ApplicationPartInfo> {
+    if (versionOf(this.#scheduler.state(), project, component) === undefined)
+      return { ...component, state: "missing", message: "" };
+    const service = component.kind === "service" ? await this.#services.inspect(component) : undefined;
+    const job = component.kind === "job" ? this.#scheduler.jobs.view(component.name) : undefined;
     const { message = "", state = "present" } = service ?? job ?? {};
-    return { ...part, state, message };
+    return { ...component, state, message };
   }
 
   async #info(record: ApplicationRecord): Promise<ApplicationInfo> {
     const { changedAtMs, createdAtMs, down, name, project, version } = record;
-    const sorted = PART_KINDS.flatMap((kind) =>
-      record.parts.filter((part) => part.kind === kind).sort((a, b) => (a.name < b.name ? -1 : 1)),
+    const sorted = COMPONENT_KINDS.flatMap((kind) =>
+      record.parts.filter((one) => one.kind === kind).sort((a, b) => (a.name < b.name ? -1 : 1)),
     );
-    const parts = await Promise.all(sorted.map((part) => this.#partInfo(project, part)));
+    const parts = await Promise.all(sorted.map((one) => this.#componentInfo(project, one)));
     const telling = parts.filter(
-      (part) => down || part.state !== "rolled-back" || this.#hasRolledBack(record, part),
+      (one) => down || one.state !== "rolled-back" || this.#hasRolledBack(record, one),
     );
     return { name, project, version, createdAtMs, changedAtMs, parts, ...stateOf(telling, down) };
   }

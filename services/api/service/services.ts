@@ -160,7 +160,7 @@ export const serviceHandlers = (calls: Calls, scheduler: Scheduler, volumes: Vol
   const services = new ServiceService(scheduler);
   const planned = calls.unary((request: ApplyServicesRequest) => {
     const images = request.assumed?.images.slice(0, MAX_SERVICES_APPLIED) ?? [];
-    const copy = images.length === 0 ? undefined : scheduler.rehearse();
+    const copy = images.length === 0 ? undefined : scheduler.dryRun();
     for (const name of images) copy?.assumeImage(name);
     return applyServices(copy ?? scheduler, volumes, request);
   });

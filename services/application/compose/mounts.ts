@@ -2,7 +2,7 @@
 
 import { posix } from "node:path";
 
-import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
+import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { SecretMount, type Tmpfs, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { parseCount } from "../../text/quantity.ts";
 import { tmpfsOption } from "../../settings/sandbox.ts";
@@ -103,7 +103,7 @@ function volumeOf(
       path,
       readOnly,
       ...settings,
-      sizeBytes: settings.sizeBytes || DEFAULT_VOLUME_BYTES,
+      sizeBytes: settings.sizeBytes || APPLICATION_VOLUME_BYTES,
     });
   const own = nameOfPath(`${name}${path}`);
   const declared = { name: own, external: false, ...settings, fillFrom: undefined, place: value.place };

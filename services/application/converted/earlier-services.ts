@@ -83,7 +83,7 @@ export async function earlierServices(api: ApiClient, application: Application):
     (one) =>
       one.state !== "removing" &&
       projectOfSpec(one.spec?.template) === ofServices &&
-      !owned.some((part) => part.name === one.name),
+      !owned.some(({ name }) => name === one.name),
   );
   const plain = plainServices(application, origin);
   const pairs = plain.services.flatMap(({ spec: { name: own, template: wanted } }) => {

@@ -1,7 +1,7 @@
 /** `down`, `app ls` and `app inspect`. */
 
 import { existsSync } from "node:fs";
-import { applicationKey, partKey } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
 import { GodwitError } from "../../../shared/error.ts";
@@ -17,7 +17,7 @@ import { formatAge } from "../../text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";
-import { removeParts, type RemovingOptions } from "./remove-parts.ts";
+import { removeComponents, type RemovingOptions } from "./remove-components.ts";
 
 interface Options {
   readonly api?: string;
@@ -38,7 +38,7 @@ const row = ({ changedAtMs, createdAtMs, ...rest }: ApplicationInfo) => ({
 
 const countOf = (title: string, kind: string): Column<ApplicationInfo> => ({
   title,
-  cell: ({ parts }) => String(parts.filter((part) => part.kind === kind).length),
+  cell: ({ parts }) => String(parts.filter((one) => one.kind === kind).length),
   right: true,
 });
 
@@ -53,8 +53,8 @@ const COLUMNS: Column<ApplicationInfo>[] = [
   { title: "MESSAGE", cell: ({ message }) => message },
 ];
 
-const PART_COLUMNS: Column<ApplicationPartInfo>[] = (["kind", "name", "state", "message"] as const).map(
-  (key) => ({ title: key.toUpperCase(), cell: (part) => part[key] }),
+const COMPONENT_COLUMNS: Column<ApplicationPartInfo>[] = (["kind", "name", "state", "message"] as const).map(
+  (key) => ({ title: key.toUpperCase(), cell: (component) => component[key] }),
 );
 
 export async function list(options: Options): Promise<void> {
@@ -74,7 +74,7 @@ export async function inspect(name: string, options: Options): Promise<void> {
     ["changed", `${formatAge(Date.now() - info.changedAtMs)} ago`],
   ]);
   process.stdout.write("\n");
-  await printList(options.output, info.parts, PART_COLUMNS, () => undefined);
+  await printList(options.output, info.parts, COMPONENT_COLUMNS, () => undefined);
 }
 
 /** Only the files' name and project count, so other mistakes, such as a secret's variable that is not set, do not matter. */
@@ -128,10 +128,10 @@ export async function down(given: readonly string[], options: DownOptions): Prom
   const isJson = options.output === "json";
   const doomed = info.parts.filter(({ kind }) => options.volumes || kind !== "volume");
   if (options.dryRun) {
-    if (!isJson) for (const part of doomed) say(`- ${partKey(part)}: removed`);
+    if (!isJson) for (const component of doomed) say(`- ${componentKey(component)}: removed`);
     if (options.volumes) remark("notice: the volumes of its services' replicas would be removed too");
   } else
-    await removeParts(options, "godwit down", (removal) =>
+    await removeComponents(options, "godwit down", (removal) =>
       takeDown(api, info, { ...removal, volumes: options.volumes }),
     );
   if (isJson) printJson(doomed.map(({ kind, name }) => ({ kind, name })));

@@ -15,7 +15,7 @@ import { printJson, type OutputFormat } from "../output.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { addressLines } from "../../settings/routes.ts";
-import { removeParts } from "./remove-parts.ts";
+import { removeComponents } from "./remove-components.ts";
 import { untilApplied } from "./until-applied.ts";
 
 interface FileOptions {
@@ -60,7 +60,7 @@ export async function apply(paths: readonly string[], options: ApplyOptions): Pr
   await remarkOnLimits(api, ...changed.map(({ job, service }) => (service ?? job)?.after?.template?.limits));
   if (!options.detach) await untilApplied(api, plan, options);
   else if (isJson) printJson(planDocument(plan));
-  await removeParts(options, "apply --prune", (removal) => prune(api, plan, removal));
+  await removeComponents(options, "apply --prune", (removal) => prune(api, plan, removal));
   if (!changesAnything(plan) && !isJson && !options.detach) say("nothing to change");
   for (const { name, service } of isJson ? [] : plan.changes)
     for (const line of addressLines(name, service?.after?.template?.routing)) say(line);

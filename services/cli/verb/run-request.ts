@@ -39,7 +39,7 @@ export interface RunRequest {
   readonly isDockers: boolean;
 }
 
-const DEFAULT_VOLUME_BYTES = 10 * 2 ** 30;
+const RUN_VOLUME_BYTES = 10 * 2 ** 30;
 
 const invalid = (message: string): GodwitError => new GodwitError("invalid", message);
 
@@ -73,9 +73,9 @@ async function withNewVolumes(api: ApiClient, spec: ContainerSpec): Promise<Cont
     if (volumes.some(({ volume: { name = "" } = {} }) => [name, shortName(name)].includes(mount.name)))
       return mount;
     remark(
-      `notice: the new volume ${mount.name} gets ${formatBytes(DEFAULT_VOLUME_BYTES)}; ':size=' sets another size`,
+      `notice: the new volume ${mount.name} gets ${formatBytes(RUN_VOLUME_BYTES)}; ':size=' sets another size`,
     );
-    return { ...mount, sizeBytes: DEFAULT_VOLUME_BYTES };
+    return { ...mount, sizeBytes: RUN_VOLUME_BYTES };
   });
   return { ...spec, volumes: await Promise.all(volumes) };
 }

@@ -1,6 +1,6 @@
 /** Waits for the roll-outs and the jobs that `apply` has begun, and says which have failed. */
 
-import { partKey } from "../../../proto/contract/applications.ts";
+import { componentKey } from "../../../proto/contract/applications.ts";
 import { runsOnApply } from "../../../proto/contract/jobs.ts";
 import type { ServiceChange, ServiceInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { JobChange, JobInfo } from "../../../proto/gen/godwit/v1/job.ts";
@@ -104,11 +104,11 @@ async function ofJob(api: ApiClient, change: JobChange, timeoutMs: number, inter
 }
 
 /** An application also waits for what an earlier, interrupted apply has begun. */
-async function busyParts(api: ApiClient, { changes, name, project }: Plan): Promise<Set<string>> {
+async function busyComponents(api: ApiClient, { changes, name, project }: Plan): Promise<Set<string>> {
   if (name === "" || !changes.some(({ job, service }) => job ?? service)) return new Set();
   const { parts } = await api.call("inspectApplication", { name, project });
   const busy = parts.filter(({ state }) => ["rolling-out", "waiting", "starting", "running"].includes(state));
-  return new Set(busy.map(partKey));
+  return new Set(busy.map(componentKey));
 }
 
 export async function untilApplied(
@@ -116,7 +116,7 @@ export async function untilApplied(
   plan: Plan,
   { output, timeoutMs }: { readonly output: OutputFormat; readonly timeoutMs: number },
 ): Promise<void> {
-  const busy = await busyParts(api, plan);
+  const busy = await busyComponents(api, plan);
   const check = plan.name === "" ? "service ls" : `app inspect ${plan.name}`;
   const hint = (): string => `the roll-out continues in the background; check it with 'godwit ${check}'`;
   // If one wait is given up, the others end too.
@@ -124,7 +124,7 @@ export async function untilApplied(
   const outcomes = await waitInterruptibly(hint, (interrupted) => {
     const signal = AbortSignal.any([interrupted, ended.signal]);
     const waits = plan.changes.flatMap(({ action, job, kind, name, service }): Promise<Outcome> | [] => {
-      const isBusy = busy.has(partKey({ kind, name }));
+      const isBusy = busy.has(componentKey({ kind, name }));
       if (service && (action !== "none" || isBusy)) return ofService(api, service, timeoutMs, signal);
       if (job?.after && runsOnApply(job.after) && (job.runs || isBusy))
         return ofJob(api, job, timeoutMs, signal);

@@ -5,7 +5,7 @@ import { type ComponentChildren, h } from "preact";
 import type { RouteInfo } from "../../../proto/gen/godwit/v1/ingress.ts";
 import type { WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { ago, linkTo, stateWord, table } from "./parts.ts";
+import { ago, linkTo, stateWord, table } from "./widgets.ts";
 import { routeLink, useRoutes } from "./routes.ts";
 import { useScreen } from "./screen.ts";
 
@@ -36,7 +36,7 @@ function card(key: string, rows: readonly WorkloadRow[], routes: readonly RouteI
     ),
     own.length > 0 && h("p", { class: "actions routes" }, own.map(routeLink)),
     table(
-      `Parts of ${title}`,
+      `Components of ${title}`,
       ["Name", "State", "Runs as", "Image", "Revision", "Started"],
       rows.map(row),
       "stacks",

@@ -7,7 +7,7 @@ import { messageOf } from "../../../shared/error.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
 import { type FilesAnswer, type FilesRequest, MAX_UPLOAD_LENGTH } from "../protocol.ts";
 import { useVisit } from "./hooks.ts";
-import { button } from "./parts.ts";
+import { button } from "./widgets.ts";
 
 const PASTED = "pasted.yaml";
 const EMPTY: FilesRequest = {

@@ -13,7 +13,7 @@ import { harmless } from "../../../shared/text/harmless.ts";
 import { formatBytes } from "../../text/quantity.ts";
 import type { Connection } from "./connection.ts";
 import { type Polled, useAction, useVisit, type Work } from "./hooks.ts";
-import { ago, button, code, linkTo, question, status, table } from "./parts.ts";
+import { ago, button, code, linkTo, question, status, table } from "./widgets.ts";
 
 const MAX_ROWS = 100;
 

@@ -6,7 +6,7 @@ import uPlot from "uplot";
 
 import { formatAge, formatBytes, formatCpus } from "../../text/quantity.ts";
 import { usePolled, useVisit } from "./hooks.ts";
-import { percent } from "./parts.ts";
+import { percent } from "./widgets.ts";
 
 /** The steps of an axis of bytes, so that its labels are round. */
 const POWERS_OF_TWO = Array.from({ length: 50 }, (_, power) => 2 ** power);

@@ -8,7 +8,7 @@ import { formatBytes, formatCpus } from "../../text/quantity.ts";
 import { ClusterChart } from "./chart.ts";
 import { useVisit } from "./hooks.ts";
 import { Moves } from "./moves.ts";
-import { linkTo, meter, stateWord } from "./parts.ts";
+import { linkTo, meter, stateWord } from "./widgets.ts";
 import { useScreen } from "./screen.ts";
 
 const FLIGHT_MS = 700;

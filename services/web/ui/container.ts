@@ -27,7 +27,7 @@ import {
   stateWord,
   status,
   table,
-} from "./parts.ts";
+} from "./widgets.ts";
 import { routesOf } from "./routes.ts";
 import { Terminal } from "./terminal.ts";
 

@@ -6,7 +6,7 @@ import { useEffect, useState } from "preact/hooks";
 import { harmless } from "../../../shared/text/harmless.ts";
 import type { Event, EventGap } from "../../../proto/gen/godwit/v1/api.ts";
 import { useVisit } from "./hooks.ts";
-import { count, table } from "./parts.ts";
+import { count, table } from "./widgets.ts";
 
 const KEPT = 200;
 const PAST_MS = 24 * 3_600_000;

@@ -8,7 +8,7 @@ import type { WhatIfResponse } from "../../../proto/gen/godwit/v1/failover.ts";
 import { formatBytes, formatCpus, formatDuration } from "../../text/quantity.ts";
 import { hostState, loads, tiles } from "./cluster.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
-import { button, facts, labelsText, Panel, stateWord, status, table } from "./parts.ts";
+import { button, facts, labelsText, Panel, stateWord, status, table } from "./widgets.ts";
 import { whatIfReport } from "./what-if.ts";
 
 const ACTIONS: Readonly<Record<string, string>> = {

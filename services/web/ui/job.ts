@@ -9,7 +9,7 @@ import { harmless } from "../../../shared/text/harmless.ts";
 import { formatDuration } from "../../text/quantity.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { Logs } from "./logs.ts";
-import { ago, button, Confirm, facts, linkTo, Panel, stateWord, status, table } from "./parts.ts";
+import { ago, button, Confirm, facts, linkTo, Panel, stateWord, status, table } from "./widgets.ts";
 
 export function JobPanel({ name: wanted }: { name: string }): ComponentChildren {
   const { connection, may } = useVisit();

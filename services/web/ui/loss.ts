@@ -5,7 +5,7 @@ import { type ComponentChildren, h } from "preact";
 import type { ConsequenceKind } from "../../../proto/contract/consequences.ts";
 import type { Consequence, HostLoss } from "../../../proto/gen/godwit/v1/overview.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { code, linkTo } from "./parts.ts";
+import { code, linkTo } from "./widgets.ts";
 
 interface Wording {
   /** Kinds with the same label share a line. */

@@ -15,7 +15,7 @@ import { usePolled, type Visit, VisitContext } from "./hooks.ts";
 import { HostPanel } from "./host.ts";
 import { JobPanel } from "./job.ts";
 import { Login } from "./login.ts";
-import { button } from "./parts.ts";
+import { button } from "./widgets.ts";
 import { ServicePanel } from "./service.ts";
 import { VolumePanel, Volumes } from "./volumes.ts";
 

@@ -4,7 +4,7 @@ import { type ComponentChildren, h } from "preact";
 
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
-import { linkTo } from "./parts.ts";
+import { linkTo } from "./widgets.ts";
 
 const PHASES = ["freeze", "dump", "transfer", "restore", "resume"] as const;
 

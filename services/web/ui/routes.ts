@@ -7,7 +7,7 @@ import type { ListRoutesResponse, RouteInfo } from "../../../proto/gen/godwit/v1
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
 import { type Polled, usePolled, useVisit } from "./hooks.ts";
-import { lines, stateWord } from "./parts.ts";
+import { lines, stateWord } from "./widgets.ts";
 
 /** The answer has every route, so many routes are asked for less often. An empty project means all. */
 export const useRoutes = (project: string): Polled<ListRoutesResponse> =>

@@ -9,7 +9,7 @@ import { harmless } from "../../../shared/text/harmless.ts";
 import { usePolled, useVisit } from "./hooks.ts";
 import { lossNotice } from "./loss.ts";
 import { isUnderWay } from "./moves.ts";
-import { button, count, linkTo } from "./parts.ts";
+import { button, count, linkTo } from "./widgets.ts";
 
 const OPEN_WARNINGS = 4;
 const TROUBLES: Readonly<Record<string, string>> = {

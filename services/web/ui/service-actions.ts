@@ -7,7 +7,7 @@ import type { ContainerInfo, ServiceInfo } from "../../../proto/gen/godwit/v1/ap
 import { messageOf } from "../../../shared/error.ts";
 import { backUp } from "./backups.ts";
 import { useAction, useVisit, type Work } from "./hooks.ts";
-import { button, count, question, status } from "./parts.ts";
+import { button, count, question, status } from "./widgets.ts";
 
 const FILES = "Volumes stay; files outside them are lost.";
 

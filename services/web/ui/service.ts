@@ -9,7 +9,7 @@ import { harmless } from "../../../shared/text/harmless.ts";
 import { bytesOf } from "./connection.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { withoutColours } from "./logs.ts";
-import { ago, button, facts, linkTo, Panel, portsOf, question, stateWord, status, table } from "./parts.ts";
+import { ago, button, facts, linkTo, Panel, portsOf, question, stateWord, status, table } from "./widgets.ts";
 import { routesOf } from "./routes.ts";
 import { ServiceActions } from "./service-actions.ts";
 

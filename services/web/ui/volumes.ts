@@ -8,7 +8,7 @@ import type { VolumeRow } from "../../../proto/gen/godwit/v1/overview.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
 import { formatAge, formatBytes } from "../../text/quantity.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
-import { ago, button, facts, lines, linkTo, meter, Panel, question, status, table } from "./parts.ts";
+import { ago, button, facts, lines, linkTo, meter, Panel, question, status, table } from "./widgets.ts";
 import { useScreen } from "./screen.ts";
 
 const quiet = (text: string): ComponentChildren => h("span", { class: "quiet" }, text);

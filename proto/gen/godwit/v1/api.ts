@@ -1310,7 +1310,7 @@ export interface SetProjectRequest {
   domains?: Domains | undefined;
 }
 
-/** All names are given without the project's suffix, also where one part refers to another. */
+/** All names are given without the project's suffix, also where one component refers to another. */
 export interface ApplicationRequest {
   name: string;
   /** Empty: the caller's only project, or else the application's name. */
@@ -1324,7 +1324,7 @@ export interface ApplicationRequest {
   quota:
     | SetProjectRequest
     | undefined;
-  /** Takes over parts that exist in the project and belong to no application. */
+  /** Takes over components that exist in the project and belong to no application. */
   adopt: boolean;
   /** The containers of these services are replaced, even if nothing else has changed. */
   restarts: string[];
@@ -1336,7 +1336,7 @@ export interface ApplicationRequest {
   rebuiltImages: string[];
 }
 
-/** An external part must exist. The application uses it without owning it. */
+/** An external component must exist. The application uses it without owning it. */
 export interface ApplicationVolume {
   name: string;
   external: boolean;
@@ -1374,7 +1374,7 @@ export interface ApplyApplicationRequest {
     | string
     | undefined;
   /**
-   * Only records the parts as the application's, and removes what broken imports have left, so that the client can fill
+   * Only records the components as the application's, and removes what broken imports have left, so that the client can fill
    * its volumes.
    */
   claimOnly: boolean;
@@ -20568,7 +20568,7 @@ export const GodwitService = {
     responseDeserialize: (value: Buffer): ApplicationPlan => ApplicationPlan.decode(value),
   },
   /**
-   * Creates and changes the parts of an application, and returns when all is recorded. It changes nothing if the plan has
+   * Creates and changes the components of an application, and returns when all is recorded. It changes nothing if the plan has
    * a refusal, an image to pull or a volume to fill. If it ends half way, the next call completes it.
    */
   applyApplication: {
@@ -20581,7 +20581,7 @@ export const GodwitService = {
     responseSerialize: (value: ApplicationPlan): Buffer => Buffer.from(ApplicationPlan.encode(value).finish()),
     responseDeserialize: (value: Buffer): ApplicationPlan => ApplicationPlan.decode(value),
   },
-  /** Removes those of the parts that can go now. The caller repeats it while some are being removed. */
+  /** Removes those of the components that can go now. The caller repeats it while some are being removed. */
   pruneApplication: {
     path: "/godwit.v1.Godwit/PruneApplication" as const,
     requestStream: false as const,
@@ -20935,11 +20935,11 @@ export interface GodwitServer extends UntypedServiceImplementation {
   /** Says what ApplyApplication would change, and everything that it would refuse. */
   planApplication: handleUnaryCall<ApplicationRequest, ApplicationPlan>;
   /**
-   * Creates and changes the parts of an application, and returns when all is recorded. It changes nothing if the plan has
+   * Creates and changes the components of an application, and returns when all is recorded. It changes nothing if the plan has
    * a refusal, an image to pull or a volume to fill. If it ends half way, the next call completes it.
    */
   applyApplication: handleUnaryCall<ApplyApplicationRequest, ApplicationPlan>;
-  /** Removes those of the parts that can go now. The caller repeats it while some are being removed. */
+  /** Removes those of the components that can go now. The caller repeats it while some are being removed. */
   pruneApplication: handleUnaryCall<PruneApplicationRequest, PruneApplicationResponse>;
   listApplications: handleUnaryCall<ListApplicationsRequest, ListApplicationsResponse>;
   inspectApplication: handleUnaryCall<ApplicationRef, ApplicationInfo>;
@@ -22739,7 +22739,7 @@ export interface GodwitClient extends Client {
     callback: (error: ServiceError | null, response: ApplicationPlan) => void,
   ): ClientUnaryCall;
   /**
-   * Creates and changes the parts of an application, and returns when all is recorded. It changes nothing if the plan has
+   * Creates and changes the components of an application, and returns when all is recorded. It changes nothing if the plan has
    * a refusal, an image to pull or a volume to fill. If it ends half way, the next call completes it.
    */
   applyApplication(
@@ -22757,7 +22757,7 @@ export interface GodwitClient extends Client {
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: ApplicationPlan) => void,
   ): ClientUnaryCall;
-  /** Removes those of the parts that can go now. The caller repeats it while some are being removed. */
+  /** Removes those of the components that can go now. The caller repeats it while some are being removed. */
   pruneApplication(
     request: PruneApplicationRequest,
     callback: (error: ServiceError | null, response: PruneApplicationResponse) => void,

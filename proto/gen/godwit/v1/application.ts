@@ -11,6 +11,7 @@ export const protobufPackage = "godwit.v1";
 
 export const protobufFileName = "godwit/v1/application.proto";
 
+/** One component of an application. */
 export interface ApplicationPart {
   /** service|job|volume|network|config|secret */
   kind: string;
@@ -20,8 +21,8 @@ export interface ApplicationPart {
 
 /**
  * ---- state ----
- * A part belongs to at most one application. It is listed before it is created, and until it is removed. The record
- * goes with its last part.
+ * A component belongs to at most one application. It is listed before it is created, and until it is removed. The record
+ * goes with its last component.
  */
 export interface ApplicationRecord {
   name: string;
@@ -41,7 +42,7 @@ export interface ApplicationRecord {
 export interface ApplicationSet {
   name: string;
   project: string;
-  /** These are added to the parts that it has. */
+  /** These are added to the components that it has. */
   parts: ApplicationPart[];
   /** 0: it must not exist */
   expectedVersion: number;
@@ -49,7 +50,7 @@ export interface ApplicationSet {
   requestId: string;
 }
 
-/** The application gives up parts that were never created. */
+/** The application gives up components that were never created. */
 export interface ApplicationPartsDropped {
   name: string;
   project: string;
@@ -79,7 +80,7 @@ export interface ApplicationInfo {
   version: number;
   /** running|updating|degraded|failed|incomplete|removing|down. It is "incomplete" after an apply that did not finish. */
   state: string;
-  /** names the part that is the reason for the state */
+  /** names the component that is the reason for the state */
   message: string;
   parts: ApplicationPartInfo[];
   createdAtMs: number;
@@ -89,7 +90,7 @@ export interface ApplicationInfo {
 export interface ApplicationPartInfo {
   kind: string;
   name: string;
-  /** The state of a service or job. Other parts are "present". One that has not been created is "missing". */
+  /** The state of a service or job. Other components are "present". One that has not been created is "missing". */
   state: string;
   message: string;
 }
@@ -99,7 +100,7 @@ export interface PruneApplicationRequest {
   project: string;
   /** The call is refused if the application has another version. */
   expectedVersion: number;
-  /** Parts that the application does not have are ignored. */
+  /** Components that the application does not have are ignored. */
   parts: ApplicationPart[];
   /** Marks the application as taken down, which raises its version. */
   down: boolean;

@@ -1,6 +1,6 @@
-/** Follows the removal of an application's parts, for `apply --prune` and `down`. */
+/** Follows the removal of an application's components, for `apply --prune` and `down`. */
 
-import { partKey } from "../../../proto/contract/applications.ts";
+import { componentKey } from "../../../proto/contract/applications.ts";
 import type { Removal, RemovalOptions } from "../../application/down.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import type { OutputFormat } from "../output.ts";
@@ -15,7 +15,7 @@ export interface RemovingOptions {
 }
 
 /** @param command The command that finishes the removal. */
-export async function removeParts(
+export async function removeComponents(
   { detach, output, timeoutMs }: RemovingOptions,
   command: string,
   work: (options: RemovalOptions) => Promise<Removal>,
@@ -26,7 +26,7 @@ export async function removeParts(
   const { left, notices } = await waitInterruptibly(hint, (interrupted) =>
     work({
       ...{ detach, signal: AbortSignal.any([interrupted, late]) },
-      ...{ onStep: remark, onRemoved: (part) => tell(`${partKey(part)} removed`) },
+      ...{ onStep: remark, onRemoved: (component) => tell(`${componentKey(component)} removed`) },
     }),
   ).catch((error: unknown) => {
     if (!late.aborted || error instanceof ExitWith) throw error;
@@ -35,8 +35,8 @@ export async function removeParts(
   for (const notice of notices) remark(`notice: ${notice}`);
   const used = left.filter(({ state }) => state === "in-use");
   const going = left.filter(({ state }) => state !== "in-use");
-  for (const part of going) tell(`${partKey(part)}: removal requested`);
+  for (const component of going) tell(`${componentKey(component)}: removal requested`);
   if (used.length === 0) return;
   if (going.length === 0) throw new ExitWith(EXIT.refused, used.map(({ message }) => message).join("; "));
-  remark(`notice: ${used.map(partKey).join(", ")} cannot go yet: ${hint()}`);
+  remark(`notice: ${used.map(componentKey).join(", ")} cannot go yet: ${hint()}`);
 }

@@ -1,5 +1,5 @@
 /**
- * A rehearsal runs the real operations against a copy of the state, so that a dry run can check a service whose
+ * A dry run carries out the real operations on a copy of the state, so that it can check a service whose
  * network, volume and secret do not exist yet. A copy of everything would take seconds in a large cluster. So it copies
  * only the definitions, shares the indexes, and accepts only commands that leave those alone.
  */
@@ -17,7 +17,7 @@ import { type Apply, COMMANDS, operationsOf, type ResourceOperations } from "./a
 import type { OperationsContext } from "./operations.ts";
 import { newVolumeCheck, volumeChangeCheck } from "./volumes/commands.ts";
 
-/** These maps can be large, and no command of a rehearsal changes them. */
+/** These maps can be large, and no command of a dry run changes them. */
 const SHARED: readonly string[] = ["checkpoints", "containers", "migrations", "nodes"];
 
 function copyOf(cluster: Cluster): Cluster {
@@ -28,7 +28,7 @@ function copyOf(cluster: Cluster): Cluster {
   return { ...cluster, state, relisted: nothingRelisted(), unsettled: new Set(), settledGlobals: new Set() };
 }
 
-export function rehearsalOf(
+export function dryRunOf(
   real: OperationsContext,
 ): ResourceOperations & { state(): State; assumeImage(name: string, keepsConfig?: boolean): void } {
   const cluster = copyOf(real.cluster);
@@ -60,7 +60,7 @@ export function rehearsalOf(
     return undefined;
   }
 
-  function rehearse({ command }: Command): Outcome {
+  function applyToCopy({ command }: Command): Outcome {
     switch (command?.$case) {
       case "volumeCreated":
         return createVolume(command.value.volume ?? Volume.create());
@@ -77,7 +77,7 @@ export function rehearsalOf(
           epoch: state.epoch,
         });
       default:
-        throw new GodwitError("internal", `the command ${command?.$case} cannot be rehearsed`);
+        throw new GodwitError("internal", `the command ${command?.$case} has no dry run`);
     }
   }
 
@@ -85,7 +85,7 @@ export function rehearsalOf(
     ...operationsOf({
       ...real,
       cluster,
-      append: async (command) => rehearse(command),
+      append: async (command) => applyToCopy(command),
       requestId: () => undefined,
       takeRequestId: () => undefined,
     }),
