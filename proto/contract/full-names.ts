@@ -13,6 +13,13 @@ export const shortName = (name: string): string => name.split(".", 1)[0] ?? "";
 /** Returns undefined for a plain name. */
 export const projectInName = (name: string): string | undefined => name.split(".", 2)[1];
 
+/**
+ * Returns the project of something new for which none is given, or "" for the default one.
+ * @param own The caller may create it in these projects.
+ */
+export const impliedProject = (own: readonly string[], name: string): string =>
+  own.find((one) => one === projectInName(name)) || (own.length === 1 ? (own[0] ?? "") : "");
+
 export function isFullName(name: string): boolean {
   const labels = name.split(".", 3);
   return name.length <= MAX_LENGTH && labels.length <= 2 && labels.every(isName);

@@ -474,3 +474,23 @@ test("a route goes to another service of the application, even from one that has
     { name: "second.routed", port: 80, problem: "" },
   ]);
 });
+
+test("run creates a volume whose name only another project has, and uses that of its own", async () => {
+  await apply(app("theirs", { volumes: [volume("pages")] }));
+  const env = { GODWIT_TOKEN: await secured.token("author", "operator:theirs") };
+  const run = (flags: string, options = {}) =>
+    secured.cli(`run -d ${flags} -v pages:/pages redis`.split(" "), options);
+  for (const own of [await run("--dry-run", { env }), await run("--dry-run --project theirs")])
+    expect(own).toMatchObject({ code: 0, stderr: expect.not.stringContaining("new volume") });
+  expect(await run("--name mine")).toMatchObject({ code: 0, stderr: expect.stringContaining("new volume") });
+  expect(cluster.scheduler.state().volumes["pages"]?.project).toBe("default");
+});
+
+test("protect and apply name the services that would not fail over to their replicas", async () => {
+  const services = [service("db", { restart: "RESTART_POLICY_NEVER" }), service("web")];
+  const notice = expect.stringMatching(/db\.safe will not fail over.*restart: always/);
+  expect((await apply(app("safe", { services }))).notices).toEqual([]);
+  const { stderr } = await secured.cli(["protect", "safe", "--copies", "2"]);
+  expect(stderr.match(/.*fail over.*/g)).toEqual([notice]);
+  expect((await planApplication(root, app("safe", { services }))).notices).toEqual([notice]);
+});

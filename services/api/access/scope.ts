@@ -7,7 +7,7 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 
-import { projectInName } from "../../../proto/contract/full-names.ts";
+import { impliedProject } from "../../../proto/contract/full-names.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { lookUp, type LookUpOptions, type Named } from "../../../proto/contract/lookup.ts";
 import {
@@ -55,9 +55,7 @@ export function demand(project: string | undefined, right = presentScope().right
  * @param name the thing's name, which may choose among the caller's projects
  */
 export function projectFor(given: string, right = presentScope().right, name = ""): string {
-  const own = projectsWith(presentScope().grants, right);
-  const project =
-    given || own.find((one) => one === projectInName(name)) || (own.length === 1 ? (own[0] ?? "") : "");
+  const project = given || impliedProject(projectsWith(presentScope().grants, right), name);
   demand(project || DEFAULT_PROJECT, right);
   return project;
 }

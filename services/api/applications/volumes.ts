@@ -4,12 +4,16 @@ import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.t
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import type { SettingChange } from "../../../proto/gen/godwit/v1/api.ts";
 import type { CreateVolumeRequest } from "../../../proto/gen/godwit/v1/volume.ts";
-import { type DeepReadonlyState, formatBytes, isReplicaVolume } from "../../../scheduler/mod.ts";
+import {
+  type DeepReadonlyState,
+  defaultCopies,
+  formatBytes,
+  isReplicaVolume,
+} from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { withFullNames } from "../access/own-names.ts";
 import type { Pass } from "./pass.ts";
 import { namedMounts, type WantedVolume } from "./wanted.ts";
-import { defaultCopies } from "../../../scheduler/mod.ts";
 
 type Present = DeepReadonlyState["volumes"][string];
 

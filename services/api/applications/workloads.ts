@@ -6,9 +6,11 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import { scheduleNotice } from "../../../proto/contract/schedule.ts";
 import { hasNewerMounts, isVolume, placesIfApart, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isWithin } from "../../../scheduler/mod.ts";
+import { defaultCopies, isWithin } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { failoverNotice } from "../../text/failover.ts";
 import { seesImage } from "../access/images.ts";
 import { withFullNames } from "../access/own-names.ts";
 import { applyJobs } from "../service/jobs.ts";
@@ -83,6 +85,16 @@ function noteUnkeptData(pass: Pass, component: Component, template: ContainerSpe
       );
 }
 
+/** Somebody who has asked for replicas expects failover. */
+function noteNoFailover(pass: Pass, service: Component<ServiceSpec>): void {
+  const [state, notice] = [pass.target.state(), failoverNotice(service.spec)];
+  const mounts = service.spec.template?.volumes ?? [];
+  const volumes = pass.wanted.volumes.filter(({ name }) => mounts.some((mount) => mount.name === name));
+  const hasReplica = [...mounts, ...volumes.map(({ spec }) => spec)].some(({ copies }) => copies > 1);
+  if (notice !== undefined && (hasReplica || defaultCopies(state, pass.wanted.project) > 1))
+    pass.notice(service, notice);
+}
+
 /** The roll-out would stop the old container, and then find that it cannot make a new one. */
 function checkPlaceable({ target }: Pass, { name: service, spec }: Component<Workload>): void {
   const [old] =
@@ -138,6 +150,7 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
       (component, service) => {
         pass.change(component, service.action, { service });
         for (const notice of service.notices) pass.notice(component, notice);
+        noteNoFailover(pass, component);
         if (service.action !== "none") noteUnkeptData(pass, component, service.after?.template);
       },
     );

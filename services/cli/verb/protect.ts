@@ -1,8 +1,11 @@
 /** `protect`: shows or sets the replicas and backups that volumes get by default. */
 
+import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Protection } from "../../../proto/gen/godwit/v1/failover.ts";
 import { type Column, type OutputFormat, printList } from "../output.ts";
+import { failoverNotice } from "../../text/failover.ts";
 import { formatDuration } from "../../text/quantity.ts";
+import { summedUp } from "../../text/warnings.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 
@@ -47,4 +50,9 @@ export async function protect(
     remark(
       `notice: volumes that exist keep their copies; 'godwit volume copies NAME ${copies}' changes those`,
     );
+  if (copies !== 2) return;
+  const notices = (await api.call("listServices", {})).services.flatMap(({ spec }) =>
+    spec && ["", projectOfSpec(spec.template)].includes(project) ? (failoverNotice(spec) ?? []) : [],
+  );
+  for (const notice of summedUp(notices)) remark(`notice: ${notice}`);
 }

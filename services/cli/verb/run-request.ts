@@ -1,7 +1,8 @@
 /** Makes a container's spec of the arguments of `run`, in either order. */
 
 import { randomBytes } from "node:crypto";
-import { shortName } from "../../../proto/contract/full-names.ts";
+import { impliedProject, projectInName, shortName } from "../../../proto/contract/full-names.ts";
+import { DEFAULT_PROJECT, projectsWith } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { type ContainerSpec, RestartPolicy, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
@@ -65,13 +66,22 @@ async function variablesOf(files: readonly string[]): Promise<Record<string, str
   return variables;
 }
 
+/** A name without a project means a volume of the container's project, whichever others the caller can see. */
+async function hasVolume(api: ApiClient, spec: ContainerSpec, name: string): Promise<boolean> {
+  const { volumes } = await api.call("listVolumes", {});
+  const namesakes = volumes.filter(({ volume }) => shortName(volume?.name ?? "") === shortName(name));
+  if (namesakes.length === 0) return false;
+  const project =
+    projectInName(name) ||
+    spec.project ||
+    impliedProject(projectsWith((await api.call("whoAmI", {})).grants, "run"), spec.name);
+  return namesakes.some(({ volume }) => volume?.project === (project || DEFAULT_PROJECT));
+}
+
 /** Like Docker, this gives a volume that does not exist yet a size, with which it is created. */
 async function withNewVolumes(api: ApiClient, spec: ContainerSpec): Promise<ContainerSpec> {
   const volumes = spec.volumes.map(async (mount) => {
-    if (!isVolume(mount) || mount.sizeBytes > 0) return mount;
-    const { volumes } = await api.call("listVolumes", {});
-    if (volumes.some(({ volume: { name = "" } = {} }) => [name, shortName(name)].includes(mount.name)))
-      return mount;
+    if (!isVolume(mount) || mount.sizeBytes > 0 || (await hasVolume(api, spec, mount.name))) return mount;
     remark(
       `notice: the new volume ${mount.name} gets ${formatBytes(RUN_VOLUME_BYTES)}; ':size=' sets another size`,
     );
