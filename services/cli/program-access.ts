@@ -6,7 +6,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { parseGrant } from "../../proto/contract/rights.ts";
 import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
 import { parseCount, parseDurationMs, parseSinceMs } from "../text/quantity.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 const DAY_SECONDS = 86_400;
 
@@ -30,9 +30,7 @@ function parseValidSeconds(text: string): number {
 }
 
 export function addAccessVerbs(program: Command): void {
-  verb(program, "whoami", "show your name and your roles").action(async (_: unknown, self: Command) => {
-    await (await verbs()).whoAmI(self.optsWithGlobals());
-  });
+  verb(program, "whoami", "show your name and your roles").action(lazily(async () => (await verbs()).whoAmI));
 
   const token = program
     .command("token")
@@ -46,9 +44,7 @@ export function addAccessVerbs(program: Command): void {
       parseValidSeconds,
       90 * DAY_SECONDS,
     )
-    .action(async (name: string, _: unknown, self: Command) => {
-      await (await verbs()).createToken(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).createToken));
   verb(token, "ls", "list tokens").action(async (_: unknown, self: Command) => {
     await (await verbs()).listAccess("token:", self.optsWithGlobals());
   });
@@ -71,9 +67,7 @@ export function addAccessVerbs(program: Command): void {
   verb(access, "set", "replace the roles of a name")
     .argument(...SUBJECT)
     .addOption(roleOption())
-    .action(async (subject: string, _: unknown, self: Command) => {
-      await (await verbs()).setAccess(subject, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).setAccess));
   verb(access, "ls", "list all names and their roles").action(async (_: unknown, self: Command) => {
     await (await verbs()).listAccess("", self.optsWithGlobals());
   });
@@ -83,24 +77,18 @@ export function addAccessVerbs(program: Command): void {
     .argument(...SUBJECT)
     .option("--force", "lock the name out even if it is unknown or looks misspelt")
     .addOption(apiOption())
-    .action(async (subject: string, _: unknown, self: Command) => {
-      await (await verbs()).revoke(subject, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).revoke));
   access
     .command("rm")
     .description("forget a name: a certificate then has the roles of cert:*, a user those of the groups")
     .argument(...SUBJECT)
     .addOption(apiOption())
-    .action(async (subject: string, _: unknown, self: Command) => {
-      await (await verbs()).removeAccess(subject, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).removeAccess));
   access
     .command("invite")
     .description("print the command with which people log in to this cluster; it contains no secret")
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      await (await import("./verb/login.ts")).invite(self.optsWithGlobals());
-    });
+    .action(lazily(async () => (await import("./verb/login.ts")).invite));
 
   program
     .command("audit")

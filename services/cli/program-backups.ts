@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { parseSeconds } from "../text/quantity.ts";
 import { addDefinitionsVerbs } from "./program-definitions.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 
 const verb = (parent: Command, name: string, description: string): Command =>
@@ -55,16 +55,12 @@ export function addBackupVerbs(program: Command): void {
       "keep containers outside the cluster: init, create, ls, verify, restore, get, rm, definitions",
     );
   verb(backup, "init", "create the repository that the API's configuration names").action(
-    async (_: unknown, self: Command) => {
-      await (await verbs()).initBackups(self.optsWithGlobals());
-    },
+    lazily(async () => (await verbs()).initBackups),
   );
   verb(backup, "create", "back up a container's image, files, volumes and settings, also while it runs")
     .argument("<container>")
     .addOption(outputOption())
-    .action(async (container: string, _: unknown, self: Command) => {
-      await (await verbs()).createBackup(container, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).createBackup));
   verb(backup, "ls", "list backups")
     .argument("[container]")
     .addOption(outputOption())
@@ -93,9 +89,7 @@ export function addBackupVerbs(program: Command): void {
     .option("--name <name>", "give the container another name", "")
     .option("--node <name>", "start it on this node", "")
     .addOption(detachOption())
-    .action(async (wanted: string | undefined, _: unknown, self: Command) => {
-      await (await verbs()).restoreBackups(wanted, self.optsWithGlobals());
-    });
+    .action(lazily<[string | undefined]>(async () => (await verbs()).restoreBackups));
   verb(backup, "get", "take one file out of a backup")
     .argument("<backup>", BACKUP)
     .argument("<path>", "the file's path in the container")
@@ -106,8 +100,6 @@ export function addBackupVerbs(program: Command): void {
     });
   verb(backup, "rm", "delete a backup for good")
     .argument("<id>")
-    .action(async (id: string, _: unknown, self: Command) => {
-      await (await verbs()).removeBackup(id, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).removeBackup));
   addDefinitionsVerbs(backup);
 }

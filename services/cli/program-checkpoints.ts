@@ -1,13 +1,7 @@
 /** Flags of the `checkpoint` verbs. */
 
 import type { Command } from "commander";
-import type { OutputFormat } from "./output.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
-
-interface Common {
-  readonly api?: string;
-  readonly output: OutputFormat;
-}
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 export function addCheckpointVerbs(program: Command): void {
   const checkpoint = program
@@ -22,20 +16,14 @@ export function addCheckpointVerbs(program: Command): void {
     .addOption(detachOption())
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { createCheckpoint } = await import("./verb/checkpoint.ts");
-      await createCheckpoint(name, self.optsWithGlobals<Common & { detach: boolean }>());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/checkpoint.ts")).createCheckpoint));
   checkpoint
     .command("ls")
     .description("list checkpoints")
     .argument("[name]", "only checkpoints of this container")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (name: string | undefined, _: unknown, self: Command) => {
-      const { listCheckpoints } = await import("./verb/checkpoint.ts");
-      await listCheckpoints(name, self.optsWithGlobals<Common>());
-    });
+    .action(lazily<[string | undefined]>(async () => (await import("./verb/checkpoint.ts")).listCheckpoints));
   checkpoint
     .command("restore")
     .description(
@@ -45,17 +33,11 @@ export function addCheckpointVerbs(program: Command): void {
     .option("--node <name>", "resume it on this node, which must have a copy of the checkpoint", "")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (id: string, _: unknown, self: Command) => {
-      const { restoreCheckpoint } = await import("./verb/checkpoint.ts");
-      await restoreCheckpoint(id, self.optsWithGlobals<Common & { node: string }>());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/checkpoint.ts")).restoreCheckpoint));
   checkpoint
     .command("rm")
     .description("remove checkpoints")
     .argument("<ids...>")
     .addOption(apiOption())
-    .action(async (ids: string[], _: unknown, self: Command) => {
-      const { removeCheckpoints } = await import("./verb/checkpoint.ts");
-      await removeCheckpoints(ids, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/checkpoint.ts")).removeCheckpoints));
 }

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 import { parseCount, parseDurationMs, parseKey, parseSinceMs } from "../text/quantity.ts";
 
 interface Common {
@@ -27,10 +27,7 @@ export function addClusterVerbs(program: Command): void {
     .option("--check", "exit with 5 if there is a warning, a lost node or a silent scheduler", false)
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { status } = await import("./verb/inspect.ts");
-      await status(self.optsWithGlobals<Common & { check: boolean }>());
-    });
+    .action(lazily(async () => (await import("./verb/inspect.ts")).status));
   program
     .command("migrations")
     .description("list running and past migrations, with phases and times")
@@ -107,10 +104,7 @@ function addNodeVerbs(node: Command): void {
     .description("list nodes")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { nodes } = await import("./verb/inspect.ts");
-      await nodes(self.optsWithGlobals<Common>());
-    });
+    .action(lazily(async () => (await import("./verb/inspect.ts")).nodes));
   node
     .command("invite")
     .description("print the command with which a new host joins")
@@ -121,10 +115,7 @@ function addNodeVerbs(node: Command): void {
     )
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { invite } = await import("./verb/node.ts");
-      await invite(self.optsWithGlobals());
-    });
+    .action(lazily(async () => (await import("./verb/node.ts")).invite));
   for (const [verb, text] of [
     ["cordon", "stop placing containers on nodes"],
     ["uncordon", "allow containers on nodes again"],
@@ -145,10 +136,7 @@ function addNodeVerbs(node: Command): void {
     .argument("<node>")
     .argument("<labels...>")
     .addOption(apiOption())
-    .action(async (name: string, labels: string[], _: unknown, self: Command) => {
-      const { labelNode } = await import("./verb/placement.ts");
-      await labelNode(name, labels, self.optsWithGlobals());
-    });
+    .action(lazily<[string, string[]]>(async () => (await import("./verb/placement.ts")).labelNode));
   node
     .command("zone")
     .description("put a node into a trust zone; its containers never leave the zone")
@@ -165,20 +153,14 @@ function addNodeVerbs(node: Command): void {
     .argument("<nodes...>")
     .addOption(detachOption())
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { wakeNodes } = await import("./verb/power.ts");
-      await wakeNodes(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/power.ts")).wakeNodes));
   node
     .command("exempt")
     .description("never switch these hosts off to save power")
     .argument("<nodes...>")
     .option("--cancel", "allow it again", false)
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { exemptNodes } = await import("./verb/power.ts");
-      await exemptNodes(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/power.ts")).exemptNodes));
   node
     .command("trust")
     .description("accept a node's new stream key, for example after it lost its data folder")
@@ -187,10 +169,7 @@ function addNodeVerbs(node: Command): void {
     // One key in 64 begins with a dash.
     .allowUnknownOption()
     .addOption(apiOption())
-    .action(async (name: string, key: Buffer, _: unknown, self: Command) => {
-      const { trustKey } = await import("./verb/node.ts");
-      await trustKey(name, key, self.optsWithGlobals());
-    });
+    .action(lazily<[string, Buffer]>(async () => (await import("./verb/node.ts")).trustKey));
   node
     .command("rm")
     .description("remove a node that is gone for good; its containers resume or restart on other nodes")
@@ -206,8 +185,5 @@ function addNodeVerbs(node: Command): void {
       false,
     )
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { removeNode } = await import("./verb/node.ts");
-      await removeNode(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/node.ts")).removeNode));
 }

@@ -8,7 +8,7 @@ import { logOptions } from "./log-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { addEndVerbs, addRunVerb } from "./program-run.ts";
 import { parseDurationMs, parseRate } from "../text/quantity.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 import { parseMode } from "../text/words.ts";
 
 interface Assignments {
@@ -47,10 +47,7 @@ export function addContainerVerbs(program: Command): void {
     .addOption(formatOption("--format", "'{{.Names}} {{.Status}}'"))
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { ps } = await import("./verb/ps.ts");
-      await ps(self.optsWithGlobals());
-    });
+    .action(lazily(async () => (await import("./verb/ps.ts")).ps));
   program
     .command("inspect")
     .description("show the settings and state of containers")
@@ -58,20 +55,14 @@ export function addContainerVerbs(program: Command): void {
     .addOption(formatOption("-f, --format", "'{{.State.ExitCode}}'"))
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { inspect } = await import("./verb/ps.ts");
-      await inspect(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/ps.ts")).inspect));
   program
     .command("why")
     .description("explain why a container is where it is, and where it can move")
     .argument("<name>")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { why } = await import("./verb/why.ts");
-      await why(name, self.optsWithGlobals<Common>());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/why.ts")).why));
   program
     .command("exec")
     .description("run a command in a container, and exit with its exit code")
@@ -95,37 +86,25 @@ export function addContainerVerbs(program: Command): void {
     .argument("<name>")
     .option("-u, --user <user[:group]>", "run it as this user instead of root", "0")
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { enter } = await import("./verb/exec.ts");
-      await enter(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/exec.ts")).enter));
   program
     .command("console")
     .description("open the login prompt of a system container, which needs no network")
     .argument("<name>")
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { logIn } = await import("./verb/exec.ts");
-      await logIn(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/exec.ts")).logIn));
   program
     .command("cp")
     .description("copy a file or a folder into a running container or out of it; needs sh and tar there")
     .argument("<source>", "a local path, or CONTAINER:PATH")
     .argument("<destination>", "a path on the other side; an existing folder receives the copy")
     .addOption(apiOption())
-    .action(async (source: string, destination: string, _: unknown, self: Command) => {
-      const { copy } = await import("./verb/cp.ts");
-      await copy(source, destination, self.optsWithGlobals());
-    });
+    .action(lazily<[string, string]>(async () => (await import("./verb/cp.ts")).copy));
   const logs = program
     .command("logs")
     .description("print the output of a container, including that from before a move")
     .argument("<name>")
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { logs } = await import("./verb/stream.ts");
-      await logs(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/stream.ts")).logs));
   for (const option of [...logOptions(), apiOption()]) logs.addOption(option);
   for (const [action, text] of [
     ["stop", "stop containers (stop signal, then SIGKILL) without removing them"],
@@ -164,10 +143,7 @@ export function addContainerVerbs(program: Command): void {
     )
     .addOption(detachOption())
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { kill } = await import("./verb/signal.ts");
-      await kill(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/signal.ts")).kill));
   for (const [action, text] of [
     ["pause", "freeze the processes of containers; they do not move until they are unpaused"],
     ["unpause", "let paused containers run again"],
@@ -204,10 +180,7 @@ export function addContainerVerbs(program: Command): void {
     .option("-f, --force", "also remove running containers", false)
     .addOption(detachOption())
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { remove } = await import("./verb/lifecycle.ts");
-      await remove(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/lifecycle.ts")).remove));
   program
     .command("move")
     .description("move a container to another node while it runs")

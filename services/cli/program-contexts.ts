@@ -4,7 +4,7 @@ import { type Command, Option } from "commander";
 
 import { GodwitError } from "../../shared/error.ts";
 import { selectContext } from "../client/contexts.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 const logins = () => import("./verb/login.ts");
 const contexts = () => import("./verb/context.ts");
@@ -30,9 +30,7 @@ export function addContextVerbs(program: Command): void {
       "--scope <scopes>",
       'what to ask the provider for (default: what the cluster says; with --issuer, "openid email")',
     )
-    .action(async (address: string | undefined, _: unknown, self: Command) => {
-      await (await logins()).logIn(address, self.optsWithGlobals());
-    });
+    .action(lazily<[string | undefined]>(async () => (await logins()).logIn));
   program
     .command("logout")
     .description("remove a context's login or token, and revoke the login at the provider")
@@ -61,9 +59,7 @@ export function addContextVerbs(program: Command): void {
     .description("keep GODWIT_API, GODWIT_TOKEN and the GODWIT_TLS variables as a context")
     .argument("<name>")
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      await (await contexts()).addContext(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await contexts()).addContext));
   context
     .command("rm")
     .description("log out of a context, and remove it")

@@ -1,7 +1,7 @@
 /** Flags of `backup definitions`. */
 
 import type { Command } from "commander";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 export function addDefinitionsVerbs(backup: Command): void {
   const verbs = () => import("./verb/definitions.ts");
@@ -14,14 +14,10 @@ export function addDefinitionsVerbs(backup: Command): void {
     definitions.command(name).description(description).addOption(apiOption());
   verb("create", "store them now if they have changed; every backup of a container does that too")
     .addOption(outputOption())
-    .action(async (_: unknown, self: Command) => {
-      await (await verbs()).saveDefinitions(self.optsWithGlobals());
-    });
+    .action(lazily(async () => (await verbs()).saveDefinitions));
   verb("ls", "list the stored definitions of all clusters")
     .addOption(outputOption())
-    .action(async (_: unknown, self: Command) => {
-      await (await verbs()).listDefinitions(self.optsWithGlobals());
-    });
+    .action(lazily(async () => (await verbs()).listDefinitions));
   verb("restore", "create what the cluster lacks, services with their data; nothing that exists is replaced")
     .argument("[id]", "default: the newest of every cluster")
     .addOption(detachOption())
@@ -30,7 +26,5 @@ export function addDefinitionsVerbs(backup: Command): void {
     });
   verb("rm", "delete stored definitions for good")
     .argument("<id>")
-    .action(async (id: string, _: unknown, self: Command) => {
-      await (await verbs()).removeDefinitions(id, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).removeDefinitions));
 }

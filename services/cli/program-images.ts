@@ -7,7 +7,7 @@ import { GodwitError } from "../../shared/error.ts";
 import type { Build, BuildSecret } from "../application/model.ts";
 import { addAssignment, addVariable } from "../settings/assignment.ts";
 import type { OutputFormat } from "./output.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 interface Common {
   readonly api?: string;
@@ -80,29 +80,20 @@ export function addImageVerbs(program: Command): void {
     .option("--project <name>", "only this project may use it (default: all, or your only one)")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (reference: string, _: unknown, self: Command) => {
-      const { pull } = await import("./verb/image.ts");
-      await pull(reference, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/image.ts")).pull));
   addBuildVerb(image);
   image
     .command("ls")
     .description("list images")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { images } = await import("./verb/inspect.ts");
-      await images(self.optsWithGlobals<Common>());
-    });
+    .action(lazily(async () => (await import("./verb/inspect.ts")).images));
   image
     .command("rm")
     .description("remove images that no container uses")
     .argument("<names...>")
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { removeImages } = await import("./verb/image.ts");
-      await removeImages(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/image.ts")).removeImages));
   image
     .command("export")
     .description("write an image as a tar, for 'image import', 'docker load' or 'podman load'")
@@ -118,10 +109,7 @@ export function addImageVerbs(program: Command): void {
     .description("list the images that no container, service or kept files need")
     .option("-y, --yes", "remove them", false)
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { pruneImages } = await import("./verb/image-prune.ts");
-      await pruneImages(self.optsWithGlobals());
-    });
+    .action(lazily(async () => (await import("./verb/image-prune.ts")).pruneImages));
 }
 
 interface BuildFlags extends Common {
@@ -200,8 +188,5 @@ function addCommitVerbs(program: Command): void {
     .addOption(detachOption())
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (nameOrId: string, name: string, _: unknown, self: Command) => {
-      const { clone } = await import("./verb/commit.ts");
-      await clone(nameOrId, name, self.optsWithGlobals());
-    });
+    .action(lazily<[string, string]>(async () => (await import("./verb/commit.ts")).clone));
 }

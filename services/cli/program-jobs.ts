@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { logOptions } from "./log-flags.ts";
 import { parseCount } from "../text/quantity.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 const runOption = (byDefault: string): Option =>
   new Option("--run <number>", `which run (default: ${byDefault})`).argParser((text) =>
@@ -22,9 +22,7 @@ export function addJobVerbs(program: Command): void {
     for (const option of [...options, apiOption()]) verb.addOption(option);
     return verb;
   };
-  add("ls", "list jobs", [outputOption()]).action(async (_: unknown, self: Command) => {
-    await (await verbs()).list(self.optsWithGlobals());
-  });
+  add("ls", "list jobs", [outputOption()]).action(lazily(async () => (await verbs()).list));
   const attempt = new Option("--attempt <number>", "which attempt of the run (default: the last)").argParser(
     (text) => parseCount(text, "attempt", 1),
   );
@@ -45,8 +43,6 @@ export function addJobVerbs(program: Command): void {
       await (await verbs())[verb](name, self.optsWithGlobals());
     });
   add("rm <jobs...>", "stop and remove jobs, with their output", [detachOption()]).action(
-    async (names: string[], _: unknown, self: Command) => {
-      await (await verbs()).remove(names, self.optsWithGlobals());
-    },
+    lazily<[string[]]>(async () => (await verbs()).remove),
   );
 }

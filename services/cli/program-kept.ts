@@ -1,14 +1,8 @@
 /** Flags of the `kept` verbs, for files of containers and volumes that were replaced or removed. */
 
 import type { Command } from "commander";
-import type { OutputFormat } from "./output.ts";
 import { parseDurationMs } from "../text/quantity.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
-
-interface Common {
-  readonly api?: string;
-  readonly output: OutputFormat;
-}
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 export function addKeptVerbs(program: Command): void {
   const kept = program
@@ -20,10 +14,7 @@ export function addKeptVerbs(program: Command): void {
     .option("--all", "also list the files of volumes that 'kept rm' has hidden")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { listKept } = await import("./verb/kept.ts");
-      await listKept(self.optsWithGlobals<Common>());
-    });
+    .action(lazily(async () => (await import("./verb/kept.ts")).listKept));
   kept
     .command("restore")
     .description(
@@ -33,27 +24,18 @@ export function addKeptVerbs(program: Command): void {
     .option("--name <name>", "create a new container or volume of this name with the files instead", "")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (id: string, _: unknown, self: Command) => {
-      const { restoreKept } = await import("./verb/kept.ts");
-      await restoreKept(id, self.optsWithGlobals<Common & { name: string }>());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/kept.ts")).restoreKept));
   kept
     .command("rm")
     .description("delete kept files; those of a volume are only hidden until their time is up")
     .option("--now", "delete the files of a volume for good too")
     .argument("<ids...>")
     .addOption(apiOption())
-    .action(async (ids: string[], _: unknown, self: Command) => {
-      const { removeKept } = await import("./verb/kept.ts");
-      await removeKept(ids, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/kept.ts")).removeKept));
   kept
     .command("for")
     .description("set how long files are kept")
     .argument("<duration>", "such as 14d (default 7d)", parseDurationMs)
     .addOption(apiOption())
-    .action(async (durationMs: number, _: unknown, self: Command) => {
-      const { keepFor } = await import("./verb/kept.ts");
-      await keepFor(durationMs, self.optsWithGlobals());
-    });
+    .action(lazily<[number]>(async () => (await import("./verb/kept.ts")).keepFor));
 }

@@ -10,7 +10,7 @@ import {
 } from "../settings/limit-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes } from "../text/quantity.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 interface Common {
   readonly api?: string;
@@ -31,10 +31,7 @@ export function addLimitVerbs(program: Command): void {
     .description("show the default limits")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { showLimits } = await import("./verb/limits.ts");
-      await showLimits(self.optsWithGlobals<Common>());
-    });
+    .action(lazily(async () => (await import("./verb/limits.ts")).showLimits));
   limits
     .command("set")
     .description("change the defaults for containers created from now on; limits not given stay as they are")

@@ -5,8 +5,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { commandWords } from "./command-words.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseCount, parseDurationMs } from "../text/quantity.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
-import type { LeavingOptions } from "./verb/leaving.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 interface Common {
   readonly api?: string;
@@ -121,10 +120,7 @@ export function addMaintenanceVerbs(program: Command, node: Command): void {
     .addOption(detachOption())
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (name: string | undefined, _: unknown, self: Command) => {
-      const { leaving } = await import("./verb/leaving.ts");
-      await leaving(name, self.optsWithGlobals<LeavingOptions>());
-    });
+    .action(lazily<[string | undefined]>(async () => (await import("./verb/leaving.ts")).leaving));
   addMaintenanceRun(program.command("maintenance").description("maintain nodes one after the other: run"));
 }
 

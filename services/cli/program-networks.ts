@@ -5,7 +5,7 @@ import { GodwitError } from "../../shared/error.ts";
 import type { Membership } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseMembership } from "../settings/networking.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 interface Common {
   readonly api?: string;
@@ -52,22 +52,16 @@ export function addNetworkVerbs(program: Command): void {
       const given = { name, project, range, range6, external, routed, number: 0, next: 0, createdAtMs: 0 };
       await (await verbs()).createNetwork(given, flags);
     });
-  verb(network, "ls", "list networks").action(async (_: unknown, self: Command) => {
-    await (await verbs()).listNetworks(self.optsWithGlobals());
-  });
+  verb(network, "ls", "list networks").action(lazily(async () => (await verbs()).listNetworks));
   verb(network, "inspect", "show a network and its containers")
     .argument("<name>")
-    .action(async (name: string, _: unknown, self: Command) => {
-      await (await verbs()).inspectNetwork(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).inspectNetwork));
   network
     .command("rm")
     .description("remove networks that nothing uses")
     .argument("<names...>")
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      await (await verbs()).removeNetworks(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await verbs()).removeNetworks));
   verb(network, "share", "let the containers of another project join a private network")
     .argument("<name>")
     .argument("<project>")

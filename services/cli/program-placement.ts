@@ -9,7 +9,7 @@ import { parseBytes, parseCount, parseCpuMillis } from "../text/quantity.ts";
 import { fromFlags, optionsOf } from "../settings/field.ts";
 import { RATE_LIMITS } from "../settings/limits.ts";
 import { sizeText } from "../settings/plain.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 import { parseStrategy } from "../text/words.ts";
 import { DOMAINS } from "../settings/routes.ts";
 
@@ -45,10 +45,11 @@ export function addPlacementVerbs(program: Command): void {
     )
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (strategy: ReturnType<typeof parseStrategy> | undefined, _: unknown, self: Command) => {
-      const { placementDefault } = await import("./verb/placement.ts");
-      await placementDefault(strategy, self.optsWithGlobals<Common>());
-    });
+    .action(
+      lazily<[ReturnType<typeof parseStrategy> | undefined]>(
+        async () => (await import("./verb/placement.ts")).placementDefault,
+      ),
+    );
 }
 
 function addProjectVerbs(project: Command): void {
@@ -57,10 +58,7 @@ function addProjectVerbs(project: Command): void {
     .description("list projects with their use and limits")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { projects } = await import("./verb/placement.ts");
-      await projects(self.optsWithGlobals<Common>());
-    });
+    .action(lazily(async () => (await import("./verb/placement.ts")).projects));
   const set = project
     .command("set")
     .description(
@@ -146,8 +144,5 @@ function addProjectVerbs(project: Command): void {
     .description("remove a project's limits and rules; its containers keep running")
     .argument("<project>")
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { removeProject } = await import("./verb/placement.ts");
-      await removeProject(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/placement.ts")).removeProject));
 }

@@ -4,7 +4,7 @@ import { type Command, Option } from "commander";
 import { logOptions } from "./log-flags.ts";
 import { addComposeFlags, type ComposeFlags, composeOptions } from "./compose-flags.ts";
 import type { OutputFormat } from "./output.ts";
-import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
+import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 import { parseCount, parseDurationMs } from "../text/quantity.ts";
 
 interface Common {
@@ -51,20 +51,14 @@ export function addServiceVerbs(program: Command): void {
     .description("list services")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (_: unknown, self: Command) => {
-      const { list } = await import("./verb/service.ts");
-      await list(self.optsWithGlobals<Common>());
-    });
+    .action(lazily(async () => (await import("./verb/service.ts")).list));
   service
     .command("inspect")
     .description("show a service with its containers and revisions")
     .argument("<name>")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (name: string, _: unknown, self: Command) => {
-      const { inspect } = await import("./verb/service.ts");
-      await inspect(name, self.optsWithGlobals<Common>());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/service.ts")).inspect));
   for (const [verb, description] of [
     ["ps", "list the containers of a service, with their revisions"],
     ["history", "list the revisions of a service: what has changed in each, and why it has failed"],
@@ -93,9 +87,7 @@ export function addServiceVerbs(program: Command): void {
         .argParser((text) => parseCount(text, "revision", 1))
         .conflicts(OF_LIVE_OUTPUT),
     )
-    .action(async (name: string, _: unknown, self: Command) => {
-      await (await import("./verb/service-logs.ts")).serviceLogs(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await import("./verb/service-logs.ts")).serviceLogs));
   for (const option of [...logOptions(), apiOption()]) logs.addOption(option);
   service
     .command("restart")
@@ -149,8 +141,5 @@ export function addServiceVerbs(program: Command): void {
     .argument("<names...>")
     .addOption(detachOption())
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      const { remove } = await import("./verb/service.ts");
-      await remove(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/service.ts")).remove));
 }

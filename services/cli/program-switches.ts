@@ -4,7 +4,7 @@ import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseDurationMs, parseCount } from "../text/quantity.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 const parseSwitch = (text: string): boolean => {
   if (text !== "on" && text !== "off")
@@ -24,20 +24,14 @@ export function addSwitchVerbs(program: Command): void {
     )
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
-      const { failover } = await import("./verb/failover.ts");
-      await failover(enabled, self.optsWithGlobals<{ api?: string; lease?: number; output: OutputFormat }>());
-    });
+    .action(lazily<[boolean | undefined]>(async () => (await import("./verb/failover.ts")).failover));
   program
     .command("what-if")
     .description("show which containers would come back, where and when, if these hosts died now")
     .argument("<node...>", "a node, or a label of nodes such as rack=a")
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (nodes: string[], _: unknown, self: Command) => {
-      const { whatIf } = await import("./verb/what-if.ts");
-      await whatIf(nodes, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await import("./verb/what-if.ts")).whatIf));
   program
     .command("protect")
     .description("show or set the replicas and backups that volumes get by default")
@@ -81,10 +75,7 @@ export function addSwitchVerbs(program: Command): void {
     .argument("[on|off]", "if left out, show the present setting", parseSwitch)
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
-      const { verifyMoves } = await import("./verb/verify-moves.ts");
-      await verifyMoves(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
-    });
+    .action(lazily<[boolean | undefined]>(async () => (await import("./verb/verify-moves.ts")).verifyMoves));
   program
     .command("direct-moves")
     .description(
@@ -93,8 +84,5 @@ export function addSwitchVerbs(program: Command): void {
     .argument("[on|off]", "if left out, show the present setting", parseSwitch)
     .addOption(outputOption())
     .addOption(apiOption())
-    .action(async (enabled: boolean | undefined, _: unknown, self: Command) => {
-      const { directMoves } = await import("./verb/direct-moves.ts");
-      await directMoves(enabled, self.optsWithGlobals<{ api?: string; output: OutputFormat }>());
-    });
+    .action(lazily<[boolean | undefined]>(async () => (await import("./verb/direct-moves.ts")).directMoves));
 }

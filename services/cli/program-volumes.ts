@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount } from "../text/quantity.ts";
-import { apiOption, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 
 interface Common {
@@ -48,14 +48,10 @@ export function addVolumeVerbs(program: Command): void {
       const { copies = 0, fs: fileSystem, node, project, size: sizeBytes } = flags;
       await (await verbs()).createVolume({ name, project, sizeBytes, copies, fileSystem, node }, flags);
     });
-  verb(volume, "ls", "list volumes").action(async (_: unknown, self: Command) => {
-    await (await verbs()).listVolumes(self.optsWithGlobals());
-  });
+  verb(volume, "ls", "list volumes").action(lazily(async () => (await verbs()).listVolumes));
   verb(volume, "inspect", "show a volume")
     .argument("<name>")
-    .action(async (name: string, _: unknown, self: Command) => {
-      await (await verbs()).inspectVolume(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).inspectVolume));
   verb(volume, "resize", "make a volume larger or smaller, also while it is used")
     .argument("<name>")
     .argument("<size>", "such as 50g", parseBytes)
@@ -110,9 +106,7 @@ export function addVolumeVerbs(program: Command): void {
     .argument("<names...>")
     .option("--now", "delete them at once and for good, with all earlier copies", false)
     .addOption(apiOption())
-    .action(async (names: string[], _: unknown, self: Command) => {
-      await (await verbs()).removeVolumes(names, self.optsWithGlobals());
-    });
+    .action(lazily<[string[]]>(async () => (await verbs()).removeVolumes));
   addSnapshotVerbs(
     volume.command("snapshot").description("manage snapshots of one volume: create, ls, restore, rm"),
   );
@@ -121,9 +115,7 @@ export function addVolumeVerbs(program: Command): void {
 function addSnapshotVerbs(snapshot: Command): void {
   verb(snapshot, "ls", "list a volume's snapshots")
     .argument("<volume>")
-    .action(async (name: string, _: unknown, self: Command) => {
-      await (await verbs()).listVolumeSnapshots(name, self.optsWithGlobals());
-    });
+    .action(lazily<[string]>(async () => (await verbs()).listVolumeSnapshots));
   for (const [word, description] of [
     ["create", "take a volume snapshot, also while the volume is used (default name: the time)"],
     ["restore", "give a volume whose container is stopped the files of a snapshot"],

@@ -1,6 +1,6 @@
-/** Flags shared by many verbs. */
+/** Many verbs share these flags, and the way in which they get them. */
 
-import { Option } from "commander";
+import { type Command, Option } from "commander";
 import { parseFormat } from "./output.ts";
 
 export const apiOption = (): Option =>
@@ -14,3 +14,13 @@ export const outputOption = (): Option =>
     .argParser(parseFormat);
 export const detachOption = (): Option =>
   new Option("--detach", "return at once, without waiting for the result").default(false);
+
+/** Makes an action that loads a verb only when it is used, and gives it the command's operands and then all flags. */
+export function lazily<Operands extends unknown[] = []>(
+  load: () => Promise<NoInfer<(...given: [...Operands, flags: never]) => Promise<void>>>,
+) {
+  return async function (this: Command): Promise<void> {
+    const verb = await load();
+    await verb(...(this.processedArgs as Operands), this.optsWithGlobals<never>());
+  };
+}
