@@ -52,7 +52,7 @@ export class TreeParser {
   #treeOf(node: ParsedNode | null, outer: Origin): Tree {
     if (node === null) return { kind: "null", origin: outer };
     // The items of a list with the tag !!pairs or !!omap have no range.
-    const [start = outer.offset, end] = node.range ?? [];
+    const [start, end] = node.range ?? [outer.offset, outer.offset];
     const position = { origin: { file: outer.file, offset: start }, start, end };
     if (isAlias(node)) {
       const named = this.#anchors.get(node.source);
