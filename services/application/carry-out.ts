@@ -1,11 +1,12 @@
 /** Brings a cluster to a plan. Only the steps that need this machine's files or network run here. */
 
-import { partKey } from "../../proto/contract/applications.ts";
+import { componentKey } from "../../proto/contract/applications.ts";
 import { isSameImage } from "../../proto/contract/image-name.ts";
 import type { ApplicationPart } from "../../proto/gen/godwit/v1/application.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import type { PlannedBuild } from "./build/plan-builds.ts";
+import { applyRequest } from "./calls.ts";
 import { prune } from "./down.ts";
 import { configInRegistry } from "./fetch-image.ts";
 import { fillVolumes, Stops } from "./fill.ts";
@@ -79,7 +80,7 @@ async function withImages(api: ApiClient, plan: Plan, progress: Progress): Promi
 
 /**
  * Makes the plan's changes, and returns when the cluster has recorded them. Roll-outs and jobs continue there. The
- * removals are left to `prune`, because the old containers may need those parts until they are replaced.
+ * removals are left to `prune`, because the old containers may need those components until they are replaced.
  * @returns The plan as it was carried out, with the application's new version.
  * @throws PlanRefused, or an error that says that somebody has changed the application since the plan was made.
  */
@@ -87,14 +88,6 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
   if (shown.refusals.length > 0) throw new PlanRefused(shown);
   const plan = await withImages(api, shown, progress);
   progress.signal.throwIfAborted();
-  if (plan.application.name === undefined) {
-    const services = plan.application.services.map(({ spec }, at) => ({
-      spec,
-      expectedVersion: plan.changes[at]?.service?.version ?? 0,
-    }));
-    await api.call("applyServices", { services, dryRun: false });
-    return plan;
-  }
   const application = requestOf(plan.application, plan.options, plan.sources);
   const filled = plan.changes.flatMap(({ fill }) => fill?.name ?? []);
   const edited = plan.sources.filter(({ edits }) => edits.length > 0);
@@ -105,13 +98,10 @@ export async function carryOut(api: ApiClient, shown: Plan, progress: Progress):
   for (const source of edited) await sendEdits(api, source, progress.signal);
   const done = await Stops.undoneOnFailure(api, progress, async (stops) => {
     await fillVolumes(api, plan, stops, progress);
-    const onRemoved = (part: ApplicationPart): void => progress.onStep?.(`${partKey(part)} removed`);
+    const onRemoved = (component: ApplicationPart): void =>
+      progress.onStep?.(`${componentKey(component)} removed`);
     await prune(api, { ...plan, version, removals: plan.firstRemovals }, { ...progress, onRemoved });
-    return await api.call("applyApplication", {
-      application: { ...application, filled },
-      basis,
-      claimOnly: false,
-    });
+    return await applyRequest(api, { ...application, filled }, { ...plan, basis });
   });
   for (const { name, next } of plan.sources)
     if (next !== undefined) await recordSource(api, name, next, progress.onStep);

@@ -2,14 +2,14 @@
 
 import { posix } from "node:path";
 
-import { DEFAULT_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
+import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { SecretMount, type Tmpfs, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { parseCount } from "../../text/quantity.ts";
 import { tmpfsOption } from "../../settings/sandbox.ts";
 import type { Binds } from "./binds.ts";
 import { type Declarations, volumeSettings } from "./declarations.ts";
 import { nameOfPath } from "../../../shared/text/path-name.ts";
-import { quoted } from "./report.ts";
+import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
 export type Mount = { readonly value: Value; readonly path: string } & (
@@ -103,7 +103,7 @@ function volumeOf(
       path,
       readOnly,
       ...settings,
-      sizeBytes: settings.sizeBytes || DEFAULT_VOLUME_BYTES,
+      sizeBytes: settings.sizeBytes || APPLICATION_VOLUME_BYTES,
     });
   const own = nameOfPath(`${name}${path}`);
   const declared = { name: own, external: false, ...settings, fillFrom: undefined, place: value.place };

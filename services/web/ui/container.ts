@@ -9,8 +9,8 @@ import { volumeNameOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo, WhyReport } from "../../../proto/gen/godwit/v1/api.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
 import { formatCpus } from "../../text/quantity.ts";
-import { diskAndRateFields, memoryLimitText, processLimitFields } from "../../cli/shape/limits.ts";
-import { sleepPhrases } from "../../cli/shape/sleep.ts";
+import { diskAndRateFields, memoryLimitText, processLimitFields } from "../../text/limits.ts";
+import { sleepPhrases } from "../../text/sleep.ts";
 import { BackupList } from "./backups.ts";
 import { ContainerCharts } from "./chart.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
@@ -27,7 +27,7 @@ import {
   stateWord,
   status,
   table,
-} from "./parts.ts";
+} from "./widgets.ts";
 import { routesOf } from "./routes.ts";
 import { Terminal } from "./terminal.ts";
 
