@@ -1,5 +1,11 @@
 /**
- * A stored checkpoint: the stream of a move (proto/godwit/v1/stream.proto), encrypted.
+ * An encrypted file that is read from start to end. It knows nothing of pages. Its content is a checkpoint, which is
+ * the stream of a move (proto/godwit/v1/stream.proto), or what a sleeper has besides its pages.
+ *
+ * A checkpoint's pages stay in that stream, and not in sealed pages (pager/sealed-pages.ts). The blocks of those have
+ * one size, so that a page fault finds its own at once, and therefore are not compressed. A checkpoint is sent to each
+ * keeper and stored there, and once it is encrypted nobody can compress it. Also, a keeper may run an earlier release,
+ * and must be able to restore what it keeps.
  *
  * The file begins with a magic text and a random salt. Its own key is derived from the checkpoint's key and
  * the salt, so that a second attempt never encrypts anything with the key of the first. Frames follow: length
@@ -11,10 +17,11 @@
  */
 
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
-import { closeSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, writeFileSync } from "node:fs";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
 import { GodwitError } from "../../shared/error.ts";
+import { readFully } from "../../shared/files/read-fully.ts";
 import { AES_GCM, AES_GCM_NONCE_BYTES, AES_GCM_TAG_BYTES } from "../stream/aes-gcm.ts";
 
 const MAGIC = Buffer.from("godwit checkpoint 1\n");
@@ -133,8 +140,7 @@ export class SealedFileWriter implements Disposable {
   }
 
   #put(bytes: Uint8Array): void {
-    for (let written = 0; written < bytes.byteLength;)
-      written += writeSync(this.#descriptor, bytes, written, bytes.byteLength - written);
+    writeFileSync(this.#descriptor, bytes);
     this.sizeBytes += bytes.byteLength;
   }
 }
@@ -167,11 +173,7 @@ export async function* readSealedFile(
   try {
     const take = (length: number): Buffer => {
       const bytes = Buffer.allocUnsafe(length);
-      for (let filled = 0; filled < length;) {
-        const got = readSync(descriptor, bytes, filled, length - filled, null);
-        if (got === 0) throw corrupt(path);
-        filled += got;
-      }
+      if (!readFully(descriptor, bytes)) throw corrupt(path);
       return bytes;
     };
     if (!take(MAGIC.byteLength).equals(MAGIC)) throw corrupt(path);
@@ -190,7 +192,7 @@ export async function* readSealedFile(
       // Let other work run between frames: reading a large file takes a while.
       await new Promise(setImmediate);
     }
-    if (readSync(descriptor, Buffer.alloc(1), 0, 1, null) !== 0) throw corrupt(path);
+    if (readFully(descriptor, Buffer.alloc(1))) throw corrupt(path);
   } finally {
     closeSync(descriptor);
   }

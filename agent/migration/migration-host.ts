@@ -7,7 +7,7 @@ import type { WriteTracking } from "../memory/tracking/support.ts";
 import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
 import type { Blackouts } from "./blackouts.ts";
 import type { CostBook } from "./forecast/cost-book.ts";
-import type { PageCache } from "./page-cache/page-cache.ts";
+import type { HeldMemory } from "./held-memory/held-memory.ts";
 import type { LeaseKeeper } from "../fence/keeper.ts";
 
 export interface MigrationHost extends RuntimeHost {
@@ -24,7 +24,7 @@ export interface MigrationHost extends RuntimeHost {
   /** How this host finds the memory that a container writes while it is copied. */
   readonly writeTracking: WriteTracking;
   /** Memory pages kept after a container moved away, so that a move back sends less. */
-  readonly pageCache: PageCache;
+  readonly heldMemory: HeldMemory;
   readonly costs: CostBook;
   /** Limits concurrent copies and freezes on this host. */
   readonly limits: { readonly copies: TenantLimit; readonly freezes: ConcurrencyLimit };

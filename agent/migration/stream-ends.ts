@@ -26,7 +26,7 @@ export function streamEnds(host: MigrationHost, role: StreamEnds["role"], order:
 export const figuresOfWay = ({ way }: Pick<LinkedSender, "way">): { direct?: boolean } =>
   way === "nats" ? {} : { direct: way === "direct" };
 
-/** The ends of the stream that lists the target's cached pages. Here the target sends, so the roles are swapped. */
+/** The ends of the stream that lists the target's held pages. Here the target sends, so the roles are swapped. */
 export function offerEnds(host: MigrationHost, role: "source" | "target", order: MigrationOrder): StreamEnds {
   const ends = streamEnds(host, role === "source" ? "target" : "source", order);
   return { ...ends, migration: heldPagesStream(order.id) };

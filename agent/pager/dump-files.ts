@@ -1,7 +1,8 @@
 /** Reads the pages of a dump, and frees those that nobody needs any more. */
 
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync } from "node:fs";
 
+import { readFully } from "../../shared/files/read-fully.ts";
 import { punchHole } from "../native/files.ts";
 import type { FileRange } from "./dump-pages.ts";
 import { SEALED_NOTE } from "./page-index.ts";
@@ -24,13 +25,10 @@ export class DumpFiles implements Disposable {
   }
 
   read({ file, offset, bytes }: FileRange, buffer: Buffer, at: number): void {
-    if (this.#sealed !== undefined) return this.#sealed.read(offset, buffer.subarray(at, at + bytes));
-    const descriptor = this.#descriptor(file);
-    for (let filled = 0; filled < bytes;) {
-      const read = readSync(descriptor, buffer, at + filled, bytes - filled, offset + filled);
-      if (read === 0) throw new Error(`${file} is too short`);
-      filled += read;
-    }
+    const into = buffer.subarray(at, at + bytes);
+    if (this.#sealed !== undefined) this.#sealed.read(offset, into);
+    else if (into.length < bytes || !readFully(this.#descriptor(file), into, offset))
+      throw new Error(`${file} is too short`);
   }
 
   /**

@@ -97,7 +97,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   await makeDumpFolder(images);
   const links = undo.use(new RemapLinks());
   const id = randomUUID();
-  await using sink = await SleepSink.create(sleepFilesOf(folder, key, id));
+  await using sink = new SleepSink(sleepFilesOf(folder, key, id));
 
   const progress = new MigrationProgress(
     "sleep",

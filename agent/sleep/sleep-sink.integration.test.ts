@@ -33,7 +33,7 @@ async function save(
   rounds: readonly (readonly Run[])[],
   gone: readonly number[] = [],
 ): Promise<void> {
-  await using sink = await SleepSink.create(files);
+  await using sink = new SleepSink(files);
   const writer = new RecordWriter(sink);
   const send = (space: string, kind: PageKind, { fill, first, pages }: Run): Promise<void> => {
     const content = Buffer.alloc(kind === "content" ? pages * PAGE_BYTES : 0, fill);
@@ -107,8 +107,8 @@ test("the stream keeps all records but those of pages, and no file has plain con
 test("pages that threads write in many batches are sealed as Node's own cipher does it", async () => {
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-sleep-`);
   const [path, content, bytes] = [`${folder.path}/pages`, randomBytes(2_501 * PAGE_BYTES), 16 * PAGE_BYTES];
-  await using writer = await SealedPagesWriter.create({ path, key: KEY });
-  for (let at = 0; at < content.length; at += 300_001) await writer.write(content.subarray(at, at + 300_001));
+  await using writer = new SealedPagesWriter({ path, key: KEY }, { threads: 2 });
+  for (let at = 0; at < content.length; at += 300_001) writer.append(content.subarray(at, at + 300_001));
   await writer.end();
   const sealer = new Sealer(KEY);
   const blocks = Array.from({ length: Math.ceil(content.length / bytes) }, (_, at) =>

@@ -37,23 +37,16 @@ export class SleepSink implements ImageSender {
   #failure: { readonly error: unknown } | undefined;
   #indexBytes = 0;
 
-  private constructor(files: SleepFiles, pages: SealedPagesWriter, stream: SealedFileWriter) {
+  constructor(files: SleepFiles) {
     this.#files = files;
-    this.#pages = pages;
-    this.#stream = stream;
+    this.#stream = new SealedFileWriter(files.stream.path, files.stream.key, files.stream.base);
+    // One batch is sealed while another is written, and a third is filled meanwhile.
+    this.#pages = new SealedPagesWriter(files.pages, { threads: 2 });
     this.#stored = this.#store();
     this.#stored.catch((error: unknown) => {
       this.#failure = { error };
       this.#last?.taken.reject(error);
     });
-  }
-
-  static async create(files: SleepFiles): Promise<SleepSink> {
-    await using opened = new AsyncDisposableStack();
-    const pages = opened.use(await SealedPagesWriter.create(files.pages));
-    const stream = opened.use(new SealedFileWriter(files.stream.path, files.stream.key, files.stream.base));
-    opened.move();
-    return new SleepSink(files, pages, stream);
   }
 
   /** The size of the files. */
@@ -103,7 +96,8 @@ export class SleepSink implements ImageSender {
       const part = piece.subarray(0, PAGE_RUN_HEAD_BYTES - filled);
       head.set(part, filled);
       filled += part.byteLength;
-      await this.#pages.write(piece.subarray(part.byteLength));
+      this.#pages.append(piece.subarray(part.byteLength));
+      await this.#pages.catchUp();
     }
     const { address = 0, kind, pages = 0 } = decodePageRun(head, header.length - PAGE_RUN_HEAD_BYTES) ?? {};
     if (kind === "content") this.#index.add(header.name, { address, pages }, slot);

@@ -92,7 +92,7 @@ export const followingPagesStream = (migration: string, session: number): string
 export const wantedPagesStream = (migration: string, session: number): string =>
   `${migration}-wanted-${session}`;
 /**
- * Tells all agents that a container is gone for good, so that they discard its pages from their page caches.
+ * Tells all agents that a container is gone for good, so that they discard the memory that they hold of it.
  */
 export const CONTAINER_GONE_SUBJECT = "godwit.migration.held.gone";
 /** Schedulers announce here that they are running. */

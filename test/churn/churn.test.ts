@@ -4,7 +4,7 @@ import { runChurn } from "./run.ts";
 import { hadEnoughRounds } from "./summary.ts";
 
 test("the random program finds every byte in place after verified moves", async () => {
-  // The second of these three seeds is large enough for the page cache, and the third has a slow disk.
+  // The second of these three seeds is large enough for held memory, and the third has a slow disk.
   const moves = 9;
   const { seeds, logs } = await runChurn({
     moves,

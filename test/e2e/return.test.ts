@@ -30,7 +30,7 @@ describe("a container that is moved back to a host that it left a minute ago", (
   const inside = async (...command: string[]): Promise<string> =>
     (await cluster.must("exec", "there", "--", ...command)).trim();
   const digestNow = (): Promise<string> => inside("redis-cli", "eval", DIGEST, "0");
-  /** The cache is used only where it is faster than the link. */
+  /** Held memory is used only where it is faster than the link. */
   const move = (to: string): Promise<MoveRow> =>
     cluster.json<MoveRow>("move", "there", to, "--bandwidth", "10m");
   const heldOn = (node: string): string[] => {
@@ -58,7 +58,7 @@ describe("a container that is moved back to a host that it left a minute ago", (
     process.stdout.write(
       `moved back, of its memory: ${shares.map((share) => `${(share * 100).toFixed(2)} %`).join(", ")}\n`,
     );
-    // On a busy machine, a single move may find fewer pages in the page cache.
+    // On a busy machine, a single move may find fewer held pages.
     expect(shares[1]).toBeLessThan(0.05);
     for (const { state } of returns) expect(state).toBe("finished");
 

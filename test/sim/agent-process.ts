@@ -153,7 +153,7 @@ const hostOf = (
             gatheringOf: () => undefined,
           }
         : new VolumeStore(volumesPath(machine), machine.name, loggerOf(owner.name)),
-    pageCache: { forget: done, keep: () => undefined, drop: () => undefined },
+    heldMemory: { forget: done, keep: () => undefined, drop: () => undefined },
     identity: undefined,
     writeTracking: undefined,
     network: {

@@ -24,7 +24,6 @@ unsigned ZSTD_isError(size_t result);
 void *EVP_CIPHER_CTX_new(void);
 void EVP_CIPHER_CTX_free(void *context);
 const void *EVP_aes_256_gcm(void);
-const void *EVP_aes_256_ctr(void);
 int EVP_CipherInit_ex(void *context, const void *cipher, void *engine, const uint8_t *key, const uint8_t *nonce, int encrypts);
 int EVP_CipherUpdate(void *context, uint8_t *out, int *out_length, const uint8_t *in, int length);
 int EVP_CipherFinal_ex(void *context, uint8_t *out, int *out_length);
@@ -307,17 +306,4 @@ int godwit_unpack_chunk(const uint8_t *payload, size_t size, int is_compressed, 
 		payload += bytes;
 	}
 	return 1;
-}
-
-/* Encrypts a part of a file in place, for agent/migration/page-cache/cache-file.ts. Its position is a multiple of 16. Returns 1 or 0. */
-int godwit_encrypt_at(const uint8_t *key, uint64_t position, uint8_t *bytes, size_t length)
-{
-	const uint64_t counter[2] = { 0, htobe64(position / sizeof(counter)) };
-	void *cipher = EVP_CIPHER_CTX_new();
-	int done = 0;
-
-	if (cipher && EVP_CipherInit_ex(cipher, EVP_aes_256_ctr(), NULL, key, (const uint8_t *)counter, 1) == 1)
-		EVP_CipherUpdate(cipher, bytes, &done, bytes, (int)length);
-	EVP_CIPHER_CTX_free(cipher);
-	return (size_t)done == length;
 }

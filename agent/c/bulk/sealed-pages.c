@@ -1,4 +1,4 @@
-/* Writes the memory of a sleeper, for agent/pager/sealed-pages.ts. */
+/* Writes pages of memory to a disk, for agent/pager/sealed-pages.ts. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>

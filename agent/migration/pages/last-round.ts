@@ -134,7 +134,7 @@ export class LastRound {
     return {
       pages: pages + pagesOfSiblings(this.siblingPages),
       changedPages: written.contentPages + writer.contentPages + late.contentPages,
-      cachedPages: written.cachedPages + writer.cachedPages + late.cachedPages,
+      heldPages: written.heldPages + writer.heldPages + late.heldPages,
       tookMs: performance.now() - startedAt,
     };
   }

@@ -21,7 +21,7 @@ async function withMemory(bytes: number): Promise<{ pid: number } & Disposable> 
 test("a process with much memory that began after the last round counts as missed", async () => {
   const { signal } = new AbortController();
   using tracker = new WriteTracker({ kind: "compare", reason: "for this test" }, pino({ level: "silent" }));
-  const rounds = new MemoryRounds({ sender: senderInto(), tracker, cached: undefined, recording: undefined });
+  const rounds = new MemoryRounds({ sender: senderInto(), tracker, held: undefined, recording: undefined });
   using early = await withMemory(20e6);
   expect(rounds.hasMissed([early.pid])).toBe(false);
   const round = await rounds.copyRunning([early.pid], signal);
@@ -40,7 +40,7 @@ test("a process with much memory that began after the last round counts as misse
 test("a round skips a process until it has run again", async () => {
   const { signal } = new AbortController();
   using tracker = new WriteTracker({ kind: "compare", reason: "for this test" }, pino({ level: "silent" }));
-  const rounds = new MemoryRounds({ sender: senderInto(), tracker, cached: undefined, recording: undefined });
+  const rounds = new MemoryRounds({ sender: senderInto(), tracker, held: undefined, recording: undefined });
   const child = spawn("cat", { stdio: ["pipe", "pipe", "inherit"] });
   using _end = { [Symbol.dispose]: () => child.kill("SIGKILL") };
   const pid = child.pid ?? 0;

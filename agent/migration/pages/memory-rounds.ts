@@ -18,8 +18,8 @@ import { borrowsMemory } from "../../../shared/linux/process.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { SiblingPages } from "../crowd/crowd-note.ts";
-import type { CacheIndex } from "../page-cache/cache-index.ts";
-import type { Recording } from "../page-cache/cache-writer.ts";
+import type { HeldIndex } from "../held-memory/held-index.ts";
+import type { Recording } from "../held-memory/recording.ts";
 import type { TrackedProcess } from "../../memory/tracking/tracked-process.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { coldFirst } from "./cold-first.ts";
@@ -40,8 +40,8 @@ const SMALL_PROCESS_BYTES = 16 * 1024 * 1024;
 export interface MemoryRoundsOptions {
   readonly sender: ImageSender;
   readonly tracker: WriteTracker;
-  /** Pages in the target's cache since the container's last stay there. */
-  readonly cached: CacheIndex | undefined;
+  /** Pages that the target has held since the container's last stay there. */
+  readonly held: HeldIndex | undefined;
   /** Receives the pages that are sent while the container runs. */
   readonly recording: Recording | undefined;
   /** The first round may leave hot pages out. Another must follow then, or they are sent in the freeze. */
@@ -60,11 +60,11 @@ export class MemoryRounds {
   /** It serves one dump only. */
   #last: LastRound | undefined;
   rounds = 0;
-  /** Pages that were sent as references to the target's cache, in all rounds. */
-  cachedPages = 0;
+  /** Pages that were sent as references to the target's held memory, in all rounds. */
+  heldPages = 0;
 
-  constructor({ sender, tracker, cached, recording, base, putsOffHotPages = false }: MemoryRoundsOptions) {
-    this.#copier = new PageCopier(sender, cached, base?.fork());
+  constructor({ sender, tracker, held, recording, base, putsOffHotPages = false }: MemoryRoundsOptions) {
+    this.#copier = new PageCopier(sender, held, base?.fork());
     this.#tracker = tracker;
     this.#putsOffHotPages = putsOffHotPages;
     this.#recording = recording;
@@ -136,11 +136,11 @@ export class MemoryRounds {
     await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
     const tookMs = performance.now() - startedAt;
     this.rounds += 1;
-    this.cachedPages += writer.cachedPages;
+    this.heldPages += writer.heldPages;
     if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
-    const { contentPages: changedPages, cachedPages } = writer;
+    const { contentPages: changedPages, heldPages } = writer;
     const { pages } = this.#copier.ledger;
-    const counts = { pages, changedPages, cachedPages, forkedPages, hotPages, skippedPages };
+    const counts = { pages, changedPages, heldPages, forkedPages, hotPages, skippedPages };
     // Hot pages are in doubt only until the next round.
     comparedPages = Math.max(0, comparedPages - hotPages);
     return { ...counts, comparedPages, busyProcesses: begun.length, trackingMs, askingMs, tookMs };
@@ -170,7 +170,7 @@ export class MemoryRounds {
   async copyFrozen(dump: DumpToServe): Promise<RoundFigures> {
     const figures = await (this.#last ?? this.prepareLast()).serve(dump);
     this.rounds += 1;
-    this.cachedPages += figures.cachedPages;
+    this.heldPages += figures.heldPages;
     return figures;
   }
 }

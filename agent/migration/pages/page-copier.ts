@@ -8,7 +8,7 @@ import { DIGEST_WORDS, hashBlocksNow, isDigest, readAndHashPages } from "../../n
 import { BULK_THREADS, type BulkThreads } from "../../native/bulk-threads.ts";
 import { addressOf } from "../../native/sockets.ts";
 import { Spares } from "../../stream/spares.ts";
-import type { CacheIndex } from "../page-cache/cache-index.ts";
+import type { HeldIndex } from "../held-memory/held-index.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { PageLedger } from "./page-ledger.ts";
 import type { SentAs } from "./page-run.ts";
@@ -48,22 +48,22 @@ export class PageCopier {
    * while all pages in the ledger are from the current round.
    */
   inherits = false;
-  readonly #cached: CacheIndex | undefined;
+  readonly #held: HeldIndex | undefined;
   readonly #threads: BulkThreads;
 
   /**
-   * @param cached pages in the target's cache since the container's last stay there
+   * @param held pages that the target has held since the container's last stay there
    * @param ledger pages that the target has received already
    */
   constructor(
     sender: ImageSender,
-    cached: CacheIndex | undefined,
+    held: HeldIndex | undefined,
     ledger = new PageLedger(),
     threads = BULK_THREADS,
   ) {
     this.#threads = threads;
     this.sender = sender;
-    this.#cached = cached;
+    this.#held = held;
     this.ledger = ledger;
   }
 
@@ -89,7 +89,7 @@ export class PageCopier {
   #kindOf(space: string, page: number, digests: Uint32Array, at: number, before = ""): SentAs | undefined {
     if (!this.ledger.note(space, page, digests, at)) return undefined;
     if (before !== "" && this.ledger.has(before, page, digests, at)) return "inherited";
-    return this.#cached?.holds(space, page, digests, at) === true ? "cached" : "content";
+    return this.#held?.holds(space, page, digests, at) === true ? "held" : "content";
   }
 
   /**

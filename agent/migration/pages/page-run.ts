@@ -12,13 +12,13 @@ export interface PageRun {
 
 /**
  * - "content": the record carries the content.
- * - "cached": the target has the content in its page cache (agent/migration/page-cache).
+ * - "held": the target still holds the content (agent/migration/held-memory).
  * - "gone": the container has released these pages, which an earlier round sent. All others that were sent stay.
  * - "following": these pages exist, and their content is sent later (post-copy).
  * - "inherited": in this round, the address space before this one has had the same content at the same addresses.
  */
-export type PageKind = "content" | "cached" | "gone" | "following" | "inherited";
-const KINDS: readonly PageKind[] = ["gone", "content", "cached", "following", "inherited"];
+export type PageKind = "content" | "held" | "gone" | "following" | "inherited";
+const KINDS: readonly PageKind[] = ["gone", "content", "held", "following", "inherited"];
 /** The ways in which the target gets a page's content at once. */
 export type SentAs = Exclude<PageKind, "gone" | "following">;
 

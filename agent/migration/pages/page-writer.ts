@@ -6,7 +6,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS } from "../../native/block-hash.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
-import type { Recording } from "../page-cache/cache-writer.ts";
+import type { Recording } from "../held-memory/recording.ts";
 import { encodePageRun, MAX_RUN_PAGES, PAGE_RUN_HEAD_BYTES, type PageRun, type SentAs } from "./page-run.ts";
 
 interface OpenRun {
@@ -32,7 +32,7 @@ export class PageWriter {
   #lastSpace = "";
   #spaceBefore = "";
   contentPages = 0;
-  cachedPages = 0;
+  heldPages = 0;
 
   /** @param recording receives the same pages as the target, if given */
   constructor(sender: ImageSender, recording?: Recording) {
@@ -47,7 +47,7 @@ export class PageWriter {
 
   /** Whether a page has ever been added. */
   get hasAny(): boolean {
-    return this.contentPages + this.cachedPages > 0;
+    return this.contentPages + this.heldPages > 0;
   }
 
   /**
@@ -55,7 +55,7 @@ export class PageWriter {
    * buffer is used again.
    */
   add(space: string, address: number, kind: SentAs, offset: number): void {
-    if (kind === "cached") this.cachedPages += 1;
+    if (kind === "held") this.heldPages += 1;
     else if (kind === "content") this.contentPages += 1;
     if (space !== this.#lastSpace) [this.#spaceBefore, this.#lastSpace] = [this.#lastSpace, space];
     const run = this.#open;
@@ -92,9 +92,9 @@ export class PageWriter {
       await this.#writeHead(run.space, run, isSent ? bytes.byteLength : 0);
       if (isSent) await this.#sender.write(bytes);
     }
-    // The target may still be reading the cached pages of the last chunk when the container is frozen.
+    // The target may still be reading the held pages of the last chunk when the container is frozen.
     // Flushing here keeps that chunk small.
-    if (this.#ready.some(({ kind }) => kind === "cached")) await this.#sender.flush();
+    if (this.#ready.some(({ kind }) => kind === "held")) await this.#sender.flush();
     this.#ready.length = 0;
   }
 

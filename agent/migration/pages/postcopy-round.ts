@@ -78,8 +78,8 @@ export class PostcopyRound {
       }
       await this.#copier.sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
     });
-    const { contentPages: changedPages, cachedPages } = writer;
-    return { pages, changedPages, cachedPages, tookMs: performance.now() - startedAt };
+    const { contentPages: changedPages, heldPages } = writer;
+    return { pages, changedPages, heldPages, tookMs: performance.now() - startedAt };
   }
 
   #take({ space, address, pages, offset }: PageSegment, buffer: PageBuffer, writer: PageWriter): void {

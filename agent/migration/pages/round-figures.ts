@@ -3,8 +3,8 @@ export interface RoundFigures {
   /** Pages that the container is known to have. `changedPages` counts those whose content this round has sent. */
   readonly pages: number;
   readonly changedPages: number;
-  /** Pages that were sent as references to the target's cache. */
-  readonly cachedPages: number;
+  /** Pages that were sent as references to the target's held memory. */
+  readonly heldPages: number;
   /** The changed pages that belong to processes which no earlier round has seen. */
   readonly forkedPages?: number;
   /** The pages that were left for the next round; see cold-first.ts. */

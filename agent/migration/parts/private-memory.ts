@@ -5,7 +5,7 @@ import { pageServerHeader } from "../../criu/page-server.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
-import { takeOffer } from "../offer.ts";
+import { takeOffer } from "../held-memory/offer.ts";
 import { MemoryRounds } from "../pages/memory-rounds.ts";
 import { PostcopyRound } from "../pages/postcopy-round.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
@@ -16,7 +16,7 @@ import { logMissed } from "../../criu/report.ts";
 
 export class PrivateMemory implements Part {
   readonly rounds: MemoryRounds;
-  /** The size of the target's list of cached pages. */
+  /** The size of the target's list of held pages. */
   readonly offerBytes: number;
   /** The figures of the round in the freeze. */
   last: RoundFigures | undefined;
@@ -49,7 +49,7 @@ export class PrivateMemory implements Part {
     const rounds = new MemoryRounds({
       sender,
       tracker,
-      cached: offer?.index,
+      held: offer?.index,
       recording,
       putsOffHotPages: purpose.kind === "move",
       base: baseOf(copy)?.ledger,

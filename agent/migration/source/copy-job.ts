@@ -5,7 +5,7 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { SubjectSampler } from "../forecast/subject-sampler.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
-import type { Recording } from "../page-cache/cache-writer.ts";
+import type { Recording } from "../held-memory/recording.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { Copied } from "../files/copied.ts";

@@ -233,7 +233,7 @@ export class CopyPilot implements Disposable {
     const {
       pages,
       changedPages,
-      cachedPages,
+      heldPages,
       comparedPages = 0,
       forkedPages = 0,
       hashedPages = 0,
@@ -254,8 +254,8 @@ export class CopyPilot implements Disposable {
     const scannedBytes = Math.max(0, size.memoryBytes - skippedPages * PAGE_BYTES) + (size.sharedBytes ?? 0);
     // The learned cost goes by bytes alone, and is far too low for many small processes.
     const looking = Math.max(askingMs, scanMs(host.costs.costs, scannedBytes));
-    if (cachedPages > 0) {
-      // A round that refers to cached pages measures neither the link nor the scan.
+    if (heldPages > 0) {
+      // A round that refers to held pages measures neither the link nor the scan.
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
       const measured = changedBytes / (Math.max(tookMs - trackingMs - looking, tookMs * MIN_SENDING) / 1000);
       this.#bytesPerSecond = measured;

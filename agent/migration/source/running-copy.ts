@@ -98,7 +98,7 @@ export class RunningCopy {
     return {
       filesystemBytes: files.trees.bytes + volumes.bytes,
       sentBytes: this.#copy.sender.sentBytes + memory.offerBytes,
-      reusedBytes: memory.rounds.cachedPages * PAGE_BYTES,
+      reusedBytes: memory.rounds.heldPages * PAGE_BYTES,
     };
   }
 

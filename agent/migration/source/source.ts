@@ -4,14 +4,14 @@ import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { filled } from "../../pager/lazy-pages.ts";
-import type { Recording } from "../page-cache/cache-writer.ts";
+import type { Recording } from "../held-memory/recording.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { openSender } from "../../stream/sender.ts";
 import { bandwidthOf, CopyPilot } from "./copy-pilot.ts";
 import { copyContainer } from "./copy.ts";
 import type { CrowdHistory, OutgoingMove } from "./copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
-import { linkRateOf } from "../offer.ts";
+import { linkRateOf } from "../held-memory/offer.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
@@ -19,8 +19,8 @@ import { carriesVolumes } from "../../volumes/moving-volumes.ts";
 import { tenantOf } from "../../../proto/contract/tenant.ts";
 
 /**
- * Smallest container whose pages are recorded for the page cache. A smaller one is sent again in less time
- * than the recording thread takes to start.
+ * Smallest container whose pages are recorded for a move back. A smaller one is sent again in less time
+ * than a recording costs.
  */
 const RECORD_FROM_BYTES = 32 * 1024 * 1024;
 
@@ -30,7 +30,7 @@ const LOGGED_WAIT_MS = 100;
 export interface CopyOutcome {
   /** The part of the move's total time that its forecast calculates. The rest is overhead that every move has. */
   readonly forecastMs: number;
-  /** Pages for this host's page cache, to be kept once the container has left. Undefined if none were recorded. */
+  /** Pages that this host is to hold once the container has left. Undefined if none were recorded. */
   readonly recording: Recording | undefined;
   /** The write tracking of the container's memory; see copyContainer. */
   readonly tracking: Disposable;
@@ -80,8 +80,8 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   const isWorthRecording =
     inputs.order.mode === MigrationMode.PRECOPY &&
     runtime.cgroup.memoryBytes() >= RECORD_FROM_BYTES &&
-    host.pageCache.isWorthRecording(linkRateOf(host, inputs.order));
-  const recording = isWorthRecording ? host.pageCache.record(runtime.id) : undefined;
+    host.heldMemory.isWorthRecording(linkRateOf(host, inputs.order));
+  const recording = isWorthRecording ? host.heldMemory.record(runtime.id) : undefined;
   let tracking: Disposable;
   try {
     tracking = await copyContainer({
@@ -96,7 +96,7 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
     // Tell the target the cause. Otherwise, if the target reports the failure first, the operator only reads
     // that a stream ended.
     sender.abort(messageForPeer(reason));
-    if (recording !== undefined) host.pageCache.drop(recording);
+    if (recording !== undefined) host.heldMemory.drop(recording);
     throw reason;
   }
   progress.sent(sender.rawBytes);

@@ -2,6 +2,9 @@
  * Stores the memory pages that the target receives in rounds. Each round brings only content, into a folder
  * of its own, and is added to the dump's index, which tells what else existed before. The last round ends up
  * in the dump's own folder, and lists the pages that no longer exist.
+ *
+ * These files are CRIU's own, on a tmpfs, and never reach a disk. They cannot be sealed pages (pager/sealed-pages.ts):
+ * CRIU reads them as they are, so they would have to be decrypted in the blackout, and the pager frees them page by page.
  */
 
 import { closeSync, mkdirSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
@@ -12,7 +15,7 @@ import { joined, type Pages, pagesOf, rises } from "../../memory/page-runs.ts";
 import { DumpIndex, type LastIndex } from "../../pager/dump-index.ts";
 import { writeLastIndex, writeRoundIndex } from "../../pager/index-files.ts";
 import { PageIndex, type RoundIndex } from "../../pager/page-index.ts";
-import type { CachedMemory } from "../page-cache/cached-memory.ts";
+import type { HeldPages } from "../held-memory/held-pages.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import { linkParents, roundFolderOf, writeList, writeParentLists } from "./criu-lists.ts";
@@ -73,7 +76,7 @@ const WORTH_NOTING = 0.03;
 
 export class PageStore implements Disposable {
   readonly #folder: string;
-  readonly #cached: CachedMemory | undefined;
+  readonly #held: HeldPages | undefined;
   #round = 1;
   /** Whether the last round has been received. */
   #isComplete = false;
@@ -101,11 +104,11 @@ export class PageStore implements Disposable {
 
   /**
    * @param folder folder of the dump, on a tmpfs
-   * @param cached pages in this host's page cache to which the source may refer
+   * @param held pages that this host holds, and to which the source may refer
    */
-  constructor(folder: string, cached?: CachedMemory) {
+  constructor(folder: string, held?: HeldPages) {
     this.#folder = folder;
-    this.#cached = cached;
+    this.#held = held;
     this.#superseded = new Superseded(folder);
   }
 
@@ -134,7 +137,7 @@ export class PageStore implements Disposable {
         if (run.kind === "gone") target.gone.push({ address, pages });
         else if (run.kind === "following") target.following.push({ address, pages });
         else target.runs.push({ address, pages });
-        if (run.kind === "cached") await this.#fetch(space, run, target);
+        if (run.kind === "held") await this.#fetch(space, run, target);
         if (run.kind === "inherited") this.#inherit(run, target);
       }
       this.#append(target, content);
@@ -142,11 +145,11 @@ export class PageStore implements Disposable {
     if (target === undefined) throw new GodwitError("corrupt", "truncated page record");
   }
 
-  /** Stores pages that the source has only referred to: takes their content from the page cache. */
+  /** Stores pages that the source has only referred to: takes their content from held memory. */
   async #fetch(space: string, { address, pages }: PageRun, target: Space): Promise<void> {
-    if (this.#cached === undefined)
-      throw new GodwitError("corrupt", "the source refers to cached pages, but this host has none");
-    for await (const content of this.#cached.read({ space, first: address / PAGE_BYTES, pages }))
+    if (this.#held === undefined)
+      throw new GodwitError("corrupt", "the source refers to held pages, but this host has none");
+    for await (const content of this.#held.read({ space, first: address / PAGE_BYTES, pages }))
       this.#append(target, content);
   }
 

@@ -8,7 +8,7 @@ import { MAX_LIST_BYTES } from "../../runtime/container/cache-warming.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { CachedMemory } from "../page-cache/cached-memory.ts";
+import type { HeldPages } from "../held-memory/held-pages.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";
 import { UnsyncedFiles } from "../../runtime/layer/unsynced.ts";
@@ -29,7 +29,7 @@ interface ReceiveOptions {
   readonly record: Pick<ContainerRecord, "spec">;
   readonly runtime: ContainerRuntime;
   readonly lazyPages: LazyPages;
-  readonly cached: CachedMemory | undefined;
+  readonly cached: HeldPages | undefined;
   readonly isPostcopy: boolean;
   readonly volumes?: VolumeReceiver;
   readonly segments?: IncomingSegments | undefined;

@@ -30,7 +30,7 @@ import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { Preparation } from "./preparation.ts";
-import { linkRateOf, Offer } from "../offer.ts";
+import { linkRateOf, Offer } from "../held-memory/offer.ts";
 import { makeWhole } from "./criu-lists.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";
 import type { MigrationProgress } from "../progress.ts";
@@ -100,7 +100,7 @@ export async function receiveFromSource(inputs: TargetInputs, order: MigrationOr
   using lazyPages = new LazyPages(runtime.paths.images);
   if (inputs.following !== undefined) lazyPages.begin();
   using segments = segmentsOf(inputs, () => preparation.result.place);
-  await using loan = host.pageCache.lend(runtime.id, linkRateOf(host, order));
+  await using loan = host.heldMemory.lend(runtime.id, linkRateOf(host, order));
   await using receiver = await openReceiver({
     streams: host.streams,
     ends: streamEnds(host, "target", order),

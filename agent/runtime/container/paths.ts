@@ -43,7 +43,7 @@ export interface ContainerPaths {
   readonly placeholderLayer: string;
   /**
    * Folder for a dump. A tmpfs is mounted there while it holds one, because memory pages must not reach a
-   * disk unencrypted (agent/migration/page-cache).
+   * disk unencrypted.
    */
   readonly images: string;
   /** File that names the pager, the process that fills a restored container's memory. */

@@ -201,7 +201,7 @@ export class OutgoingMigration implements Disposable {
     const overheadMs = performance.now() - copied.orderedAtMs - copied.forecastMs;
     attemptAllSync([
       () => this.#company.isAlone && host.costs.learn((costs) => learnOverhead(costs, overheadMs)),
-      () => copied.recording && host.pageCache.keep(copied.recording),
+      () => copied.recording && host.heldMemory.keep(copied.recording),
       () => copied.tracking[Symbol.dispose](),
     ]);
   }
@@ -211,7 +211,7 @@ export class OutgoingMigration implements Disposable {
     const copied = this.#copied;
     this.#copied = undefined;
     attemptAllSync([
-      () => copied?.recording && this.#container.host.pageCache.drop(copied.recording),
+      () => copied?.recording && this.#container.host.heldMemory.drop(copied.recording),
       () => copied?.tracking[Symbol.dispose](),
     ]);
   }

@@ -112,12 +112,9 @@ export class Node implements AsyncDisposable {
         for await (const message of gone) {
           const id = message.string();
           try {
-            await this.#host.pageCache.forget(id);
+            await this.#host.heldMemory.forget(id);
           } catch (error) {
-            this.#logger.error(
-              { err: error, container: id },
-              "could not remove the container's cached memory pages",
-            );
+            this.#logger.error({ err: error, container: id }, "could not remove the container's held memory");
           }
         }
       })(),

@@ -12,7 +12,7 @@ import { Runc } from "../../runtime/container/runc.ts";
 import { CostBook } from "../../migration/forecast/cost-book.ts";
 import { emptyTrash } from "../../runtime/container/trash.ts";
 import type { AgentContext } from "../agent-context.ts";
-import { PageCache } from "../../migration/page-cache/page-cache.ts";
+import { HeldMemory } from "../../migration/held-memory/held-memory.ts";
 import { KeptStore } from "../../runtime/kept/kept-store.ts";
 import { openImageStore } from "../../runtime/image/mod.ts";
 import type { LeaseKeeper } from "../../fence/keeper.ts";
@@ -105,7 +105,7 @@ export async function openHost(
       node: config.node,
       logger,
     }),
-    pageCache: stack.use(await PageCache.open({ folder: `${config.dataDir}/held-memory`, logger })),
+    heldMemory: stack.use(await HeldMemory.open({ folder: `${config.dataDir}/held-memory`, logger })),
     kept: stack.use(KeptStore.open(`${config.dataDir}/kept`, logger)),
     volumes: stack.use(
       new VolumeStore(`${config.dataDir}/volumes`, config.node, logger, () => blackouts.shouldChoresWait()),

@@ -5,6 +5,7 @@ import { cp, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NatsConnection } from "@nats-io/transport-node";
+import { HeldMemory } from "../../../agent/migration/held-memory/held-memory.ts";
 import { unmountBelow } from "../../../agent/native/remove-tree.ts";
 import { portrait } from "../../../agent/runtime/layer/testing/tree.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
@@ -63,7 +64,6 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
   type Apply = typeof import("../../../agent/runtime/layer/apply.ts");
   type Images = typeof import("../../../agent/runtime/image/mod.ts");
   type Chain = typeof import("../../../agent/checkpoints/chain.ts");
-  type Cache = typeof import("../../../agent/migration/page-cache/page-cache.ts");
   type Identity = typeof import("../../../agent/stream/identity.ts");
   type Costs = typeof import("../../../agent/migration/forecast/cost-book.ts");
   type Quota = typeof import("../../../agent/runtime/limits/quota-disk.ts");
@@ -76,7 +76,6 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
   const { QuotaDisk } = await from<Quota>("runtime/limits/quota-disk.ts");
   const { openImageStore } = await from<Images>("runtime/image/mod.ts");
   const { readChain } = await from<Chain>("checkpoints/chain.ts");
-  const { PageCache } = await from<Cache>("migration/page-cache/page-cache.ts");
   const { loadIdentity } = await from<Identity>("stream/identity.ts");
   const { CostBook } = await from<Costs>("migration/forecast/cost-book.ts");
 
@@ -127,12 +126,12 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
       node: config.node,
       logger: silent,
     });
-    await using held = await PageCache.open({ folder: join(config.dataDir, "held-memory"), logger: silent });
+    await using held = await HeldMemory.open({ folder: join(config.dataDir, "held-memory"), logger: silent });
     return {
       containers,
       checkpoints,
       images: (await images.list()).sort(),
-      // The page cache's key was lost with its agent, so nothing in it can be read. It must not cause an
+      // The key of held memory was lost with its agent, so nothing in it can be read. It must not cause an
       // error.
       heldMemory: Object.keys(containers).filter((name) => held.lend(name) !== undefined),
       streamKey: Buffer.from(loadIdentity(config.dataDir).publicKey).toString("hex"),

@@ -1,7 +1,7 @@
 /** Fuzzes the records of a migration stream and a stored checkpoint, with the body of each kind. */
 
 import { decodePaths, encodePaths, splitPath } from "../../../agent/runtime/layer/paths.ts";
-import { CacheIndex } from "../../../agent/migration/page-cache/cache-index.ts";
+import { HeldIndex } from "../../../agent/migration/held-memory/held-index.ts";
 import { decodePageRun, encodePageRun, pagemapFileOf } from "../../../agent/migration/pages/page-run.ts";
 import { decodeWanted, encodeWanted } from "../../../agent/migration/postcopy/wanted-pages.ts";
 import { encodeRecordHeader, readRecords } from "../../../agent/stream/records.ts";
@@ -21,9 +21,9 @@ function checkBody(kind: RecordKind, name: string, body: Buffer): void {
       break;
     }
     case RecordKind.HELD_PAGES: {
-      const index = new CacheIndex();
+      const index = new HeldIndex();
       if (!index.decode("1-7", body)) break;
-      const again = new CacheIndex();
+      const again = new HeldIndex();
       for (const run of index.runs())
         holds(again.decode(run.space, index.encode(run)), "an offer is read again");
       sameText([...again.runs()], [...index.runs()], "an offer is written as it was read");
@@ -63,15 +63,15 @@ export const target: Target = {
   },
   seeds: () => {
     const end = encodeRecordHeader({ kind: RecordKind.END });
-    const offer = new CacheIndex();
+    const offer = new HeldIndex();
     for (const page of [3, 4, 700]) offer.set("1-7", page, Uint32Array.of(1, 2, 3, page), 0, page);
     const held = [...offer.runs()].map((run) => record(RecordKind.HELD_PAGES, run.space, offer.encode(run)));
     const description = CheckpointDescription.encode(CheckpointDescription.fromPartial({})).finish();
-    const run = (kind: "content" | "following" | "gone" | "cached", pages: number): Buffer =>
+    const run = (kind: "content" | "following" | "gone" | "held", pages: number): Buffer =>
       encodePageRun({ address: 0x7f00_0000_0000, pages, kind });
     const all = [
       record(RecordKind.PAGES, "1-7", Buffer.concat([run("content", 1), Buffer.alloc(4_096, 1)])),
-      record(RecordKind.PAGES, "1-7", run("cached", 9)),
+      record(RecordKind.PAGES, "1-7", run("held", 9)),
       record(RecordKind.PAGES, "2-7", run("gone", 9)),
       record(RecordKind.ROUND_END, "last", Buffer.alloc(0)),
       record(RecordKind.LAYER_DELETIONS, "", encodePaths(["etc/old", "var/n\xff"])),

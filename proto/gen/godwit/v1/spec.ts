@@ -1127,7 +1127,7 @@ export interface MigrationFigures {
   sentBytes: number;
   filesystemBytes: number;
   /**
-   * Memory that the target still had in its page cache from the container's last stay, and that was sent as
+   * Memory that the target still held from the container's last stay, and that was sent as
    * references.
    */
   reusedBytes: number;

@@ -96,7 +96,7 @@ export const RecordKind = {
   /** ROUND_END - a round of copying memory is over */
   ROUND_END: "RECORD_KIND_ROUND_END",
   /**
-   * HELD_PAGES - Sent by the target in a stream of its own: consecutive pages that its page cache has from the container's
+   * HELD_PAGES - Sent by the target in a stream of its own: consecutive pages that it holds from the container's
    * last stay. `name` is their address space. The body contains the address of the first page (8 bytes,
    * little-endian), and then for each page the XXH3 hash of its content (16 bytes).
    */
@@ -380,7 +380,7 @@ export interface Credit {
   /** The last chunk was taken in, and the digest was correct. */
   complete: boolean;
   /**
-   * The target still has pages of the container in its page cache, and opens a stream of its own to list
+   * The target still holds pages of the container, and opens a stream of its own to list
    * them.
    */
   offersPages: boolean;

@@ -1,6 +1,6 @@
 /**
- * Lists the pages that a host has cached of a container that moved away: by address space and page number,
- * the hash of the content and its place in the cache file. Pure.
+ * Lists the pages that a host holds of a container that moved away: by address space and page number,
+ * the hash of the content and its slot in the sealed pages. Pure.
  */
 
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -19,19 +19,19 @@ interface Block {
 }
 
 /** Consecutive pages of one address space. `first` is the number of the first page: its virtual address / 4096. */
-export interface CachedRun {
+export interface HeldRun {
   readonly space: string;
   readonly first: number;
   readonly pages: number;
 }
 
 /**
- * A page counts as cached only if all 128 bits of its hash are equal. Two pages of a container do not have
+ * A page counts as held only if all 128 bits of its hash are equal. Two pages of a container do not have
  * equal hashes by accident, but XXH3 does not stop a program that constructs two such pages. That does no
  * harm: only pages of one container at the same address are compared, so the program could only damage the
  * memory of its own container, which it can write to anyway.
  */
-export class CacheIndex {
+export class HeldIndex {
   readonly #spaces = new Map<string, Map<number, Block>>();
   #blocks = 0;
 
@@ -43,7 +43,7 @@ export class CacheIndex {
    * Adds a page. Replaces what an earlier call has set for the same page.
    *
    * @param at index in `digests` of the first of its four words
-   * @param slot number of the page in the cache file
+   * @param slot number of the page in the file
    */
   set(space: string, page: number, digests: Uint32Array, at: number, slot: number): void {
     const block = this.#block(space, Math.floor(page / BLOCK_PAGES));
@@ -78,14 +78,14 @@ export class CacheIndex {
     return true;
   }
 
-  /** Returns the number of the page in the cache file, or undefined if the page is not cached. */
+  /** Returns the number of the page in the file, or undefined if the page is not held. */
   slot(space: string, page: number): number | undefined {
     const block = this.#spaces.get(space)?.get(Math.floor(page / BLOCK_PAGES));
     const index = page % BLOCK_PAGES;
     return block !== undefined && isHeld(block, index) ? block.slots[index] : undefined;
   }
 
-  *runs(): Generator<CachedRun> {
+  *runs(): Generator<HeldRun> {
     for (const [space, blocks] of this.#spaces) {
       for (const [number, block] of blocks) {
         for (let index = 0; index < BLOCK_PAGES; index += 1) {
@@ -98,7 +98,7 @@ export class CacheIndex {
   }
 
   /** Returns the body of a HELD_PAGES record for one of `runs`. */
-  encode({ space, first, pages }: CachedRun): Buffer {
+  encode({ space, first, pages }: HeldRun): Buffer {
     const body = Buffer.alloc(HEAD_BYTES + pages * DIGEST_BYTES);
     body.writeBigUInt64LE(BigInt(first * PAGE_BYTES), 0);
     const digests = this.#spaces.get(space)?.get(Math.floor(first / BLOCK_PAGES))?.digests;

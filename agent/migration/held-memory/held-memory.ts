@@ -1,5 +1,5 @@
 /**
- * Memory pages kept after a container moved away, so that a move back sends less. They are kept for a limited
+ * Held memory: pages kept after a container moved away, so that a move back sends less. They are kept for a limited
  * time and up to a limited size, in a folder that only root can enter, encrypted with keys that exist only in
  * this process. An agent that starts could not read what is there, and deletes it.
  */
@@ -9,16 +9,16 @@ import { mkdir } from "node:fs/promises";
 import type { Logger } from "pino";
 
 import { unmountAndRemove } from "../../native/remove-tree.ts";
-import type { CachedMemory } from "./cached-memory.ts";
-import { ASSUMED_RATES, isWorthReading, isWorthRecording, learnt } from "./cache-rates.ts";
-import { Recording } from "./cache-writer.ts";
+import type { HeldPages } from "./held-pages.ts";
+import { ASSUMED_RATES, isWorthReading, isWorthRecording, learnt } from "./disk-rates.ts";
+import { Recording } from "./recording.ts";
 
-/** Disk space that the cache may take in all. */
+/** Disk space that held memory may take in all. */
 const LIMIT_BYTES = 4 * 1024 ** 3;
 /** How long pages are kept after the container has left. */
 const AGE_MS = 600_000;
 
-export interface PageCacheOptions {
+export interface HeldMemoryOptions {
   readonly folder: string;
   readonly logger: Logger;
   readonly limitBytes?: number;
@@ -26,21 +26,21 @@ export interface PageCacheOptions {
 }
 
 interface Entry {
-  readonly memory: CachedMemory;
+  readonly memory: HeldPages;
   readonly expiry: NodeJS.Timeout;
   lent: boolean;
   /** Whether to remove the entry as soon as no move uses it. */
   over: boolean;
 }
 
-/** Cached pages that a move is using. They are kept until it disposes of this. */
+/** Held pages that a move is using. They are kept until it disposes of this. */
 export interface Loan extends AsyncDisposable {
-  readonly memory: CachedMemory;
+  readonly memory: HeldPages;
   /** Marks the pages as no longer needed: the container has come back with all of its memory. */
   settle(): void;
 }
 
-export class PageCache implements AsyncDisposable {
+export class HeldMemory implements AsyncDisposable {
   readonly #folder: string;
   readonly #logger: Logger;
   readonly #limitBytes: number;
@@ -51,17 +51,17 @@ export class PageCache implements AsyncDisposable {
   #recordings = 0;
   #closed = false;
 
-  private constructor({ folder, logger, limitBytes, ageMs }: PageCacheOptions) {
+  private constructor({ folder, logger, limitBytes, ageMs }: HeldMemoryOptions) {
     this.#folder = folder;
     this.#logger = logger;
     this.#limitBytes = limitBytes ?? LIMIT_BYTES;
     this.#ageMs = ageMs ?? AGE_MS;
   }
 
-  static async open(options: PageCacheOptions): Promise<PageCache> {
+  static async open(options: HeldMemoryOptions): Promise<HeldMemory> {
     await unmountAndRemove(options.folder);
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
-    return new PageCache(options);
+    return new HeldMemory(options);
   }
 
   /** Whether a move back over a link of this rate would gain from a recording. */
@@ -86,10 +86,11 @@ export class PageCache implements AsyncDisposable {
       try {
         await using _ = recording;
         const memory = await recording.memory();
+        if (memory === undefined) return;
         this.#rates = { ...this.#rates, writing: learnt(this.#rates.writing, recording.writing) };
-        if (memory !== undefined && !this.#closed) await this.#add(memory);
+        if (!this.#closed) await this.#add(memory);
       } catch (error) {
-        this.#logger.error({ err: error }, "could not cache the memory of a container that moved away");
+        this.#logger.error({ err: error }, "could not hold the memory of a container that moved away");
       }
     })();
   }
@@ -102,7 +103,7 @@ export class PageCache implements AsyncDisposable {
   }
 
   /** Adds an entry, and removes the oldest ones if there is not enough room for all. */
-  async #add(memory: CachedMemory): Promise<void> {
+  async #add(memory: HeldPages): Promise<void> {
     const id = memory.containerId;
     await this.forget(id);
     for (const [older] of this.#entries) {
@@ -114,7 +115,7 @@ export class PageCache implements AsyncDisposable {
     this.#entries.set(id, { memory, expiry, lent: false, over: false });
     this.#logger.info(
       { container: id, bytes: memory.sizeBytes },
-      "cached the memory of a container that moved away",
+      "holding the memory of a container that moved away",
     );
   }
 
@@ -123,7 +124,7 @@ export class PageCache implements AsyncDisposable {
   }
 
   /**
-   * Returns the cached pages for a move that brings the container back, or undefined if there are none. Where the
+   * Returns the held pages for a move that brings the container back, or undefined if there are none. Where the
    * link is faster than they could be read, they are removed instead.
    */
   lend(containerId: string, linkBytesPerSecond = 0): Loan | undefined {
@@ -157,7 +158,7 @@ export class PageCache implements AsyncDisposable {
 
   #forgetLater(container: string): void {
     this.forget(container).catch((error: unknown) => {
-      this.#logger.error({ err: error, container }, "could not delete the cached memory of a container");
+      this.#logger.error({ err: error, container }, "could not delete the held memory of a container");
     });
   }
 

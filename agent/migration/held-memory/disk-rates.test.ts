@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { ASSUMED_RATES, isWorthReading, isWorthRecording, learnt } from "./cache-rates.ts";
+import { ASSUMED_RATES, isWorthReading, isWorthRecording, learnt } from "./disk-rates.ts";
 
 test.each([
   [12e6, true, true],
@@ -14,7 +14,7 @@ test.each([
   ]);
 });
 
-test("a slow disk takes the cache out of use, but a few slow pages do not", () => {
+test("a slow disk takes held memory out of use, but a few slow pages do not", () => {
   const after = (bytes: number, ms: number): boolean => {
     const writing = learnt(learnt(ASSUMED_RATES.writing, { bytes, ms }), { bytes, ms });
     return isWorthRecording({ ...ASSUMED_RATES, writing }, 118e6);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { CacheIndex } from "./cache-index.ts";
+import { HeldIndex } from "./held-index.ts";
 
 const digestOf = (seed: number): Uint32Array => Uint32Array.of(seed, seed >>> 1, seed ^ 0x5a5a5a5a, seed | 1);
 
@@ -13,13 +13,13 @@ test("a page index that one host sends is decoded by the other without loss", ()
   });
   fc.assert(
     fc.property(fc.array(page, { maxLength: 300 }), (pages) => {
-      const index = new CacheIndex();
+      const index = new HeldIndex();
       const model = new Map<string, number>();
       for (const [slot, { space, page, seed }] of pages.entries()) {
         index.set(space, page, digestOf(seed), 0, slot);
         model.set(`${space} ${page}`, seed);
       }
-      const told = new CacheIndex();
+      const told = new HeldIndex();
       let count = 0;
       for (const run of index.runs()) {
         count += run.pages;
@@ -41,7 +41,7 @@ test("a page index that one host sends is decoded by the other without loss", ()
 });
 
 test("a page index that is malformed is refused", () => {
-  const index = new CacheIndex();
+  const index = new HeldIndex();
   const at = (address: bigint, bytes: number): Buffer => {
     const body = Buffer.alloc(bytes);
     body.writeBigUInt64LE(address, 0);
@@ -52,7 +52,7 @@ test("a page index that is malformed is refused", () => {
   expect(index.decode("1-1", at(4097n, 24))).toBe(false);
   expect(index.decode("1-1", at(2n ** 63n, 24))).toBe(false);
   expect(index.decode("1-1", at(0n, 8 + 513 * 16))).toBe(false);
-  // A page whose hash is all zeros does not count as cached.
+  // A page whose hash is all zeros does not count as held.
   expect(index.decode("1-1", at(8192n, 24))).toBe(true);
   expect(index.slot("1-1", 2)).toBeUndefined();
 });
