@@ -9,10 +9,9 @@ import {
   rmSync,
   statSync,
   truncateSync,
-  writeSync,
+  writeFileSync,
 } from "node:fs";
 import { mkdir } from "node:fs/promises";
-import { setTimeout as delay } from "node:timers/promises";
 
 import type { Logger } from "pino";
 
@@ -29,6 +28,7 @@ import type { StreamIdentity } from "../stream/identity.ts";
 import { openReceiver } from "../stream/receiver.ts";
 import type { StreamHost } from "../stream/stream-host.ts";
 import { syncFolderSync } from "../../shared/files/replace-file.ts";
+import { checkpointStream, withRetries } from "./transfer.ts";
 
 /** The source opens its end of the stream only when it has taken the checkpoint, which may take minutes. */
 const SOURCE_SILENT_MS = 300_000;
@@ -37,8 +37,6 @@ const SOURCE_SILENT_MS = 300_000;
  * because it has been told that everything arrived.
  */
 const SOURCE_AGAIN_MS = 90_000;
-const TRIES = 3;
-const AGAIN_MS = 1_000;
 const STORED = ".checkpoint";
 const TAKEN = ".taken";
 
@@ -57,9 +55,6 @@ interface Reception {
   readonly done: Promise<void>;
   error: string;
 }
-
-/** Name of the stream that brings a checkpoint to one of its keepers. */
-export const checkpointStream = (id: string, keeper: string): string => `${id}-${keeper}`;
 
 /**
  * Checkpoints of other nodes' containers that this node keeps; only complete ones are kept. They are
@@ -181,7 +176,7 @@ export class CheckpointStore implements AsyncDisposable {
   #begin(kept: KeptCheckpoint): void {
     const abort = new AbortController();
     const reception: Reception = { abort, error: "", done: Promise.resolve() };
-    const done = this.#receive(kept, abort.signal)
+    const done = withRetries(abort.signal, (attempt) => this.#receive(kept, attempt, abort.signal))
       .catch((error: unknown) => {
         if (abort.signal.aborted) return;
         reception.error = GodwitError.from(diskError(error)).message;
@@ -191,23 +186,7 @@ export class CheckpointStore implements AsyncDisposable {
     this.#receptions.set(kept.id, Object.assign(reception, { done }));
   }
 
-  async #receive(kept: KeptCheckpoint, signal: AbortSignal): Promise<void> {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        await this.#receiveOnce(kept, attempt === 1 ? SOURCE_SILENT_MS : SOURCE_AGAIN_MS, signal);
-        return;
-      } catch (error) {
-        if (signal.aborted || attempt === TRIES) throw error;
-        await delay(AGAIN_MS, undefined, { signal, ref: false });
-      }
-    }
-  }
-
-  async #receiveOnce(
-    { id, source }: KeptCheckpoint,
-    idleTimeoutMs: number,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #receive({ id, source }: KeptCheckpoint, attempt: number, signal: AbortSignal): Promise<void> {
     const { streams, folder, identity, node } = this.#options;
     if (source === undefined) throw new GodwitError("internal", "a checkpoint without a source");
     const part = `${folder}/${id}.part`;
@@ -226,15 +205,13 @@ export class CheckpointStore implements AsyncDisposable {
             peerKey: source.key,
           },
           signal,
-          idleTimeoutMs,
+          idleTimeoutMs: attempt === 1 ? SOURCE_SILENT_MS : SOURCE_AGAIN_MS,
         });
         // The loop ends without an error only if the digest over all chunks is right.
-        for await (const chunk of receiver.chunks())
-          for (let written = 0; written < chunk.byteLength;) {
-            const bytes = writeSync(descriptor, chunk, written, chunk.byteLength - written);
-            written += bytes;
-            sizeBytes += bytes;
-          }
+        for await (const chunk of receiver.chunks()) {
+          writeFileSync(descriptor, chunk);
+          sizeBytes += chunk.byteLength;
+        }
         fsyncSync(descriptor);
         renameSync(part, this.#file(id));
         syncFolderSync(folder);

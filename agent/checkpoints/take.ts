@@ -4,24 +4,22 @@ import { createReadStream } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../shared/error.ts";
-import { MigrationPhase, MigrationOrder, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import type { CheckpointOrder, CheckpointPeer } from "../../proto/gen/godwit/v1/checkpoint.ts";
-import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { filled } from "../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";
 import { diskError } from "../runtime/layer/apply.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
-import { MigrationProgress } from "../migration/progress.ts";
 import type { Copied } from "../migration/files/copied.ts";
 import { type CompleteCopy, copyContainer } from "../migration/source/copy.ts";
-import type { Steering } from "../migration/source/copy-job.ts";
+import { storedCopy } from "../migration/source/stored-copy.ts";
 import { thaw } from "../migration/source/thaw.ts";
 import type { TreeState } from "../migration/files/tree-copy.ts";
 import type { ContainerRecord, InitProcess, RecordStatus } from "../model/record.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
-import { openSender, type ImageSender } from "../stream/sender.ts";
+import { FileSender } from "../stream/file-sender.ts";
+import { type Abilities, openSender } from "../stream/sender.ts";
 import { SealedFileWriter } from "./sealed-file.ts";
-import { checkpointStream } from "./store.ts";
+import { checkpointStream, withRetries } from "./transfer.ts";
 import type { CheckpointHost } from "./checkpoint-host.ts";
 
 /** Rounds before the freeze: the first copies all memory, the second what was written meanwhile. */
@@ -29,8 +27,6 @@ const ROUNDS = 2;
 const KEEPER_SILENT_MS = 60_000;
 const SESSION_ENDS_MS = 2_000;
 const LOOK_MS = 20;
-const SEND_TRIES = 3;
-const AGAIN_MS = 1_000;
 
 /**
  * The agent remembers the state of a container's files from one checkpoint to the next. Each of these limits
@@ -104,43 +100,17 @@ export async function takeCheckpoint(
     inputs.base !== undefined && canBuildUpon(inputs.base, running.init, order) ? inputs.base : undefined;
   using file = new SealedFileWriter(path, order.key, base?.salt);
   let copy: CompleteCopy | undefined;
-  let rounds = 0;
-  let frozenAtMs = 0;
   let blackoutMs = 0;
-  const steering: Steering = {
-    signal,
-    follow: () => undefined,
-    wantsAnotherRound: () => rounds < ROUNDS,
-    add: () => void (rounds += 1),
-    freezes: () => {
-      frozenAtMs = performance.now();
-      // A CPU limit would also slow down CRIU's work inside the container. The thaw sets it again.
-      runtime.cgroup.limitCpu(0);
-    },
-    committed: () => undefined,
-    sent: () => undefined,
-  };
-  const progress = new MigrationProgress(
-    order.id,
-    runtime.id,
-    Role.OWNER,
-    MigrationPhase.COPYING,
-    () => undefined,
-  );
+  const { frozenMs, job } = storedCopy({ ...inputs, id: order.id, verify: order.verify, rounds: ROUNDS });
   try {
     copy = await copyContainer({
-      purpose: { kind: "checkpoint", base },
-      sender: new FileSink(file, order.takesSegments),
-      pilot: steering,
-      running,
+      ...job,
       host,
-      runtime,
       record: before,
-      progress,
+      running,
+      purpose: { kind: "checkpoint", base },
+      sender: new CheckpointSink(file, order.takesSegments),
       farewell: "a checkpoint of the container is being taken",
-      order: MigrationOrder.fromPartial({ id: order.id, mode: MigrationMode.PRECOPY, verify: order.verify }),
-      // No other host runs this copy, so an agent that finds the container frozen may thaw it.
-      setStatus: (status) => inputs.setStatus(status.kind === "frozen" ? { ...status, sent: "no" } : status),
     });
     undo.use(copy);
   } catch (error) {
@@ -149,7 +119,7 @@ export async function takeCheckpoint(
   } finally {
     const now = record();
     const thawed = now && (await thaw(runtime, now));
-    blackoutMs = performance.now() - frozenAtMs;
+    blackoutMs = frozenMs();
     if (thawed !== undefined) inputs.setStatus({ ...thawed, ...(copy !== undefined && { dumped: true }) });
   }
   // Finish the file only now that the container runs again: the disk may be slow.
@@ -164,7 +134,7 @@ export async function takeCheckpoint(
     figures: {
       baseId: base?.id ?? "",
       sizeBytes: file.sizeBytes,
-      memoryBytes: progress.report().figures?.memoryBytes ?? 0,
+      memoryBytes: job.progress.report().figures?.memoryBytes ?? 0,
       wholeBytes: copy.wholeBytes,
       blackoutMs,
     },
@@ -185,18 +155,14 @@ const canBuildUpon = (base: RememberedCheckpoint, init: InitProcess, order: Chec
   base.init.startTicks === init.startTicks &&
   (base.segments === undefined || order.takesSegments);
 
-/** Takes the place of the stream to a target, and writes to the file. */
-class FileSink implements ImageSender {
+class CheckpointSink extends FileSender {
   readonly #file: SealedFileWriter;
-  readonly offersPages = false;
-  readonly takesSegments: boolean;
-  /** Optional dump formats are off, because any host may have to restore the checkpoint. */
-  readonly takesArchive = false;
-  readonly takesCrowd = false;
-  readonly takesInherited = false;
+  /** The optional formats of a dump are off, because any host may have to restore the checkpoint. */
+  readonly peer: Abilities;
 
   constructor(file: SealedFileWriter, takesSegments: boolean) {
-    this.takesSegments = takesSegments;
+    super();
+    this.peer = { takesSegments };
     this.#file = file;
   }
 
@@ -210,23 +176,8 @@ class FileSink implements ImageSender {
     this.#file.write(bytes);
     return Promise.resolve();
   }
-  hurry(): void {
+  override hurry(): void {
     this.#file.hurry();
-  }
-  flush(): Promise<void> {
-    return Promise.resolve();
-  }
-  drain(): Promise<void> {
-    return Promise.resolve();
-  }
-  finish(): Promise<void> {
-    return Promise.resolve();
-  }
-  abort(): void {
-    // takeCheckpoint empties the file after an error.
-  }
-  [Symbol.asyncDispose](): Promise<void> {
-    return Promise.resolve();
   }
 }
 
@@ -239,17 +190,7 @@ export async function sendToKeepers(
   const path = host.checkpoints.spoolPath(order.id);
   try {
     await Promise.all(
-      order.keepers.map(async (keeper) => {
-        for (let attempt = 1; ; attempt += 1) {
-          try {
-            await send(host, order.id, path, keeper, signal);
-            return;
-          } catch (error) {
-            if (signal.aborted || attempt === SEND_TRIES) throw error;
-            await delay(AGAIN_MS, undefined, { signal, ref: false });
-          }
-        }
-      }),
+      order.keepers.map((keeper) => withRetries(signal, () => send(host, order.id, path, keeper, signal))),
     );
   } finally {
     host.checkpoints.emptySpool(order.id);

@@ -7,7 +7,7 @@ import { canScanPagemap } from "../native/pagemap-scan.ts";
 import { parseMapping } from "./mappings.ts";
 import { between, type Pages } from "./page-runs.ts";
 import { checkReserved, readSteps } from "./pagemap-read.ts";
-import { type MemoryRun, ProcessMemory } from "./process-memory.ts";
+import { ProcessMemory } from "./process-memory.ts";
 import { testIf } from "../../test/ci/test-if.ts";
 
 /** Reserves as much memory as it is told to, and writes 300 pages in the middle of it. */
@@ -42,7 +42,7 @@ async function reserve(gibibytes: number): Promise<{ pid: number; written: numbe
 }
 
 /** Counts how many of the 300 pages are in the runs. */
-const found = (runs: readonly MemoryRun[], written: number): number =>
+const found = (runs: readonly Pages[], written: number): number =>
   runs
     .filter(({ address }) => address >= written && address < written + 300 * 4096)
     .reduce((sum, { pages }) => sum + pages, 0);

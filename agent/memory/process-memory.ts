@@ -12,16 +12,11 @@ import {
 import { readText } from "../../shared/linux/proc.ts";
 import { processStat } from "../../shared/linux/process.ts";
 import { type AnyMapping, HIGHEST_ADDRESS, LOWEST_ADDRESS, type Mapping, readMappings } from "./mappings.ts";
+import type { Pages } from "./page-runs.ts";
 import { checkReserved, readSteps } from "./pagemap-read.ts";
 
-/** Consecutive pages of one process that have content of their own. */
-export interface MemoryRun {
-  readonly address: number;
-  readonly pages: number;
-}
-
 /** An empty run. Yielding it only lets the caller give the event loop a turn. */
-const NO_PAGES: MemoryRun = { address: 0, pages: 0 };
+const NO_PAGES: Pages = { address: 0, pages: 0 };
 
 /** One scanner serves all processes, because it uses its buffers only within a step. */
 const scanner = new PagemapScanner();
@@ -100,10 +95,10 @@ export class ProcessMemory implements Disposable {
    * @throws GodwitError `refused` when a kernel without PAGEMAP_SCAN would have to look through too much
    * memory.
    */
-  *runs(): Generator<MemoryRun> {
+  *runs(): Generator<Pages> {
     const mappings = yield* this.#mappingsInSteps();
     if (!canScanPagemap()) checkReserved(this.pid, mappings);
-    let runs: MemoryRun[] = [];
+    let runs: Pages[] = [];
     const take = (start: number, end: number): void => {
       runs.push({ address: start, pages: (end - start) / PAGE_BYTES });
     };
@@ -128,18 +123,18 @@ export class ProcessMemory implements Disposable {
    * than requested when memory was unmapped in the meantime.
    */
   readPages(buffer: Buffer, offset: number, address: number, pages: number): number {
-    return Math.floor(this.#read(this.#memory, buffer, offset, address, pages * PAGE_BYTES) / PAGE_BYTES);
+    return Math.floor(this.#read(buffer, offset, address, pages * PAGE_BYTES) / PAGE_BYTES);
   }
 
   /** Returns fewer bytes than requested where the process has no memory. */
   read(address: number, bytes: number): Buffer {
     const buffer = Buffer.allocUnsafe(bytes);
-    return buffer.subarray(0, this.#read(this.#memory, buffer, 0, address, bytes));
+    return buffer.subarray(0, this.#read(buffer, 0, address, bytes));
   }
 
-  #read(descriptor: number, buffer: Buffer, offset: number, position: number, bytes: number): number {
+  #read(buffer: Buffer, offset: number, position: number, bytes: number): number {
     try {
-      return readSync(descriptor, buffer, offset, bytes, position);
+      return readSync(this.#memory, buffer, offset, bytes, position);
     } catch {
       return 0; // the memory was unmapped, or the process has ended
     }

@@ -1,6 +1,7 @@
 /** Tracks which pages of a dump have arrived, and how many processes still lack them. Pure. */
 
 import type { Pages } from "../memory/page-runs.ts";
+import { rangeAt } from "../memory/rising-ranges.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import type { PageIndex } from "./page-index.ts";
 import type { PendingRange, Present } from "./pending-pages.ts";
@@ -57,7 +58,7 @@ export class DumpPages {
   }
 
   /** Yields the pages that have not arrived and that a process lacks, by their addresses in the dump. */
-  *absent(): Generator<{ readonly address: number; readonly pages: number }> {
+  *absent(): Generator<Pages> {
     const present = this.#present;
     if (present === undefined || this.#absentPages === 0) return;
     for (const { start, end, page } of this.missing) {
@@ -110,30 +111,23 @@ export class DumpPages {
     return range.start + (page - range.page) * PAGE_BYTES;
   }
 
-  #rangeWith(page: number): PendingRange {
-    const range = this.#rangeOf((one) => one.page + (one.end - one.start) / PAGE_BYTES <= page);
-    if (range === undefined) throw new Error(`the dump has no page ${page}`);
-    return range;
-  }
-
   #pageAt(address: number): number | undefined {
-    const range = this.#rangeOf(({ end }) => end <= address);
-    return range === undefined || range.start > address
-      ? undefined
-      : range.page + (address - range.start) / PAGE_BYTES;
+    const range = rangeAt(this.missing, address);
+    return range && range.page + (address - range.start) / PAGE_BYTES;
   }
 
-  /** Returns the first range for which `before` is false. */
-  #rangeOf(before: (range: PendingRange) => boolean): PendingRange | undefined {
+  #rangeWith(page: number): PendingRange {
     let low = 0;
     let high = this.missing.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const range = this.missing[middle];
-      if (range !== undefined && before(range)) low = middle + 1;
+      const { start, end, page: first } = this.missing[middle] as PendingRange;
+      if (first + (end - start) / PAGE_BYTES <= page) low = middle + 1;
       else high = middle;
     }
-    return this.missing[low];
+    const range = this.missing[low];
+    if (range === undefined) throw new Error(`the dump has no page ${page}`);
+    return range;
   }
 
   get pages(): number {

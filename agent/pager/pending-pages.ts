@@ -1,5 +1,6 @@
 /** Tracks which pages a process still lacks. Pure. */
 
+import { indexFrom, rangeAt } from "../memory/rising-ranges.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 
 /** Consecutive missing pages of a process that are also consecutive in the dump. */
@@ -41,21 +42,8 @@ export class PendingPages {
     return this.#ranges.length === 0;
   }
 
-  /** Returns the index of the range that holds the address, or of the first one after it. */
-  #indexFrom(address: number): number {
-    let low = 0;
-    let high = this.#ranges.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#ranges[middle]?.end ?? 0) <= address) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
   find(address: number): PendingRange | undefined {
-    const range = this.#ranges[this.#indexFrom(address)];
-    return range !== undefined && range.start <= address ? range : undefined;
+    return rangeAt(this.#ranges, address);
   }
 
   /**
@@ -63,7 +51,7 @@ export class PendingPages {
    * beginning. At most `pages` of them, and only those that are `present`.
    */
   next(address: number, pages: number, present: Present = ALL): PendingRange | undefined {
-    const first = this.#indexFrom(address);
+    const first = indexFrom(this.#ranges, address);
     const count = this.#ranges.length;
     // The range that holds the address comes twice: first from the address on, and at the end up to it.
     for (let step = 0; step <= count; step += 1) {
@@ -81,7 +69,7 @@ export class PendingPages {
 
   /** Removes the missing pages between the addresses and returns them. */
   take(start: number, end: number): PendingRange[] {
-    const first = this.#indexFrom(start);
+    const first = indexFrom(this.#ranges, start);
     let last = first;
     while (last < this.#ranges.length && (this.#ranges[last]?.start ?? end) < end) last += 1;
     const touched = this.#ranges.slice(first, last);
@@ -106,7 +94,7 @@ export class PendingPages {
     const offset = to - from;
     const arrived = moved.map(({ start, end, page }) => ({ start: start + offset, end: end + offset, page }));
     // A mapping can have more ranges than a call can have arguments.
-    const at = this.#indexFrom(to);
+    const at = indexFrom(this.#ranges, to);
     if (arrived.length > 0) this.#ranges = this.#ranges.slice(0, at).concat(arrived, this.#ranges.slice(at));
     return lost;
   }

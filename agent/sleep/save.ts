@@ -3,17 +3,14 @@
 import { randomUUID } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 
-import { MigrationOrder, MigrationPhase, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { SleepCause } from "../../proto/gen/godwit/v1/sleep.ts";
-import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { CheckpointDescription } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { inspect } from "../migration/preflight/inspect.ts";
-import { MigrationProgress } from "../migration/progress.ts";
-import type { Steering } from "../migration/source/copy-job.ts";
 import { copyContainer } from "../migration/source/copy.ts";
+import { storedCopy } from "../migration/source/stored-copy.ts";
 import { untilAborted } from "../migration/until-aborted.ts";
 import type { ContainerRecord, RecordStatus, Sleep } from "../model/record.ts";
 import { toleranceOf, type VolumeUse } from "../model/volume-tolerance.ts";
@@ -70,7 +67,7 @@ export async function saveContainer(inputs: SaveInputs): Promise<Saved> {
 }
 
 async function save(inputs: SaveInputs): Promise<Saved> {
-  const { cause, host, key, record, runtime, uses, verify } = inputs;
+  const { cause, host, key, record, runtime, uses } = inputs;
   const { images, lazyPages, sleep: folder } = runtime.paths;
   const running = record.status;
   if (running.kind !== "running") throw new GodwitError("refused", "it does not run");
@@ -99,47 +96,26 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   const id = randomUUID();
   await using sink = new SleepSink(sleepFilesOf(folder, key, id));
 
-  const progress = new MigrationProgress(
-    "sleep",
-    runtime.id,
-    Role.OWNER,
-    MigrationPhase.COPYING,
-    () => undefined,
-  );
-  // Pages that are written again take their room on the disk twice. At a shutdown nobody gains from a short freeze.
-  let roundsLeft = cause === SleepCause.SHUTDOWN ? 0 : 1;
-  let frozenAt = 0;
-  const pilot: Steering = {
+  const { frozenMs, job } = storedCopy({
+    ...inputs,
+    id: "sleep",
     signal,
-    follow: () => undefined,
-    wantsAnotherRound: () => roundsLeft > 0,
-    add: () => void (roundsLeft -= 1),
-    freezes: () => {
-      frozenAt = performance.now();
-      // A CPU limit would also slow down CRIU's work inside the container. A thaw sets it again.
-      runtime.cgroup.limitCpu(0);
-    },
+    // Pages that are written again take their room on the disk twice. At a shutdown nobody gains from a short freeze.
+    rounds: cause === SleepCause.SHUTDOWN ? 0 : 1,
     committed: () => links.hold(running.init.pid, images),
-    sent: () => undefined,
-  };
+  });
+  const { progress } = job;
   // Nobody answers for the frozen container, so most of its files are synced before.
   await progress.step("sync the files while it runs", () => untilAborted(syncFiles(inputs), signal));
   const changing = uses.filter(({ writes }) => writes).map(({ volume }) => volume);
   using copy = await copyContainer({
-    ...{
-      purpose: { kind: "sleep", changing },
-      sender: sink,
-      pilot,
-      running,
-      host,
-      runtime,
-      record,
-      progress,
-    },
+    ...job,
+    host,
+    record,
+    running,
+    purpose: { kind: "sleep", changing },
+    sender: sink,
     farewell: "the container is being put to sleep",
-    order: MigrationOrder.fromPartial({ id: "sleep", mode: MigrationMode.PRECOPY, verify }),
-    // No other host runs this copy, so an agent that finds the container frozen may thaw it.
-    setStatus: (status) => inputs.setStatus(status.kind === "frozen" ? { ...status, sent: "no" } : status),
   }).catch((error: unknown) => {
     throw signal.aborted ? signal.reason : error;
   });
@@ -159,7 +135,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
       ...{ tolerance, needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
       description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
     },
-    figures: { tookMs: performance.now() - beganAt, frozenMs: performance.now() - frozenAt },
+    figures: { tookMs: performance.now() - beganAt, frozenMs: frozenMs() },
     keep: () => links.keep(),
     [Symbol.dispose]: () => kept.dispose(),
   };

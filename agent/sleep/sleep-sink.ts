@@ -7,7 +7,7 @@ import { SealedFileWriter } from "../checkpoints/sealed-file.ts";
 import { decodePageRun, LAST_ROUND, PAGE_RUN_HEAD_BYTES } from "../migration/pages/page-run.ts";
 import { SealedPagesWriter } from "../pager/sealed-pages.ts";
 import { encodeRecordHeader, readRecords, type StreamRecord } from "../stream/records.ts";
-import type { ImageSender } from "../stream/sender.ts";
+import { FileSender } from "../stream/file-sender.ts";
 import type { SleepFiles } from "./sleep-files.ts";
 import { SlotIndexWriter } from "./slot-index.ts";
 
@@ -17,14 +17,13 @@ interface Offer {
   readonly taken: PromiseWithResolvers<void>;
 }
 
-export class SleepSink implements ImageSender {
-  readonly offersPages = false;
-  /** Optional formats are off. Any host may have to wake the container, and may have to try more than once. */
-  readonly takesSegments = false;
-  readonly takesArchive = false;
-  readonly takesCrowd = false;
-  /** A page that forked processes share is stored once. */
-  readonly takesInherited = true;
+/** It ignores `hurry`, because no client waits for the freeze: the first that needs the container calls the sleep off. */
+export class SleepSink extends FileSender {
+  /**
+   * A page that forked processes share is stored once. The other optional formats are off: any host may have to wake
+   * the container, and may have to try more than once.
+   */
+  readonly peer = { takesInherited: true };
   rawBytes = 0;
   readonly #files: SleepFiles;
   readonly #pages: SealedPagesWriter;
@@ -38,6 +37,7 @@ export class SleepSink implements ImageSender {
   #indexBytes = 0;
 
   constructor(files: SleepFiles) {
+    super();
     this.#files = files;
     this.#stream = new SealedFileWriter(files.stream.path, files.stream.key, files.stream.base);
     // One batch is sealed while another is written, and a third is filled meanwhile.
@@ -107,28 +107,12 @@ export class SleepSink implements ImageSender {
   }
 
   /** Resolves when the files are complete. The caller syncs them. */
-  async finish(): Promise<void> {
+  override async finish(): Promise<void> {
     this.#offered.resolve(undefined);
     await this.#stored;
   }
 
-  flush(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  drain(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  hurry(): void {
-    // No client waits for the freeze: the first that needs the container calls the sleep off.
-  }
-
-  abort(): void {
-    // saveContainer removes the files after an error.
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
+  override async [Symbol.asyncDispose](): Promise<void> {
     await Promise.allSettled([this.finish()]);
     await attemptAll([() => this.#stream[Symbol.dispose](), () => this.#pages[Symbol.asyncDispose]()]);
   }

@@ -12,10 +12,13 @@ import { InOrder } from "./in-order.ts";
 import { ReceiverWindow } from "./receiver-window.ts";
 import { type Opener, SealedKind, type SealedMessage } from "./sealing.ts";
 import { SecureLink } from "./secure-link.ts";
-import { DEFAULT_IDLE_TIMEOUT_MS, DEFAULT_WINDOW_BYTES } from "./sender.ts";
+import { type Abilities, DEFAULT_IDLE_TIMEOUT_MS, DEFAULT_WINDOW_BYTES } from "./sender.ts";
 import type { StreamHost } from "./stream-host.ts";
 
-export interface ReceiverOptions {
+export interface ReceiverOptions extends Omit<
+  Abilities,
+  "takesBatches" | "takesCachedFiles" | "takesEarlyFiles"
+> {
   readonly streams: StreamHost;
   readonly ends: StreamEnds;
   readonly signal: AbortSignal;
@@ -27,14 +30,6 @@ export interface ReceiverOptions {
   readonly threads?: BulkThreads;
   /** Tells the sender to wait for `prepared` before it stops the container. */
   readonly isPreparing?: boolean;
-  /** Tells the sender that this host already holds pages of the container. */
-  readonly offersPages?: boolean;
-  /** Tells the sender that shared memory may come ahead of the dump. */
-  readonly takesSegments?: boolean;
-  /** Tells the sender that the dump may have an archive. */
-  readonly takesArchive?: boolean;
-  readonly takesCrowd?: boolean;
-  readonly takesInherited?: boolean;
 }
 
 export interface ImageReceiver extends AsyncDisposable {
@@ -83,10 +78,7 @@ class StreamReceiver implements ImageReceiver {
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
-  readonly #offers: Pick<
-    Credit,
-    "offersPages" | "takesArchive" | "takesCrowd" | "takesInherited" | "takesSegments"
-  >;
+  readonly #offers: Abilities;
   /** A probe says which chunks were sent before it, so it waits for those that are being decrypted. */
   readonly #arrivals = new InOrder((error) => this.#fail(error));
   readonly #queue: AcceptedChunk[] = [];

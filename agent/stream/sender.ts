@@ -44,6 +44,9 @@ export interface SenderOptions {
   readonly threads?: BulkThreads;
 }
 
+/** The receiver has said this of itself; stream.proto explains each field. A missing one means no. */
+export type Abilities = Partial<Pick<Credit, "offersPages" | Extract<keyof Credit, `takes${string}`>>>;
+
 export interface ImageSender extends AsyncDisposable {
   /**
    * Takes the bytes, and waits while the window is full. They are copied or sent when this resolves: the
@@ -71,17 +74,7 @@ export interface ImageSender extends AsyncDisposable {
   /** Bytes sent on the wire, including resends. */
   readonly sentBytes: number;
   readonly rawBytes: number;
-  /** True when the receiver has said that it already holds pages. */
-  readonly offersPages: boolean;
-  /** True when the receiver has said that it takes shared memory ahead of the dump. */
-  readonly takesSegments: boolean;
-  /** True when the receiver has said that it takes small files in batches. Stored streams have none. */
-  readonly takesBatches?: boolean;
-  /** True when the receiver has said that the dump may have an archive. */
-  readonly takesArchive: boolean;
-  readonly takesCachedFiles?: boolean;
-  readonly takesCrowd: boolean;
-  readonly takesInherited: boolean;
+  readonly peer: Abilities;
 }
 
 /** A sender whose other end is another host. */
@@ -209,32 +202,8 @@ class StreamSender implements LinkedSender {
     return this.#link.sentBytes;
   }
 
-  get offersPages(): boolean {
-    return this.#said?.offersPages === true;
-  }
-
-  get takesBatches(): boolean {
-    return this.#said?.takesBatches === true;
-  }
-
-  get takesCachedFiles(): boolean {
-    return this.#said?.takesCachedFiles === true;
-  }
-
-  get takesCrowd(): boolean {
-    return this.#said?.takesCrowd === true;
-  }
-
-  get takesInherited(): boolean {
-    return this.#said?.takesInherited === true;
-  }
-
-  get takesArchive(): boolean {
-    return this.#said?.takesArchive === true;
-  }
-
-  get takesSegments(): boolean {
-    return this.#said?.takesSegments === true;
+  get peer(): Abilities {
+    return this.#said ?? {};
   }
 
   get way(): Way {
@@ -272,10 +241,7 @@ class StreamSender implements LinkedSender {
     this.#draining = true;
     try {
       if (this.#window.isTransmitted) this.#probe();
-      while (!this.#window.isDrained) {
-        await this.#progress.promise;
-        this.#throwIfFailed();
-      }
+      await this.#until(() => this.#window.isDrained);
     } finally {
       this.#draining = false;
     }

@@ -87,8 +87,8 @@ export class OutgoingCrowd implements AsyncDisposable {
       connections < MIN_CROWD.connections
     )
       return undefined;
-    if (!sender.takesCrowd || purpose.crowd.isSuspected) {
-      const why = sender.takesCrowd
+    if (!sender.peer.takesCrowd || purpose.crowd.isSuspected) {
+      const why = sender.peer.takesCrowd
         ? "the container's last move had one, and failed"
         : "the target does not take it";
       logMissed(host.logger, "crowd", why);

@@ -22,7 +22,7 @@ const LITTLE_BYTES = 1024 * 1024;
 interface FilesMeans {
   readonly host: { readonly logger: Logger };
   readonly runtime: ContainerRuntime;
-  readonly sender: Pick<ImageSender, "takesBatches">;
+  readonly sender: Pick<ImageSender, "peer">;
 }
 
 /** Dispose of it after the freeze, because that can take time. */
@@ -38,7 +38,7 @@ export class FilesCopy implements Disposable {
 
   /** @param base what the other end has already */
   constructor(
-    { host: { logger }, runtime, sender: { takesBatches } }: FilesMeans,
+    { host: { logger }, runtime, sender }: FilesMeans,
     trees: readonly Tree[],
     writer: RecordWriter,
     base: Pick<Copied, "trees"> | undefined,
@@ -46,7 +46,12 @@ export class FilesCopy implements Disposable {
     this.#runtime = runtime;
     this.#records = new HeldRecords(writer);
     this.#trees = trees.map(
-      (tree) => new TreeCopy(tree, this.#records, { base: base?.trees.get(tree.name), logger, takesBatches }),
+      (tree) =>
+        new TreeCopy(tree, this.#records, {
+          base: base?.trees.get(tree.name),
+          logger,
+          takesBatches: sender.peer.takesBatches,
+        }),
     );
   }
 

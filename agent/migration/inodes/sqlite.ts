@@ -8,6 +8,7 @@
 
 import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type AnyMapping, readMappings } from "../../memory/mappings.ts";
+import { rangeAt } from "../../memory/rising-ranges.ts";
 import type { ProcessMemory } from "../../memory/process-memory.ts";
 import { readLink } from "../../../shared/linux/proc.ts";
 import { isSafeToRead, readStartOfOpenFile } from "../../native/read-inside.ts";
@@ -92,7 +93,7 @@ export async function searchSqlite(
     await step();
     for (let at = 0; at + 8 <= piece.length; at += 8) {
       const address = pointerAt(piece, at);
-      if (address === 0 || address % 8 !== 0 || !liesIn(heaps, address) || tried.has(address)) continue;
+      if (address === 0 || address % 8 !== 0 || !rangeAt(heaps, address) || tried.has(address)) continue;
       tried.add(address);
       await step();
       for (const member of listAt(memory, address, byId, files.length)) {
@@ -143,13 +144,3 @@ export function listAt(
 
 const pointerAt = (bytes: Buffer, at: number): number =>
   bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
-
-function liesIn(sorted: readonly AnyMapping[], address: number): boolean {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle]?.end ?? 0) <= address) low = middle + 1;
-    else high = middle;
-  }
-  return (sorted[low]?.start ?? Infinity) <= address;
-}

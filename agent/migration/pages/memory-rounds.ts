@@ -107,7 +107,7 @@ export class MemoryRounds {
     const isSettled =
       begun.some(({ tracked }) => tracked.knowsWrites) && (await pinnedWritesEnded(all, signal));
     trackingMs += performance.now() - waitedFrom;
-    this.#copier.inherits = this.#copier.sender.takesInherited && this.ledger.pages === 0;
+    this.#copier.inherits = this.#copier.sender.peer.takesInherited === true && this.ledger.pages === 0;
     let [forkedPages, comparedPages, hotPages] = [0, 0, 0];
     const sendingFrom = performance.now();
     for (const { memory, tracked, isNew, ranNs, runs } of begun) {

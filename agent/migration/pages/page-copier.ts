@@ -1,7 +1,7 @@
 /** Sends pages whose content the target lacks, and keeps track of what the target has. */
 
-import { append } from "../../memory/page-runs.ts";
-import type { MemoryRun, ProcessMemory } from "../../memory/process-memory.ts";
+import { append, type Pages } from "../../memory/page-runs.ts";
+import type { ProcessMemory } from "../../memory/process-memory.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { DIGEST_WORDS, hashBlocksNow, isDigest, readAndHashPages } from "../../native/block-hash.ts";
@@ -22,7 +22,7 @@ const BATCH_PAGES = BATCH_BYTES / PAGE_BYTES;
 const BATCHES = BUFFER_BYTES / BATCH_BYTES;
 
 interface Batch {
-  readonly runs: readonly MemoryRun[];
+  readonly runs: readonly Pages[];
   readonly bytes: Uint8Array;
   readonly digests: Uint32Array | Promise<Uint32Array>;
 }
@@ -74,7 +74,7 @@ export class PageCopier {
   compare(
     buffer: PageBuffer,
     offset: number,
-    { space, address, pages }: MemoryRun & { readonly space: string },
+    { space, address, pages }: Pages & { readonly space: string },
     writer: PageWriter,
   ): void {
     const digests = hashBlocksNow(buffer.bytes.subarray(offset, offset + pages * PAGE_BYTES), PAGE_BYTES);
@@ -98,11 +98,11 @@ export class PageCopier {
    */
   async send(
     memory: ProcessMemory,
-    runs: Iterable<MemoryRun>,
+    runs: Iterable<Pages>,
     writer: PageWriter,
     signal: AbortSignal,
-  ): Promise<MemoryRun[]> {
-    const unread: MemoryRun[] = [];
+  ): Promise<Pages[]> {
+    const unread: Pages[] = [];
     const space = spaceOf(memory);
     const threads = this.#threads;
     const begun: Batch[] = [];
@@ -129,7 +129,7 @@ export class PageCopier {
     return unread;
   }
 
-  async #sendBatch(space: string, batch: Batch, writer: PageWriter, unread: MemoryRun[]): Promise<void> {
+  async #sendBatch(space: string, batch: Batch, writer: PageWriter, unread: Pages[]): Promise<void> {
     const digests = await batch.digests;
     const before = this.inherits ? writer.spaceBefore(space) : "";
     let index = 0;
@@ -149,10 +149,10 @@ export class PageCopier {
 
 /** Cuts long runs and joins short ones into lists of at most BATCH_PAGES pages. */
 async function* batchesOf(
-  runs: Iterable<MemoryRun>,
+  runs: Iterable<Pages>,
   turn: () => Promise<void>,
-): AsyncGenerator<MemoryRun[], void, undefined> {
-  let batch: MemoryRun[] = [];
+): AsyncGenerator<Pages[], void, undefined> {
+  let batch: Pages[] = [];
   let room = BATCH_PAGES;
   for (const run of runs)
     for (let done = 0; done < run.pages;) {

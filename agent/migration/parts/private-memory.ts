@@ -41,10 +41,10 @@ export class PrivateMemory implements Part {
 
   static async open(copy: Copy): Promise<PrivateMemory> {
     const { host, order, purpose, sender, signal, tracker } = copy;
-    const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;
+    const isOffered = sender.peer.offersPages && order.mode !== MigrationMode.POSTCOPY;
     const offer = isOffered ? await takeOffer(host, order, signal) : undefined;
     const recording = purpose.kind === "move" ? purpose.recording : undefined;
-    if (purpose.kind === "move" && !sender.takesInherited)
+    if (purpose.kind === "move" && !sender.peer.takesInherited)
       logMissed(host.logger, "inherited", "the target does not take inherited pages");
     const rounds = new MemoryRounds({
       sender,

@@ -46,7 +46,7 @@ export class SharedMemory implements Part {
     const { afterwards, host, order, runtime, sender, signal, tracker, writer } = copy;
     const { logger, segmentsProgram: path } = host;
     const canLeaveOut = order.mode !== MigrationMode.CHECKPOINT;
-    if (path === undefined || !canLeaveOut || !sender.takesSegments) return new SharedMemory(undefined);
+    if (path === undefined || !canLeaveOut || !sender.peer.takesSegments) return new SharedMemory(undefined);
     const watch =
       canWatch(host, copy.record.spec) && tracker.tracer
         ? { tracer: tracker.tracer, logger: logger.child({ migration: order.id }) }

@@ -88,7 +88,7 @@ export class FrozenCopy implements AsyncDisposable {
   #chooseArchive(): void {
     const { host, purpose, runtime, sender } = this.#copy;
     if (purpose.kind !== "move" || host.config.withoutShortcuts?.includes("archive") === true) return;
-    if (sender.takesArchive) beginArchive(runtime.paths.images);
+    if (sender.peer.takesArchive) beginArchive(runtime.paths.images);
     else logMissed(host.logger, "archive", "the target does not take it");
   }
 

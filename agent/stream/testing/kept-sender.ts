@@ -7,17 +7,7 @@ const nothing = (): Promise<void> => Promise.resolve();
 /** @param pieces receives a copy of everything that is written, if given */
 export const senderInto = (pieces?: Uint8Array[]): ImageSender => ({
   ...{ flush: nothing, drain: nothing, finish: nothing, [Symbol.asyncDispose]: nothing },
-  ...{
-    hurry: () => undefined,
-    abort: () => undefined,
-    sentBytes: 0,
-    rawBytes: 0,
-    offersPages: false,
-    takesSegments: false,
-    takesArchive: false,
-    takesCrowd: false,
-    takesInherited: false,
-  },
+  ...{ hurry: () => undefined, abort: () => undefined, sentBytes: 0, rawBytes: 0, peer: {} },
   write: (bytes) => {
     pieces?.push(Buffer.from(bytes));
     return Promise.resolve();
