@@ -5,7 +5,7 @@ import { pageServerHeader } from "../../criu/page-server.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { shutdownSocket } from "../../native/sockets.ts";
-import { takeOffer } from "../offer.ts";
+import { takeOffer } from "../held-memory/offer.ts";
 import { MemoryRounds } from "../pages/memory-rounds.ts";
 import { PostcopyRound } from "../pages/postcopy-round.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
@@ -16,7 +16,7 @@ import { logMissed } from "../../criu/report.ts";
 
 export class PrivateMemory implements Part {
   readonly rounds: MemoryRounds;
-  /** The size of the target's list of cached pages. */
+  /** The size of the target's list of held pages. */
   readonly offerBytes: number;
   /** The figures of the round in the freeze. */
   last: RoundFigures | undefined;
@@ -41,15 +41,15 @@ export class PrivateMemory implements Part {
 
   static async open(copy: Copy): Promise<PrivateMemory> {
     const { host, order, purpose, sender, signal, tracker } = copy;
-    const isOffered = sender.offersPages && order.mode !== MigrationMode.POSTCOPY;
+    const isOffered = sender.peer.offersPages && order.mode !== MigrationMode.POSTCOPY;
     const offer = isOffered ? await takeOffer(host, order, signal) : undefined;
     const recording = purpose.kind === "move" ? purpose.recording : undefined;
-    if (purpose.kind === "move" && !sender.takesInherited)
+    if (purpose.kind === "move" && !sender.peer.takesInherited)
       logMissed(host.logger, "inherited", "the target does not take inherited pages");
     const rounds = new MemoryRounds({
       sender,
       tracker,
-      cached: offer?.index,
+      held: offer?.index,
       recording,
       putsOffHotPages: purpose.kind === "move",
       base: baseOf(copy)?.ledger,
