@@ -4,12 +4,9 @@ import { GodwitError } from "../../shared/error.ts";
 import type { RestoreOrder } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { LazyPages } from "../pager/lazy-pages.ts";
 import { receiveStream } from "../migration/target/receive-stream.ts";
-import {
-  beginReceiving,
-  restoreReceived,
-  segmentsOf,
-  type TargetInputs,
-} from "../migration/target/target.ts";
+import { beginReceiving, segmentsOf } from "../migration/target/reception.ts";
+import { restoreDump } from "../migration/target/restore.ts";
+import type { TargetInputs } from "../migration/target/restore-job.ts";
 import { RestorePlace } from "../migration/target/restore-place.ts";
 import type { InitProcess } from "../model/record.ts";
 import { readChain } from "./chain.ts";
@@ -39,5 +36,5 @@ export async function restoreFromCheckpoint(
     readChain(files),
     signal,
   );
-  return await restoreReceived(inputs, place, lazyPages, taken, { closesConnections: true, segments });
+  return await restoreDump({ ...inputs, place, received: taken, origin: { kind: "checkpoint" } });
 }

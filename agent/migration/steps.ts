@@ -1,5 +1,5 @@
 /**
- * Names the steps of a move in their order. source/copy.ts and target/target.ts take them, `migrations --trace` shows
+ * Names the steps of a move in their order. source/copy.ts and target/{target,restore}.ts take them, `migrations --trace` shows
  * them, and the fault matrix kills the agent after each. The numbers are those of the eight steps in
  * docs/live-migration.md.
  */

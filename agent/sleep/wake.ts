@@ -14,7 +14,7 @@ import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { MigrationProgress } from "../migration/progress.ts";
 import { receiveStream } from "../migration/target/receive-stream.ts";
 import { makeSurroundings, RestorePlace } from "../migration/target/restore-place.ts";
-import { restoreReceived, type TargetInputs } from "../migration/target/target.ts";
+import { restoreDump } from "../migration/target/restore.ts";
 import { FILL_LATER_FROM_BYTES } from "../model/move-costs.ts";
 import {
   type ContainerRecord,
@@ -189,35 +189,19 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
   });
   const before = [...progress.steps];
 
-  let ranAtMs = 0;
-  const target: TargetInputs = {
-    ...{ host, runtime, record, signal, progress, migrationId: "wake" },
+  const init = await restoreDump({
+    ...{ host, runtime, record, signal, progress, place, migrationId: "wake" },
+    origin: { kind: "sleep", sleep, lateSegments: segments },
+    received: { ...received, synced, receivedAt: performance.now() },
+    hold: runtime.sleeper,
     // This is the last moment at which the wake can still be repeated.
     switched: async () => signal.throwIfAborted(),
     setStatus: (status) => {
       if (status.kind === "restoring" && status.init !== undefined)
         inputs.setStatus({ kind: "waking", sleep, init: status.init });
     },
-  };
-  const init = await restoreReceived(
-    target,
-    place,
-    lazyPages,
-    { ...received, synced, receivedAt: performance.now() },
-    {
-      hold: runtime.sleeper,
-      isWake: true,
-      shareWithPager:
-        segments.length > 0 ? (initPid) => lazyPages.handOver({ initPid, segments }) : undefined,
-      // CRIU changes the times of folders in which it makes sockets and deleted files.
-      verifiesFiles: sleep.wasTried !== true,
-      changing: Object.entries(sleep.tolerance ?? {}).flatMap(([name, who]) =>
-        who === "writers" ? name : [],
-      ),
-      took: () => void (ranAtMs = performance.now()),
-    },
-  );
-  return { init, ranAtMs, steps: [...before, ...progress.steps] };
+  });
+  return { init, ranAtMs: progress.tracedUntil, steps: [...before, ...progress.steps] };
 }
 
 /** Returns the segments, or none if they have to be filled before the container runs. */

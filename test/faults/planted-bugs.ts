@@ -3,6 +3,7 @@
  * cannot find these, because it replaces the code that drives CRIU.
  */
 
+import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import type { Rewritten } from "../sim/plant.ts";
 
 /** File in a host's state folder that names the bug with which its next agent starts. */
@@ -112,9 +113,9 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     row: "target, before phase RESTORED: cut target|scheduler",
     rewrites: [
       {
-        file: "agent/migration/target/target.ts",
+        file: "agent/migration/target/restore.ts",
         line: "() => dump.awaitSwitch()",
-        instead: "() => inputs.progress.enter(MigrationPhase.RESTORED)",
+        instead: `() => progress.enter("${MigrationPhase.RESTORED}")`,
       },
     ],
   },
@@ -125,7 +126,7 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/target/restoration.ts",
-        line: 'pagerDied?.addEventListener("abort", this.#abort, { once: true });',
+        line: 'received.pager?.died.addEventListener("abort", this.#abort, { once: true });',
         instead: "",
       },
     ],

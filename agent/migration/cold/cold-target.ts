@@ -8,17 +8,15 @@ import { decodePaths } from "../../runtime/layer/paths.ts";
 import { UnsyncedFiles } from "../../runtime/layer/unsynced.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { LogImport } from "../../shim/log-store.ts";
-import { openReceiver } from "../../stream/receiver.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import { Preparation } from "../target/preparation.ts";
-import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import { receiveVolumes } from "../../volumes/moving-volumes.ts";
 import type { VolumeReceiver } from "../../volumes/volume-receiver.ts";
 import { syncRecord } from "../../runtime/container/record-store.ts";
 import { holdAtTunnel } from "../../runtime/network/plug.ts";
 import { IncomingSleep } from "./moving-sleep.ts";
-import type { TargetInputs } from "../target/target.ts";
+import type { TargetInputs } from "../target/restore-job.ts";
 
 /**
  * Fetches the OCI image, receives files and log, and prepares the start up to the first instruction, which
@@ -43,13 +41,7 @@ export async function receiveStopped(
   const hold = order.asleep === true ? unswitched.use(holdAtTunnel(record)) : undefined;
   const sleeper = hold && new IncomingSleep(inputs, hold);
   using volumes = await receiveVolumes({ host, record, order }, signal);
-  await using receiver = await openReceiver({
-    streams: host.streams,
-    ends: streamEnds(host, "target", order),
-    signal,
-    idleTimeoutMs: STREAM_IDLE_MS,
-    isPreparing: !preparation.isDone,
-  });
+  await using receiver = await preparation.openStream(order);
   progress.enter(MigrationPhase.READY);
   await preparation.receive(receiver, (records) =>
     takeInFiles({ ...inputs, volumes, sleeper }, records, signal, () =>

@@ -17,7 +17,8 @@ import type { RecordWriter } from "../../stream/record-writer.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { OutgoingMove } from "../source/copy-job.ts";
-import { refuseForeignDump, type TargetInputs } from "../target/target.ts";
+import { refuseForeignDump } from "../target/restoration.ts";
+import type { TargetInputs } from "../target/restore-job.ts";
 
 const PIECE_BYTES = 1024 * 1024;
 const MAX_SLEEP_BYTES = 1024 * 1024;

@@ -10,7 +10,7 @@ import { openSender } from "../../stream/sender.ts";
 import { pairOfEnds } from "../../stream/testing/ends.ts";
 import { TestHost } from "../../stream/testing/host.ts";
 import { Preparation } from "./preparation.ts";
-import type { TargetInputs } from "./target.ts";
+import type { TargetInputs } from "./restore-job.ts";
 
 const { signal } = new AbortController();
 const inputs = {

@@ -4,9 +4,10 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
-import type { ImageReceiver } from "../../stream/receiver.ts";
+import { type ImageReceiver, openReceiver, type ReceiverOptions } from "../../stream/receiver.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";
-import type { TargetInputs } from "./target.ts";
+import { STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
+import type { TargetInputs } from "./restore-job.ts";
 
 const TELL_EVERY_MS = 1_000;
 
@@ -61,6 +62,18 @@ export class Preparation<T> implements AsyncDisposable {
     const { host, record } = this.#inputs;
     const isEarly = sourceWaits === true && !(await host.images.has(record.image.digest));
     await (isEarly ? Promise.race([this.#needsImage.promise, this.#done]) : this.#done);
+  }
+
+  openStream(order: MigrationOrder, abilities?: Partial<ReceiverOptions>): Promise<ImageReceiver> {
+    const { host, signal } = this.#inputs;
+    return openReceiver({
+      streams: host.streams,
+      ends: streamEnds(host, "target", order),
+      signal,
+      idleTimeoutMs: STREAM_IDLE_MS,
+      isPreparing: !this.isDone,
+      ...abilities,
+    });
   }
 
   /** Gives `take` the stream's records, each when this host is ready for it, and tells the source when it is prepared. */

@@ -50,14 +50,16 @@ export interface ReceiveEvents {
 export interface Received {
   readonly description: CheckpointDescription;
   /** Present if the copy is to be verified. */
-  readonly digests: Digests | undefined;
-  /** Whether the memory is left to the pager. */
-  readonly lazy: boolean;
-  readonly processes: number;
+  readonly digests?: Digests | undefined;
+  /** Present if the memory is left to the pager. */
+  readonly pager?: LazyPages | undefined;
+  /** This has the shared memory that came ahead of the dump. */
+  readonly segments?: IncomingSegments | undefined;
+  readonly processes?: number;
   /** When the stream's last record came, by performance.now(). */
   readonly receivedAt: number;
-  /** Resolves when the container's files are on the disk. */
-  readonly synced: Promise<void>;
+  /** Resolves when the container's files are on the disk. The switch waits for that. */
+  readonly synced?: Promise<void>;
 }
 
 /** Writes the received records to the writable layer, the log and the dump folder. */
@@ -222,7 +224,8 @@ export async function receiveStream(
   // The last changes go to the disk while CRIU restores the container.
   const synced = unsynced.sync();
   synced.catch(() => undefined); // awaited by the restore, unless something else fails first
-  return { description, digests, lazy, processes, receivedAt, synced };
+  const pager = lazy ? lazyPages : undefined;
+  return { description, digests, pager, segments, processes, receivedAt, synced };
 }
 
 /**

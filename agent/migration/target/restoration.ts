@@ -1,18 +1,25 @@
-/** The steps in which a dump becomes a running container. target.ts has their order. */
+/** The steps in which a dump becomes a running container. restore.ts has their order. */
 
 import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { canRestore } from "../../../proto/contract/criu-release.ts";
+import { platformDifference } from "../../../proto/contract/platform.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
-import { hasRootVolume, hasSharedVolume } from "../../../proto/contract/volumes.ts";
+import { hasRootVolume, hasSharedVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
 import { markResumption } from "../../criu/resumption.ts";
 import { hasUserNamespace, idRangeOf, rootIdOf } from "../../model/user-ids.ts";
+import type { AnonymousSegment } from "../../criu/dump-files/anonymous-segments.ts";
+import { withCrowd } from "../../model/crowd-size.ts";
+import { learnArrival } from "../../model/move-costs.ts";
+import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
+import type { MigrationHost } from "../migration-host.ts";
 import { hasCrowd } from "../crowd/crowd-note.ts";
 import { completeVdsos } from "../../criu/vdso.ts";
-import { type FilledSegments, completePlan } from "../../criu/restore-plan.ts";
+import { completePlan } from "../../criu/restore-plan.ts";
 import { hasDied } from "../../pager/lazy-pages.ts";
 import { keepBootId } from "../../runtime/container/boot-id.ts";
 import { type EnterCgroups, restoreCgroups } from "../../runtime/guest/cgroups.ts";
@@ -23,53 +30,36 @@ import { isGuest } from "../../model/guest.ts";
 import { userOf } from "../../runtime/container/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { restoreFlows } from "../../runtime/network/moving-flows.ts";
-import type { Hold } from "../../runtime/network/packet-hold.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { addEmptyParents } from "./criu-lists.ts";
 import { CHARGE_MESSAGE, refuseGrowthOverLimit } from "./memory-growth.ts";
 import { raiseOomScores } from "./oom-scores.ts";
-import { IncomingSegments } from "../segments/incoming-segments.ts";
-
 import { Paused } from "../../criu/paused.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
-import type { RestorePlace } from "./restore-place.ts";
-import type { TargetInputs } from "./target.ts";
+import type { RestoreJob } from "./restore-job.ts";
 import { logMissedIn } from "../../criu/report.ts";
 
-export interface RestoreOptions {
-  /** Closes TCP connections instead of restoring them. */
-  readonly closesConnections?: boolean;
-  /** The container comes from the files of its sleep, and not from another host. */
-  readonly isWake?: boolean;
-  readonly receivedAt: number;
-  readonly lazy: boolean;
-  readonly check?: ArrivalCheck | undefined;
-  readonly segments?: IncomingSegments | undefined;
-  /** Whether the root file system has been mounted. */
-  readonly isMounted?: boolean;
-  /** Waits until the containers that move with this one have verified their files, which a restore may change. */
-  readonly meetGroup?: () => Promise<void> | undefined;
-  /** Packets that were sent to the container while it was frozen or asleep. */
-  readonly hold?: Hold;
-  /** Resolves when the pager is ready. */
-  readonly filling?: Promise<void>;
-  /** Hands the shared memory that CRIU has restored empty to the pager. */
-  readonly shareWithPager?: ((initPid: number) => Promise<void>) | undefined;
-  /** Aborts when the pager has died. */
-  readonly pagerDied?: AbortSignal;
-  /** Resolves when the container's files are on the disk. The switch waits for that. */
-  readonly synced?: Promise<void>;
-  /** Called with the milliseconds from `receivedAt` until the container ran. */
-  readonly took?: (ms: number) => void;
+/** Throws if this host's CRIU, CPU or kernel cannot take the dump. */
+export function refuseForeignDump(host: MigrationHost, description: CheckpointDescription): void {
+  if (!canRestore(host.criuVersion, description.criuVersion)) {
+    throw new GodwitError(
+      "refused",
+      `the dump was made by CRIU ${description.criuVersion}, and this host has CRIU ${host.criuVersion}, which cannot restore it: upgrade this host`,
+    );
+  }
+  const difference = platformDifference(description.platform, host.platform);
+  if (difference !== undefined)
+    throw new GodwitError("refused", `unlike the host that made the dump, this one ${difference}`);
 }
 
 export class Restoration implements AsyncDisposable {
-  readonly #inputs: TargetInputs;
-  readonly #place: RestorePlace;
+  /** Undefined unless the copy is to be verified. */
+  readonly check: ArrivalCheck | undefined;
+  readonly #job: RestoreJob;
   readonly #description: CheckpointDescription;
-  readonly #options: RestoreOptions;
+  #pagerReady: Promise<void> | undefined;
   #criu: Paused<"restored" | "ready" | "resuming"> | undefined;
   #plug: NetworkPlug | undefined;
   #settings: ReturnType<typeof settingsIn> = [];
@@ -78,22 +68,15 @@ export class Restoration implements AsyncDisposable {
   #cgroupsEntered: Promise<void> | undefined;
   #init: InitProcess | undefined;
   #attached: Promise<void> | undefined;
-  #hasCrowd = false;
   #heldPackets = 0;
   #switchedAt = 0;
   /** The restored processes. */
   pids: readonly number[] = [];
 
-  constructor(
-    inputs: TargetInputs,
-    place: RestorePlace,
-    description: CheckpointDescription,
-    options: RestoreOptions,
-  ) {
-    this.#inputs = inputs;
-    this.#place = place;
-    this.#description = description;
-    this.#options = options;
+  constructor(job: RestoreJob) {
+    this.#job = job;
+    this.#description = job.received.description;
+    this.check = job.received.digests && new ArrivalCheck(job, job.received.digests);
   }
 
   get init(): InitProcess {
@@ -102,18 +85,40 @@ export class Restoration implements AsyncDisposable {
     return this.#init;
   }
 
+  /** From here on, an agent that restarts knows that the dump is complete. The pager gets ready beside the next steps. */
+  recordArrival(): void {
+    const { following, host, migrationId, origin, progress, received, runtime, setStatus } = this.#job;
+    const { description, pager } = received;
+    const { memoryBytes, ownMemoryBytes } = description;
+    progress.figures({ memoryBytes: memoryBytes + (description.segments?.contentBytes ?? 0) });
+    host.logger.info(
+      { migration: migrationId, memoryBytes, ownMemoryBytes, lazy: pager !== undefined },
+      "received the complete dump",
+    );
+    refuseForeignDump(host, description);
+    setStatus({
+      kind: "restoring",
+      migrationId,
+      stage: "received",
+      description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
+      ...(origin.kind === "move" && following && { following: { migrationId, from: origin.order.peerNode } }),
+    });
+    this.#pagerReady = pager?.start(runtime.paths.lazyPages).then(() => following?.begin());
+    this.#pagerReady?.catch(() => undefined); // awaited before CRIU restores, unless something else fails first
+  }
+
   async mount(): Promise<void> {
-    const { record, runtime, signal } = this.#inputs;
-    if (this.#options.isMounted !== true) await runtime.mountRootfs(record, signal);
+    const { origin, place, record, runtime, signal } = this.#job;
+    if (origin.kind !== "move" || !origin.isRootMounted) await runtime.mountRootfs(record, signal);
     if (hasRootVolume(record.spec) && !isGuest(record.spec))
-      this.#place.pipes.giveTo(rootIdOf(record.spec) + userOf(record, runtime.paths.rootfs).uid);
+      place.pipes.giveTo(rootIdOf(record.spec) + userOf(record, runtime.paths.rootfs).uid);
     await runtime.mountVolumes(record);
     fitMemoryMounts(record.spec, runtime.paths);
   }
 
   async admit(): Promise<void> {
-    const { host, migrationId, runtime } = this.#inputs;
-    const { droppedProfiles } = await this.#place.admission.admit(this.#description, EXTERNAL_NETNS);
+    const { host, migrationId, place, runtime } = this.#job;
+    const { droppedProfiles } = await place.admission.admit(this.#description, EXTERNAL_NETNS);
     if (droppedProfiles.length > 0)
       host.logger.warn(
         { migration: migrationId, profiles: droppedProfiles },
@@ -123,27 +128,29 @@ export class Restoration implements AsyncDisposable {
   }
 
   async prepareSurroundings(): Promise<void> {
-    const { record, runtime } = this.#inputs;
+    const { host, origin, record, runtime, signal } = this.#job;
     this.#plug = await runtime.plug(record);
     restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
-    await this.#options.filling;
-    await this.#options.meetGroup?.();
+    await this.#pagerReady;
+    // A restore may change files, so the containers that move with this one must have verified theirs.
+    if (origin.kind === "move")
+      await host.volumes.gatheringOf(origin.order)?.meet(origin.order.id, "verified", signal);
   }
 
   /** Resolves when everything is restored and nothing runs yet. */
   async restore(): Promise<void> {
-    const { record, runtime, signal } = this.#inputs;
-    const { closesConnections = false, isWake = false, lazy, pagerDied } = this.#options;
+    const { origin, place, received, record, runtime, signal } = this.#job;
+    const lazy = received.pager !== undefined;
     const { partialStderr, partialStdout, stderrPipe, stdoutPipe } = this.#description;
-    const { admission, pipes, session } = this.#place;
+    const { admission, pipes, session } = place;
     this.#writePlan();
     if (!lazy) addEmptyParents(runtime.paths.images);
     // Check this before CRIU may have to wait for a page that nobody sends any more.
     signal.throwIfAborted();
     signal.addEventListener("abort", this.#abort, { once: true });
     // The tasks that CRIU builds would wait for ever for the pages of a dead pager.
-    pagerDied?.throwIfAborted();
-    pagerDied?.addEventListener("abort", this.#abort, { once: true });
+    received.pager?.died.throwIfAborted();
+    received.pager?.died.addEventListener("abort", this.#abort, { once: true });
     let cgroupsMade: Promise<EnterCgroups | undefined> | undefined;
     this.#criu = new Paused((pause) =>
       restore({
@@ -155,12 +162,14 @@ export class Restoration implements AsyncDisposable {
           { key: stderrPipe, index: 2 },
         ].filter(({ key }) => key !== ""),
         netnsIndex: 0,
-        closesConnections,
+        closesConnections: origin.kind === "checkpoint",
         lazy,
         session,
         // A sleeper has no source to go back to, so it waits for a slow disk or server however long that takes.
         work: () =>
-          isWake || runtime.cgroup.isFrozen() ? undefined : runtime.cgroup.cpuUsageUsec() || undefined,
+          origin.kind === "sleep" || runtime.cgroup.isFrozen()
+            ? undefined
+            : runtime.cgroup.cpuUsageUsec() || undefined,
         onInit: (pid) => {
           if (hasUserNamespace(record.spec)) checkInside(runtime.paths.userNamespace, pid);
           this.#init = runtime.initProcess(pid);
@@ -192,15 +201,20 @@ export class Restoration implements AsyncDisposable {
     }
   }
 
+  leaveToPager(segments: AnonymousSegment[]): Promise<void> {
+    const { pager } = this.#job.received;
+    if (pager === undefined) throw new GodwitError("internal", "no pager is there to fill the shared memory");
+    return pager.handOver({ initPid: this.init.pid, segments });
+  }
+
   /** The tasks create their crowd after CRIU has restored their credentials. */
   async makeCrowd(): Promise<void> {
-    this.#hasCrowd = hasCrowd(this.#inputs.runtime.paths.images);
-    const { check } = this.#options;
+    const { record, runtime } = this.#job;
     // A container that shares a volume must have its file locks back before any other of its group runs.
     // And this host may lack what a task has set, which must show before the switch.
-    const mayFail = this.#hasCrowd || this.#description.taskNotes.some((note) => !note.startsWith("call "));
-    if (mayFail || check !== undefined || hasSharedVolume(this.#inputs.record.spec))
-      await this.#criu?.until("ready");
+    const mayFail =
+      hasCrowd(runtime.paths.images) || this.#description.taskNotes.some((note) => !note.startsWith("call "));
+    if (mayFail || this.check !== undefined || hasSharedVolume(record.spec)) await this.#criu?.until("ready");
     else {
       // CRIU finishes its work beside the next steps. Those block this thread, so they wait until it has its answer.
       await this.#criu?.past(this.#finishing.promise);
@@ -210,24 +224,27 @@ export class Restoration implements AsyncDisposable {
   }
 
   /** CRIU has no way to abort a restore, but killing it also ends the processes that it has built. */
-  readonly #abort = (): void => void this.#place.session[Symbol.asyncDispose]();
+  readonly #abort = (): void => void this.#job.place.session[Symbol.asyncDispose]();
 
   #writePlan(): void {
-    const { images } = this.#inputs.runtime.paths;
+    const { images } = this.#job.runtime.paths;
     const settings = (this.#settings = settingsIn(images));
-    const segments = handOverSegments(images, this.#description, this.#options);
-    completePlan(images, settings, this.#description.taskNotes, segments);
+    const { segments: sent, taskNotes } = this.#description;
+    const { segments } = this.#job.received;
+    if (sent !== undefined && segments === undefined)
+      throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
+    completePlan(images, settings, taskNotes, sent && segments?.handOver(images, sent.inodes));
   }
 
   #takeOver(): void {
-    const { host, migrationId, record, runtime } = this.#inputs;
-    const { placeholderPid } = this.#place;
+    const { host, migrationId, origin, record, runtime } = this.#job;
+    const { placeholderPid } = this.#job.place;
     if (placeholderPid !== undefined) process.kill(placeholderPid, "SIGKILL");
     raiseOomScores(runtime.cgroup.processes());
     this.pids = runtime.cgroup.processes().filter((pid) => pid !== placeholderPid);
     const afterBytes = runtime.cgroup.ownMemoryBytes() ?? 0;
-    // Not for a checkpoint or a sleeper, which have no source to fall back to.
-    if (this.#options.closesConnections !== true && this.#options.isWake !== true)
+    // A checkpoint or a sleeper has no source to fall back to.
+    if (origin.kind === "move" || origin.kind === "retry")
       refuseGrowthOverLimit(runtime.cgroup, this.pids, afterBytes, this.#description, record.spec.limits);
     const beforeBytes = this.#description.ownMemoryBytes;
     host.logger.info(
@@ -239,7 +256,7 @@ export class Restoration implements AsyncDisposable {
   }
 
   async applySettings(): Promise<void> {
-    const { host, migrationId, runtime } = this.#inputs;
+    const { host, migrationId, runtime } = this.#job;
     const { platform, rememberedFiles } = this.#description;
     completeVdsos(this.init.pid, this.pids, platform?.vdsoOutline === host.platform.vdsoOutline);
     await correctRememberedFiles(rememberedFiles, this.pids);
@@ -250,30 +267,28 @@ export class Restoration implements AsyncDisposable {
         { migration: migrationId, differences },
         "could not restore some settings of the processes",
       );
-    await restoreSockets(this.#inputs, this.#place, this.init);
-    const { check, closesConnections, isWake } = this.#options;
-    await check?.state(this.init.pid, isWake ? "sleep" : closesConnections ? "checkpoint" : "move");
+    await restoreSockets(this.#job, this.init);
+    await this.check?.state(this.init.pid);
   }
 
   async awaitDisk(): Promise<void> {
-    const { record, runtime } = this.#inputs;
-    await Promise.all([this.#options.synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
+    const { received, record, runtime } = this.#job;
+    await Promise.all([received.synced, runtime.disk.enforce(diskQuotaOf(record.spec.limits))]);
   }
 
   async awaitSwitch(): Promise<void> {
-    const { progress, runtime, switched } = this.#inputs;
-    const { pagerDied, receivedAt } = this.#options;
+    const { progress, received, runtime, switched } = this.#job;
     if (hasDied(runtime.paths.lazyPages, runtime.paths.images))
       throw new GodwitError("internal", "the pager died before the container ran");
-    pagerDied?.removeEventListener("abort", this.#abort);
-    progress.figures({ restoreMs: performance.now() - receivedAt });
+    received.pager?.died.removeEventListener("abort", this.#abort);
+    progress.figures({ restoreMs: performance.now() - received.receivedAt });
     progress.enter(MigrationPhase.RESTORED);
     await switched();
     this.#switchedAt = performance.now();
   }
 
   async resume(): Promise<void> {
-    const { migrationId, runtime, setStatus } = this.#inputs;
+    const { migrationId, runtime, setStatus } = this.#job;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
     await this.#cgroupsEntered;
     await this.#criu?.until("ready");
@@ -282,17 +297,17 @@ export class Restoration implements AsyncDisposable {
     markResumption(runtime.paths.images);
     // The network must not be connected earlier. If the container were resumed on its source host, its sockets there
     // would never get the data that the restored sockets had acknowledged.
-    this.#heldPackets = this.#plug?.plugIn(this.#options.hold) ?? 0;
+    this.#heldPackets = this.#plug?.plugIn(this.#job.hold) ?? 0;
     await this.#criu?.end();
   }
 
   /** Reports the figures, hands the container to runc, and applies its limits. */
   async adopt(): Promise<InitProcess> {
-    const { host, migrationId, progress, record, runtime } = this.#inputs;
-    const { receivedAt, took } = this.#options;
-    const runningAt = progress.tracedUntil;
-    progress.figures({ resumeMs: runningAt - this.#switchedAt, blackoutMs: runningAt - receivedAt });
-    took?.(runningAt - receivedAt);
+    const { host, migrationId, origin, progress, received, record, runtime } = this.#job;
+    const blackoutMs = progress.tracedUntil - received.receivedAt;
+    progress.figures({ resumeMs: progress.tracedUntil - this.#switchedAt, blackoutMs });
+    // Other restores say nothing about the duration of moves.
+    if (origin.kind === "move") learnFrom(this.#job, blackoutMs - (this.check?.tookMs ?? 0));
     host.logger.info(
       { migration: migrationId, heldPackets: this.#heldPackets },
       "the container is running here",
@@ -307,32 +322,31 @@ export class Restoration implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.allSettled([this.#cgroupsEntered]);
     await this.#criu?.[Symbol.asyncDispose]();
-    this.#inputs.signal.removeEventListener("abort", this.#abort);
+    this.#job.signal.removeEventListener("abort", this.#abort);
   }
 }
 
-function handOverSegments(
-  imagesDir: string,
-  { segments: sent }: CheckpointDescription,
-  { segments }: RestoreOptions,
-): FilledSegments | undefined {
-  if (sent === undefined) return undefined;
-  if (segments === undefined)
-    throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
-  return segments.handOver(imagesDir, sent.inodes);
-}
-
 /** Restores the settings of sockets that CRIU leaves out. */
-async function restoreSockets(
-  { host, migrationId, runtime }: TargetInputs,
-  { socketSetter }: RestorePlace,
-  init: InitProcess,
-): Promise<void> {
+async function restoreSockets(job: RestoreJob, init: InitProcess): Promise<void> {
+  const { host, migrationId, place, runtime } = job;
   const refused =
-    (await socketSetter?.set({ initPid: init.pid, pids: () => runtime.cgroup.processes() })) ?? [];
+    (await place.socketSetter?.set({ initPid: init.pid, pids: () => runtime.cgroup.processes() })) ?? [];
   if (refused.length > 0)
     host.logger.warn(
       { migration: migrationId, count: refused.length, refused: refused.slice(0, 8) },
       "could not restore some settings of the sockets",
     );
+}
+
+/** Teaches the host's forecasts how long the restore of such a container takes. */
+function learnFrom({ host, received, record, runtime }: RestoreJob, tookMs: number): void {
+  const { description, processes = 1 } = received;
+  const pids = runtime.cgroup.processes();
+  const contents = contentsOf(pids, description.watchedFiles);
+  const volumes = record.spec.volumes.filter(isVolume).length;
+  const whole = { memoryBytes: description.memoryBytes, processes, ...contents, volumes };
+  const counted = hasCrowd(runtime.paths.images)
+    ? withCrowd({ ...whole, processes: pids.length }, siblingsAmong(pids))
+    : whole;
+  host.costs.learn((costs) => learnArrival(costs, counted, tookMs));
 }

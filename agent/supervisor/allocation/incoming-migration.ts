@@ -24,8 +24,8 @@ import {
   releaseNetwork,
   restoreAgain,
   stopFilling,
-  type TargetInputs,
 } from "../../migration/target/target.ts";
+import type { TargetInputs } from "../../migration/target/restore-job.ts";
 import { type InitProcess, lacksMemory } from "../../model/record.ts";
 import type { RecordedContainer } from "./container.ts";
 import { type GroupArrival, OVERTAKEN } from "./group-arrival.ts";

@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
-import type { TargetInputs } from "../../../agent/migration/target/target.ts";
+import type { TargetInputs } from "../../../agent/migration/target/restore-job.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";
 import { context, isReachable, machineOf } from "../context.ts";
 import { within } from "./target.ts";

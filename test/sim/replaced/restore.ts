@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { RestoreOrder } from "../../../proto/gen/godwit/v1/checkpoint.ts";
-import type { TargetInputs } from "../../../agent/migration/target/target.ts";
+import type { TargetInputs } from "../../../agent/migration/target/restore-job.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";
 import { context, machineOf } from "../context.ts";
 import { restoreImage } from "./target.ts";
