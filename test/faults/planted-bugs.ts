@@ -56,8 +56,8 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
     rewrites: [
       {
         file: "agent/migration/source/frozen-copy.ts",
-        line: "this.#parts[name].finish(freeze)",
-        instead: 'name === "files" ? Promise.resolve({}) : this.#parts[name].finish(freeze)',
+        line: "finish[name]()",
+        instead: 'name === "files" ? Promise.resolve({}) : finish[name]()',
       },
     ],
   },

@@ -7,8 +7,7 @@ import { estimateTree } from "../files/estimate.ts";
 import { FilesCopy } from "../files/files-copy.ts";
 import { treesOf } from "../files/trees.ts";
 import { baseOf, type Copy } from "../source/copy-job.ts";
-import type { Freeze } from "../source/freeze.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Frozen, Part, Subject } from "./part.ts";
 
 export class Files implements Part {
   readonly trees: FilesCopy;
@@ -43,12 +42,12 @@ export class Files implements Part {
     this.#hasBegun = true;
   }
 
-  async finish({ crowd, dumped, inTurn, seized }: Freeze): Promise<Described> {
+  sendLast({ crowd, inTurn }: Frozen): Promise<void> {
     this.trees.known = crowd;
-    await seized;
-    await inTurn(this.trees.beginLast(this.#copy.signal));
-    await dumped;
-    await inTurn(() => this.trees.sendChange(this.#copy.signal));
-    return {};
+    return inTurn(this.trees.beginLast(this.#copy.signal));
+  }
+
+  sendChangesOfCriu({ inTurn }: Frozen): Promise<void> {
+    return inTurn(() => this.trees.sendChange(this.#copy.signal));
   }
 }

@@ -4,8 +4,7 @@ import type { Amounts } from "../../model/forecast.ts";
 import { logRange } from "../../shim/log-store.ts";
 import { sendLog } from "../files/log-copy.ts";
 import { baseOf, type Copy } from "../source/copy-job.ts";
-import type { Freeze } from "../source/freeze.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Described, Frozen, Part, Subject } from "./part.ts";
 
 export class Output implements Part {
   /** The other end has the log up to here. */
@@ -44,7 +43,7 @@ export class Output implements Part {
     return host.shim.reads(runtime.id, signal);
   }
 
-  async finish({ inTurn }: Freeze): Promise<Described> {
+  async sendLast({ inTurn }: Frozen): Promise<Described> {
     const { host, running, runtime } = this.#copy;
     // The frozen container writes no more, so this collects everything, also the beginnings of unfinished lines.
     const { partial } = await host.shim.detach(runtime.id);

@@ -7,7 +7,9 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MemorySample } from "../forecast/memory-sample.ts";
 import type { Copy } from "../source/copy-job.ts";
-import type { Freeze } from "../source/freeze.ts";
+import type { Crowd } from "../crowd/outgoing-crowd.ts";
+import type { AtRest } from "../source/freeze-processes.ts";
+import type { InTurn } from "../source/freeze.ts";
 
 export interface PartKind<P extends Part = Part> {
   /** Measures what there is to copy, and leaves the container undisturbed. The forecast adds up what all parts say. */
@@ -15,15 +17,23 @@ export interface PartKind<P extends Part = Part> {
   open(copy: Copy): P | Promise<P>;
 }
 
+/** What a part does while the container is frozen stands in source/freeze-order.ts. */
 export interface Part {
   /** Sends what the other end lacks, while the container runs. */
   copy?(): Promise<unknown>;
   /** Does whatever can be done before the freeze, which follows soon. */
   settle?(): Promise<void>;
-  /** Sends the rest while the container is frozen. All parts do so concurrently, while CRIU dumps. */
-  finish(freeze: Freeze): Promise<Described>;
   /** Ends what `open` has begun, whether or not the copy has succeeded. */
   undo?(): Promise<void> | void;
+}
+
+/** A frozen container, as its parts see it. */
+export interface Frozen {
+  readonly pids: readonly number[];
+  readonly atRest: AtRest;
+  /** CRIU does not see the crowd. Its siblings are among `pids`. */
+  readonly crowd: Crowd | undefined;
+  readonly inTurn: InTurn;
 }
 
 /** A part's fields of the description that ends the stream. */

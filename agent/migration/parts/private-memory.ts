@@ -10,8 +10,7 @@ import { MemoryRounds } from "../pages/memory-rounds.ts";
 import { PostcopyRound } from "../pages/postcopy-round.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
 import { baseOf, type Copy } from "../source/copy-job.ts";
-import type { Freeze } from "../source/freeze.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Described, Frozen, Part, Subject } from "./part.ts";
 import { logMissed } from "../../criu/report.ts";
 
 export class PrivateMemory implements Part {
@@ -66,23 +65,15 @@ export class PrivateMemory implements Part {
     if (purpose.kind === "move") await purpose.recording?.close();
   }
 
-  async finish(freeze: Freeze): Promise<Described> {
+  async sendLast(
+    frozen: Frozen,
+    seized: Promise<void>,
+    isSentAhead: (inode: number) => boolean,
+  ): Promise<Described> {
     const { host, runtime, signal, waitingDump } = this.#copy;
     const { pageSocket: descriptor } = waitingDump;
-    const { crowd, inTurn, pids, seized } = freeze;
-    // This is looked up on each call, because another part sets it only after this one has started.
-    const isSentAhead = (inode: number): boolean => freeze.isSentAhead(inode);
     const header = pageServerHeader(host.criuVersion);
-    const dump = {
-      descriptor,
-      header,
-      inTurn,
-      isSentAhead,
-      pids,
-      seized,
-      crowd,
-      signal,
-    };
+    const dump = { ...frozen, descriptor, header, isSentAhead, seized, signal };
     try {
       this.last = await (this.#postcopy?.serve(dump) ?? this.rounds.copyFrozen(dump));
     } catch (error) {

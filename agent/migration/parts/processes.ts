@@ -16,9 +16,8 @@ import { findRememberedFiles, programsWithSqlite, type SqliteUsers } from "../in
 import type { Copy } from "../source/copy-job.ts";
 import { providedIn } from "../source/dump-options.ts";
 import { endExecSessions } from "../source/exec-sessions.ts";
-import type { Freeze } from "../source/freeze.ts";
 import { ONE_CORE_FROM_PROCESSES, shareOneCore } from "../source/one-core.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Described, Frozen, Part, Subject } from "./part.ts";
 import { reported } from "../../criu/report.ts";
 import { hiddenState } from "../preflight/hidden-state.ts";
 import { halfReadFolder } from "../preflight/folders.ts";
@@ -73,40 +72,35 @@ export class Processes implements Part {
     noteWatchedFiles(runtime.paths.images, files);
   }
 
-  async finish(freeze: Freeze): Promise<Described> {
-    const { atRest, begun, crowd, dumped, pids, seized } = freeze;
-    const { host, record, running, runtime } = this.#copy;
-    const { spec } = record;
+  async saveSettings({ atRest, crowd, pids }: Frozen): Promise<void> {
+    const { record, runtime } = this.#copy;
+    const cpuset = record.spec.limits?.cpuset;
     const makers = new Map(crowd?.tasks.map(({ maker, tid }) => [tid, maker]));
-    const [rememberedFiles] = await Promise.all([
-      seized.then(() => this.#findRemembered()),
-      begun.then(async () => {
-        const settings = await keepSettings(
-          runtime.paths.images,
-          pids,
-          atRest.exitCodes,
-          spec.limits?.cpuset,
-          makers,
-        );
-        // A crowd works on all cores.
-        if (crowd === undefined && pids.length >= ONE_CORE_FROM_PROCESSES) shareOneCore(this.#copy, settings);
-      }),
-    ]);
+    const settings = await keepSettings(runtime.paths.images, pids, atRest.exitCodes, cpuset, makers);
+    // A crowd works on all cores.
+    if (crowd === undefined && pids.length >= ONE_CORE_FROM_PROCESSES) shareOneCore(this.#copy, settings);
+  }
+
+  /** Refuses state that no dump can hold, saves a guest's cgroups, and returns the notes on System V objects. */
+  saveKernelState({ pids }: Frozen): readonly string[] {
+    const { record, running, runtime } = this.#copy;
     const hidden = firstObstacle(pids, hiddenState);
     if (hidden !== undefined) throw new DumpRefused(hidden.blocker.reason);
     const ofSystemV = noteSystemV(running.init.pid, pids);
-    if (isGuest(spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
-    await dumped;
-    await this.crowd?.complete();
+    if (isGuest(record.spec)) saveCgroups(runtime.cgroup.v2Folder, runtime.paths.images);
+    return ofSystemV;
+  }
+
+  describe(ofSystemV: readonly string[]): Described {
+    const { host, record, running, runtime } = this.#copy;
     return {
       containerId: runtime.id,
       criuVersion: host.criuVersion,
       platform: host.platform,
       bootId: bootIdOf(runtime.paths),
-      externalMounts: providedIn(runtime, spec, running.init.pid),
+      externalMounts: providedIn(runtime, record.spec, running.init.pid),
       watchedFiles: runtime.watchedPaths.count,
       restarts: record.restarts,
-      rememberedFiles,
       taskNotes: [...reported(runtime.paths.images, "note"), ...ofSystemV],
     };
   }
@@ -117,7 +111,7 @@ export class Processes implements Part {
     return record.spec.noCures ? [] : runtime.cgroup.processes();
   }
 
-  async #findRemembered(): Promise<RememberedFile[]> {
+  async findRemembered(): Promise<RememberedFile[]> {
     const { host, order, record } = this.#copy;
     const { files, isComplete } = await findRememberedFiles(
       this.#curable(),

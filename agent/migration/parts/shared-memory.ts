@@ -8,8 +8,7 @@ import { capabilitiesOf } from "../../runtime/container/confinement.ts";
 import { OutgoingSegments } from "../segments/outgoing-segments.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH } from "../segments/segment-watch.ts";
 import { baseOf, type Copy } from "../source/copy-job.ts";
-import type { Freeze } from "../source/freeze.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Part, Subject } from "./part.ts";
 
 /** With these capabilities, a process can open an anonymous segment through /proc, and write to it untracked. */
 const OPENERS = new Set(["CAP_SYS_ADMIN", "CAP_CHECKPOINT_RESTORE"]);
@@ -66,15 +65,5 @@ export class SharedMemory implements Part {
   }> {
     const changedPages = (await this.segments?.copyRunning()) ?? 0;
     return { pages: this.segments?.pages ?? 0, changedPages, hashedPages: this.segments?.hashedPages ?? 0 };
-  }
-
-  async finish(freeze: Freeze): Promise<Described> {
-    const { segments } = this;
-    if (segments === undefined) return {};
-    freeze.isSentAhead = (inode) => segments.leavesOut(inode);
-    await freeze.seized;
-    this.lastPages = await segments.copyFrozen(freeze.inTurn);
-    await freeze.dumped;
-    return { segments: segments.describe() };
   }
 }

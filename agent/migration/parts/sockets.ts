@@ -16,8 +16,7 @@ import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { connectionsOf } from "../forecast/contents.ts";
 import { type Copy, recordFrozen } from "../source/copy-job.ts";
 import { settleConnections } from "../source/freeze-processes.ts";
-import type { Freeze } from "../source/freeze.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Frozen, Part, Subject } from "./part.ts";
 
 /** The container runs for twice as long as a turn freezes it. */
 const BETWEEN_TURNS_MS = 20;
@@ -25,8 +24,8 @@ const BETWEEN_TURNS_MS = 20;
 export class Sockets implements Part {
   readonly plug: NetworkPlug;
   readonly stragglers: Stragglers;
+  readonly settings: SocketSettings | undefined;
   readonly #copy: Copy;
-  readonly #settings: SocketSettings | undefined;
   /** Once new connections are held off, only a thaw reconnects the container. */
   #isHeld = false;
 
@@ -37,7 +36,7 @@ export class Sockets implements Part {
     this.stragglers = stragglers;
     const processes = { initPid: running.init.pid, pids: () => runtime.cgroup.processes() };
     if (host.socketsProgram !== undefined)
-      this.#settings = new SocketSettings(host.socketsProgram, runtime.paths.images, processes);
+      this.settings = new SocketSettings(host.socketsProgram, runtime.paths.images, processes);
   }
 
   static estimate({ runtime }: Subject): Amounts {
@@ -53,7 +52,7 @@ export class Sockets implements Part {
   async settle(): Promise<void> {
     const { running, runtime, setStatus, signal } = this.#copy;
     let isFrozen = false;
-    for await (const _ of this.#settings?.turns() ?? []) {
+    for await (const _ of this.settings?.turns() ?? []) {
       if (isFrozen) {
         runtime.cgroup.thaw();
         await delay(BETWEEN_TURNS_MS, undefined, { signal });
@@ -72,16 +71,18 @@ export class Sockets implements Part {
     await settleConnections(this.plug, this.#copy.running.init.pid, this.#copy.signal);
   }
 
-  async finish(freeze: Freeze): Promise<Described> {
-    const { purpose, record, runtime } = this.#copy;
-    // CRIU changes some settings of sockets while it reads them.
-    if (this.#settings !== undefined) freeze.holdCriuFor(this.#settings.save());
-    if (purpose.kind === "checkpoint") return {};
-    noteCutOff(runtime.paths.images, freeze.atRest.cutOff);
-    await freeze.dumped;
+  get keepsConnections(): boolean {
+    return this.#copy.purpose.kind !== "checkpoint";
+  }
+
+  noteCutOff({ atRest }: Frozen): void {
+    noteCutOff(this.#copy.runtime.paths.images, atRest.cutOff);
+  }
+
+  saveFlows(): void {
+    const { record, runtime } = this.#copy;
     if (record.spec.networking !== undefined)
       saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
-    return {};
   }
 
   /** Call this as late as possible. */
@@ -93,7 +94,7 @@ export class Sockets implements Part {
   async undo(): Promise<void> {
     await attemptAll([
       () => this.#isHeld || this.plug.dropStragglers(),
-      () => this.#settings?.[Symbol.asyncDispose](),
+      () => this.settings?.[Symbol.asyncDispose](),
     ]);
   }
 }

@@ -14,8 +14,7 @@ import { filesInVolume } from "../files/estimate.ts";
 import { shareOfImage } from "../forecast/file-sample.ts";
 import { refuseSharedState } from "../preflight/shared-state.ts";
 import type { Copy } from "../source/copy-job.ts";
-import type { Freeze } from "../source/freeze.ts";
-import type { Described, Part, Subject } from "./part.ts";
+import type { Frozen, Part, Subject } from "./part.ts";
 
 export class Volumes implements Part {
   readonly #copy: Copy;
@@ -78,31 +77,30 @@ export class Volumes implements Part {
     await this.meet("frozen");
   }
 
-  async finish(freeze: Freeze): Promise<Described> {
-    const { record, running, runtime, signal } = this.#copy;
-    const { volumes } = record.spec;
-    freeze.holdCriuFor(
-      freeze.begun
-        .then(() => findOtherNames(running.init.pid, freeze.pids, volumes))
-        .then((found) => noteOtherNames(runtime.paths.images, found)),
-    );
-    await freeze.begun;
-    const lock = await lockOnStorage(freeze.pids, volumes);
-    if (lock !== undefined) throw new GodwitError("refused", lock);
-    await this.#sendLast(freeze);
-    await freeze.dumped;
-    // CRIU may have linked a deleted open file under a new name since then. It records that in this file.
-    const hasLinks = volumes.length > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`);
-    if ((await this.#volumes.haveNewLinks(hasLinks)) && this.bytes > 0) await this.#sendLast(freeze);
-    if (this.#volumes.hasImages) await freeze.inTurn(() => this.#volumes.endImages());
-    await this.#volumes.hasSent(hasLinks);
-    await runtime.storage.flush(record.spec, signal);
-    return {};
+  /** Tells CRIU by which other names the removed open files on shared storage can be reached. */
+  async nameRemovedFiles({ pids }: Frozen): Promise<void> {
+    const { record, running, runtime } = this.#copy;
+    noteOtherNames(runtime.paths.images, await findOtherNames(running.init.pid, pids, record.spec.volumes));
   }
 
-  async #sendLast({ inTurn }: Freeze): Promise<void> {
+  async refuseLocks({ pids }: Frozen): Promise<void> {
+    const lock = await lockOnStorage(pids, this.#copy.record.spec.volumes);
+    if (lock !== undefined) throw new GodwitError("refused", lock);
+  }
+
+  async sendLast({ inTurn }: Frozen): Promise<void> {
     await using round = await this.#volumes.beginLast();
     await inTurn(() => round.send());
+  }
+
+  async complete(frozen: Frozen): Promise<void> {
+    const { record, runtime, signal } = this.#copy;
+    // CRIU may have linked a deleted open file under a new name since `sendLast`. It records that in this file.
+    const hasLinks = record.spec.volumes.length > 0 && existsSync(`${runtime.paths.images}/remap-fpath.img`);
+    if ((await this.#volumes.haveNewLinks(hasLinks)) && this.bytes > 0) await this.sendLast(frozen);
+    if (this.#volumes.hasImages) await frozen.inTurn(() => this.#volumes.endImages());
+    await this.#volumes.hasSent(hasLinks);
+    await runtime.storage.flush(record.spec, signal);
   }
 
   undo(): void {

@@ -1,24 +1,17 @@
-/** Tells the parts of a frozen container how far CRIU has come, and lets them write to the stream one at a time. */
+/** Tells how far CRIU has come, and lets the parts write to the stream one at a time. freeze-order.ts says who waits for what. */
 
 import { setImmediate } from "node:timers/promises";
 
+import { quietResolvers } from "../../../shared/async/quiet-resolvers.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { ImageSender } from "../../stream/sender.ts";
-import type { Crowd } from "../crowd/outgoing-crowd.ts";
-import type { AtRest } from "./freeze-processes.ts";
 
 /** Gives `work` exclusive use of the stream. `work` must not wait for CRIU. */
 export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
 
 export class Freeze implements Disposable {
-  readonly pids: readonly number[];
-  readonly atRest: AtRest;
-  /** CRIU does not see this part of the container. Its siblings are among `pids`. */
-  readonly crowd: Crowd | undefined;
-  /** Tells whether CRIU may leave out the content of a segment of shared memory. */
-  isSentAhead: (inode: number) => boolean = () => false;
   readonly #sender: Pick<ImageSender, "flush">;
-  readonly #moments = { begun: moment(), seized: moment(), dumped: moment() };
+  readonly #moments = { begun: quietResolvers(), seized: quietResolvers(), dumped: quietResolvers() };
   readonly #holding: Promise<void>[] = [];
   #turns: Promise<unknown> = Promise.resolve();
 
@@ -32,10 +25,7 @@ export class Freeze implements Disposable {
   /** Resolves when the dump is complete. The names that CRIU has given to deleted files are still there. */
   readonly dumped = this.#moments.dumped.promise;
 
-  constructor(pids: readonly number[], atRest: AtRest, sender: Pick<ImageSender, "flush">, crowd?: Crowd) {
-    this.crowd = crowd;
-    this.pids = pids;
-    this.atRest = atRest;
+  constructor(sender: Pick<ImageSender, "flush">) {
     this.#sender = sender;
   }
 
@@ -71,10 +61,4 @@ export class Freeze implements Disposable {
     for (const { reject } of Object.values(this.#moments))
       reject(new GodwitError("cancelled", "the dump has failed"));
   }
-}
-
-function moment(): PromiseWithResolvers<void> {
-  const made = Promise.withResolvers<void>();
-  made.promise.catch(() => undefined); // there may be no part that waits for it
-  return made;
 }

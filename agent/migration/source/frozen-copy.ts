@@ -25,6 +25,7 @@ import { type Copy, recordFrozen } from "./copy-job.ts";
 import { dumpOptionsOf } from "./dump-options.ts";
 import { finishStream } from "./finish-stream.ts";
 import { type AtRest, freezeAtRest, unplug } from "./freeze-processes.ts";
+import { freezeOrder } from "./freeze-order.ts";
 import { Freeze } from "./freeze.ts";
 import { logMissed, logMissedIn } from "../../criu/report.ts";
 import type { Portrait } from "../verify/state/facts.ts";
@@ -35,11 +36,11 @@ export class FrozenCopy implements AsyncDisposable {
   readonly #copy: Copy;
   readonly #parts: Parts;
   readonly #criu: Paused<"begun" | "seized" | "dumped">;
+  readonly #freeze: Freeze;
   readonly #finishing = new Map<PartName, Promise<Described>>();
   readonly #description = CheckpointDescription.fromPartial({});
   #atRest: AtRest = { cutOff: [], exitCodes: new Map() };
   #crowd: Crowd | undefined;
-  #freeze: Freeze | undefined;
   /** These are times by performance.now(). */
   readonly #at = { freezeBegan: 0, frozen: 0, dumped: 0 };
   #digestsMs = 0;
@@ -52,6 +53,7 @@ export class FrozenCopy implements AsyncDisposable {
     const { record, running, runtime, waitingDump } = copy;
     this.#copy = copy;
     this.#parts = parts;
+    this.#freeze = new Freeze(copy.sender);
     const options = dumpOptionsOf(runtime, record.spec, running.init.pid);
     this.#criu = new Paused((pause) =>
       dump({
@@ -60,7 +62,7 @@ export class FrozenCopy implements AsyncDisposable {
         pageSocketIndex: 0,
         onBegun: () => pause("begun"),
         onNetworkLock: () => pause("seized"),
-        onLastQuestion: () => this.#freeze?.announce("seized"),
+        onLastQuestion: () => this.#freeze.announce("seized"),
         onDumped: () => pause("dumped"),
       }),
     );
@@ -116,26 +118,28 @@ export class FrozenCopy implements AsyncDisposable {
   }
 
   beginParts(): void {
-    const { runtime, sender, waitingDump } = this.#copy;
+    const { runtime, waitingDump } = this.#copy;
     // CRIU stops each thread several times and executes code in it. On a busy host that takes seconds for a
     // thousand threads, so CRIU gets priority.
     runFirst(waitingDump.session.pid);
-    const freeze = (this.#freeze = new Freeze(runtime.cgroup.processes(), this.#atRest, sender, this.#crowd));
+    const { inTurn } = this.#freeze;
+    const frozen = { pids: runtime.cgroup.processes(), atRest: this.#atRest, crowd: this.#crowd, inTurn };
+    const finish = freezeOrder(this.#parts, frozen, this.#freeze);
     for (const name of PART_NAMES) {
-      const finishing = this.#parts[name].finish(freeze);
+      const finishing = finish[name]();
       finishing.catch(() => undefined); // `finished` reports it, unless something else fails first
       this.#finishing.set(name, finishing);
     }
   }
 
   async seize(): Promise<void> {
-    this.#freeze?.announce("begun");
+    this.#freeze.announce("begun");
     await this.#criu.until("seized");
   }
 
   /** Unplugs as late as possible: whatever the kernel has acknowledged until then need not be retransmitted. */
   async unplug(): Promise<void> {
-    await this.#freeze?.held();
+    await this.#freeze.held();
     if (this.#crowd === undefined) unplug(this.#parts.sockets);
     if (this.#copy.order.verify) await this.#portray();
   }
@@ -150,15 +154,15 @@ export class FrozenCopy implements AsyncDisposable {
 
   async dump(): Promise<void> {
     // The parts keep this thread busy, so they begin when CRIU has its last answer. Not every release asks for one.
-    using _late = setTimeout(() => this.#freeze?.announce("seized"), LAST_QUESTION_MS);
+    using _late = setTimeout(() => this.#freeze.announce("seized"), LAST_QUESTION_MS);
     await this.#criu.until("dumped");
-    this.#freeze?.announce("seized");
+    this.#freeze.announce("seized");
   }
 
   /** CRIU has thawed the cgroup and stops the tasks by tracing them. If it died now, they would run. */
   async freezeAgain(): Promise<void> {
     await this.#copy.runtime.cgroup.freeze(this.#copy.signal);
-    this.#freeze?.announce("dumped");
+    this.#freeze.announce("dumped");
   }
 
   async finished(name: PartName): Promise<void> {
@@ -245,7 +249,7 @@ export class FrozenCopy implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#criu[Symbol.asyncDispose]();
     shutdownSocket(this.#copy.waitingDump.pageSocket);
-    this.#freeze?.[Symbol.dispose]();
+    this.#freeze[Symbol.dispose]();
     await Promise.allSettled(this.#finishing.values());
   }
 }
