@@ -1,6 +1,6 @@
-import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { expect, test } from "vitest";
 
+import { messageOf } from "./edited-message.ts";
 import { anonymousSegments } from "./anonymous-segments.ts";
 import { FILES_MAGIC, FileType, imageOf, MEMFD_MAGIC } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";
@@ -9,22 +9,14 @@ const SIZE = 0x10_0000;
 const START = 0x7f00_0000_0000;
 type Fields = Record<number, number | Uint8Array>;
 
-function message(fields: Fields): Uint8Array {
-  const writer = new BinaryWriter();
-  for (const [field, value] of Object.entries(fields))
-    if (typeof value === "number") writer.tag(Number(field), WireType.Varint).uint64(value);
-    else writer.tag(Number(field), WireType.LengthDelimited).bytes(value);
-  return writer.finish();
-}
-
 /** Process 1 maps the segment plainly, and process 2 with these mappings. */
 function segmentsWith(inode: Fields, ...mappings: Fields[]): ReturnType<typeof anonymousSegments> {
   const plain = { 1: START, 2: START + SIZE, 3: 0, 4: 9, 6: 0x01, 7: 1 << 14 };
   const memory = (own: Fields[]): Buffer =>
-    imageOf(MM_MAGIC, [Buffer.concat(own.map((one) => message({ 14: message({ ...plain, ...one }) })))]);
+    imageOf(MM_MAGIC, [Buffer.concat(own.map((one) => messageOf({ 14: messageOf({ ...plain, ...one }) })))]);
   return anonymousSegments(
-    imageOf(MEMFD_MAGIC, [message({ 1: Buffer.from("/dev/zero"), 4: SIZE, 5: 77, 7: 3, ...inode })]),
-    imageOf(FILES_MAGIC, [message({ 1: FileType.memfd, 2: 9, 20: message({ 5: 3 }) })]),
+    imageOf(MEMFD_MAGIC, [messageOf({ 1: Buffer.from("/dev/zero"), 4: SIZE, 5: 77, 7: 3, ...inode })]),
+    imageOf(FILES_MAGIC, [messageOf({ 1: FileType.memfd, 2: 9, 20: messageOf({ 5: 3 }) })]),
     new Map([
       [1, memory([{}])],
       [2, memory(mappings)],

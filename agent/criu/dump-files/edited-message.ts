@@ -1,10 +1,19 @@
-/** Changes single fields of protobuf messages and leaves all others as they are. Pure. */
+/** Writes CRIU's protobuf messages: new ones, and copies in which single fields are changed. Pure. */
 
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 
+import { Wire } from "./cursor.ts";
 import { cursorIn } from "./image-entries.ts";
 
-export type FieldValue = number | string | Uint8Array | readonly number[];
+/** A list is a repeated field. */
+export type FieldValue = number | bigint | string | Uint8Array | readonly FieldValue[];
+
+/** Encodes a message from its fields, by their numbers. */
+export function messageOf(fields: Readonly<Record<number, FieldValue>>): Uint8Array {
+  const writer = new BinaryWriter();
+  for (const [field, value] of Object.entries(fields)) write(writer, Number(field), value);
+  return writer.finish();
+}
 
 /**
  * Returns a copy of the message with another value in one field.
@@ -28,11 +37,7 @@ export function edited(
     keptFrom = cursor.at;
   }
   writer.raw(message.subarray(keptFrom));
-  const values = rest.length > 0 ? [edited(former, rest, value)] : isList(value) ? value : [value];
-  for (const one of values)
-    if (typeof one === "number") writer.tag(field, 0).uint64(one);
-    else if (typeof one === "string") writer.tag(field, 2).string(one);
-    else writer.tag(field, 2).bytes(one);
+  write(writer, field, rest.length > 0 ? edited(former, rest, value) : value);
   return writer.finish();
 }
 
@@ -46,7 +51,7 @@ export function editedEach(
   const writer = new BinaryWriter();
   for (const cursor = cursorIn(message); cursor.at < cursor.end;) {
     const [start, tag] = [cursor.at, cursor.varint()];
-    if (tag >>> 3 === field) writer.tag(field, 2).bytes(editedEach(cursor.part(), rest, change));
+    if (tag >>> 3 === field) write(writer, field, editedEach(cursor.part(), rest, change));
     else {
       cursor.skip(tag % 8);
       writer.raw(message.subarray(start, cursor.at));
@@ -59,4 +64,9 @@ export function editedEach(
 export const withDefault = (message: Uint8Array, field: number, value: number): Uint8Array =>
   edited(message, [field], []).length < message.length ? message : edited(message, [field], value);
 
-const isList = (value: FieldValue): value is readonly number[] => Array.isArray(value);
+function write(writer: BinaryWriter, field: number, value: FieldValue): void {
+  if (typeof value === "string") writer.tag(field, Wire.bytes).string(value);
+  else if (typeof value !== "object") writer.tag(field, Wire.varint).uint64(value);
+  else if (value instanceof Uint8Array) writer.tag(field, Wire.bytes).bytes(value);
+  else for (const one of value) write(writer, field, one);
+}

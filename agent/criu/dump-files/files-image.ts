@@ -1,8 +1,14 @@
 /** Edits CRIU's dump file of open files, which has one message (FileEntry of fdinfo.proto) for each. Pure. */
 
-import { BinaryReader } from "@bufbuild/protobuf/wire";
-
-import { FILES_MAGIC, FileType, imageEntries, isOfType, readMessages } from "./image-entries.ts";
+import {
+  cursorAt,
+  fieldsOf,
+  FILES_MAGIC,
+  FileType,
+  imageEntries,
+  isOfType,
+  readMessages,
+} from "./image-entries.ts";
 
 /**
  * Field of FileEntry that holds a timerfd. In it, fields 7 and 8 are the time left in seconds and
@@ -21,37 +27,18 @@ export const keepTimersGoing = (image: Uint8Array): number => readMessages(() =>
 function correctTimers(image: Uint8Array): number {
   let corrected = 0;
   for (const entry of imageEntries(image, FILES_MAGIC)) {
-    if (!isOfType(entry, FileType.timer)) continue;
-    const reader = new BinaryReader(entry);
-    while (reader.pos < reader.len) {
-      const [field, wireType] = reader.tag();
-      if (field !== TIMERFD || wireType !== 2) {
-        reader.skip(wireType);
-        continue;
-      }
-      const timer = reader.bytes();
-      if (keepGoing(timer)) corrected += 1;
-    }
+    const timer = isOfType(entry, FileType.timer) ? fieldsOf(entry).bytes.get(TIMERFD) : undefined;
+    if (timer !== undefined && keepGoing(timer)) corrected += 1;
   }
   return corrected;
 }
 
 /** `timer` is a view of the dump file, which is changed in place. */
 function keepGoing(timer: Uint8Array): boolean {
-  const reader = new BinaryReader(timer);
-  const value = new Map<number, number>();
-  let leftAt = -1;
-  while (reader.pos < reader.len) {
-    const [field, wireType] = reader.tag();
-    if (wireType !== 0 || field < 7) {
-      reader.skip(wireType);
-      continue;
-    }
-    if (field === 8) leftAt = reader.pos;
-    value.set(field, Number(reader.uint64()));
-  }
-  const isZero = (...fields: number[]): boolean => fields.every((field) => (value.get(field) ?? 0) === 0);
-  if (leftAt < 0 || !isZero(7, 8) || isZero(9, 10)) return false;
-  timer[leftAt] = 1;
+  const { numbers } = fieldsOf(timer);
+  const isZero = (...fields: number[]): boolean => fields.every((field) => (numbers.get(field) ?? 0) === 0);
+  const left = cursorAt(timer, [8]);
+  if (left === undefined || !isZero(7, 8) || isZero(9, 10)) return false;
+  timer[left.at] = 1;
   return true;
 }

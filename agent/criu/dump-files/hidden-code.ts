@@ -2,9 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 
-import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-
-import { edited } from "./edited-message.ts";
+import { edited, editedEach } from "./edited-message.ts";
 import { fieldsOf, imageEntries, imageOf } from "./image-entries.ts";
 import { MM_MAGIC } from "./pagemap-image.ts";
 import { reported } from "../report.ts";
@@ -20,20 +18,11 @@ export function restoreHiddenCode(imagesDir: string): void {
   for (const [pid, ofProcess] of Map.groupBy(lines, (line) => parseInt(line, 10))) {
     const starts = new Set(ofProcess.map((line) => Number(line.split(" ")[1])));
     const path = `${imagesDir}/mm-${pid}.img`;
-    const entries = imageEntries(readFileSync(path), MM_MAGIC).map((entry) => withCodeAt(entry, starts));
+    const entries = imageEntries(readFileSync(path), MM_MAGIC).map((entry) =>
+      editedEach(entry, [MAPPINGS], (mapping) => asCode(mapping, starts)),
+    );
     writeFileSync(path, imageOf(MM_MAGIC, entries));
   }
-}
-
-function withCodeAt(memory: Uint8Array, starts: ReadonlySet<number>): Uint8Array {
-  const [reader, writer] = [new BinaryReader(memory), new BinaryWriter()];
-  while (reader.pos < reader.len) {
-    const [field, wireType] = reader.tag();
-    writer.tag(field, wireType);
-    if (field === MAPPINGS) writer.bytes(asCode(reader.bytes(), starts));
-    else writer.raw(reader.skip(wireType));
-  }
-  return writer.finish();
 }
 
 function asCode(mapping: Uint8Array, starts: ReadonlySet<number>): Uint8Array {

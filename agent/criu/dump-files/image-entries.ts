@@ -82,13 +82,17 @@ export function fieldsOf(message: Uint8Array): Fields {
 }
 
 /** Returns a number in a message without decoding the other fields. The path leads to it from the outermost message. */
-export function numberAt(message: Uint8Array, path: readonly number[]): number | undefined {
+export const numberAt = (message: Uint8Array, path: readonly number[]): number | undefined =>
+  cursorAt(message, path)?.varint();
+
+/** Returns a cursor that stands before that number. */
+export function cursorAt(message: Uint8Array, path: readonly number[]): Cursor | undefined {
   let cursor = cursorIn(message);
   for (let depth = 0; cursor.at < cursor.end;) {
     const tag = cursor.varint();
     const isLast = depth === path.length - 1;
     if (tag !== (path[depth] ?? 0) * 8 + (isLast ? Wire.varint : Wire.bytes)) cursor.skip(tag % 8);
-    else if (isLast) return cursor.varint();
+    else if (isLast) return cursor;
     else [cursor, depth] = [cursor.inner(), depth + 1];
   }
   return undefined;

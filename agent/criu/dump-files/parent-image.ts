@@ -2,7 +2,8 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 
-import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { messageOf } from "./edited-message.ts";
+import { words } from "./image-entries.ts";
 
 /** Magic number of an inventory. Unlike other dump files, an inventory begins with this one number alone. */
 const INVENTORY_MAGIC = 0x58313116;
@@ -18,15 +19,8 @@ export const PARENT_FOLDER = "sent-before";
  */
 export function makeParentImage(imagesDir: string): void {
   // inventory_entry: 1 img_version, 8 dump_uptime in microseconds (CRIU's images/inventory.proto).
-  const entry = new BinaryWriter()
-    .tag(1, 0)
-    .uint32(IMAGE_VERSION)
-    .tag(8, 0)
-    .uint64(Number.MAX_SAFE_INTEGER)
-    .finish();
-  const head = Buffer.alloc(8);
-  head.writeUInt32LE(INVENTORY_MAGIC, 0);
-  head.writeUInt32LE(entry.byteLength, 4);
+  const entry = messageOf({ 1: IMAGE_VERSION, 8: Number.MAX_SAFE_INTEGER });
+  const head = words(INVENTORY_MAGIC, entry.byteLength);
   mkdirSync(`${imagesDir}/${PARENT_FOLDER}`, { mode: 0o700 });
   writeFileSync(`${imagesDir}/${PARENT_FOLDER}/inventory.img`, Buffer.concat([head, entry]), { mode: 0o600 });
 }

@@ -1,30 +1,19 @@
-import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { expect, test } from "vitest";
 
+import { messageOf } from "./edited-message.ts";
 import { fieldsOf, imageEntries, imageOf } from "./image-entries.ts";
 import { controllingTerminals, nameMasters } from "./terminals.ts";
 
 const TTY_INFO = 0x59453036;
 const FILES = 0x56303138;
 
-/** Encodes one of CRIU's messages: numbers, strings and nested messages by field. */
-function message(fields: Readonly<Record<number, number | string | Uint8Array>>): Uint8Array {
-  const writer = new BinaryWriter();
-  for (const [field, value] of Object.entries(fields)) {
-    if (typeof value === "number") writer.tag(Number(field), 0).uint64(value);
-    else if (typeof value === "string") writer.tag(Number(field), 2).string(value);
-    else writer.tag(Number(field), 2).bytes(value);
-  }
-  return writer.finish();
-}
-
 const terminal = (index: number, session: number, type = 1): Uint8Array =>
-  message({ 1: index * 2, 2: type, 6: session, 7: session, 12: message({ 1: index }) });
+  messageOf({ 1: index * 2, 2: type, 6: session, 7: session, 12: messageOf({ 1: index }) });
 
 const regular = (id: number, name: string): Uint8Array =>
-  message({ 1: 1, 2: id, 3: message({ 1: id, 2: 2, 6: name, 7: 9 }) });
+  messageOf({ 1: 1, 2: id, 3: messageOf({ 1: id, 2: 2, 6: name, 7: 9 }) });
 const tty = (id: number, infoId: number, regularId: number): Uint8Array =>
-  message({ 1: 11, 2: id, 19: message({ 1: id, 2: infoId, 3: 2, 6: regularId }) });
+  messageOf({ 1: 11, 2: id, 19: messageOf({ 1: id, 2: infoId, 3: 2, 6: regularId }) });
 
 test("controllingTerminals finds the pseudoterminal of each session, and ignores other terminals", () => {
   const image = imageOf(TTY_INFO, [terminal(3, 57), terminal(0, 0), terminal(4, 80), terminal(5, 90, 4)]);

@@ -2,9 +2,8 @@
 
 import { writeFileSync } from "node:fs";
 
-import { BinaryWriter } from "@bufbuild/protobuf/wire";
-
 import { splitDeviceNumber } from "../../native/files.ts";
+import { messageOf } from "./edited-message.ts";
 import { imageOf, SERVICE_MAGIC } from "./image-entries.ts";
 
 const CACHE_MAGIC = 0x57004059;
@@ -35,12 +34,5 @@ export function noteWatchedFiles(imagesDir: string, files: readonly WatchedFile[
 function entryOf({ file, path }: WatchedFile): Uint8Array {
   const [device = "", inode = ""] = file.split(":");
   const { major, minor } = splitDeviceNumber(BigInt(device));
-  return new BinaryWriter()
-    .tag(1, 0)
-    .uint32(((major << 20) | minor) >>> 0)
-    .tag(2, 0)
-    .uint64(inode)
-    .tag(3, 2)
-    .string(path)
-    .finish();
+  return messageOf({ 1: ((major << 20) | minor) >>> 0, 2: BigInt(inode), 3: path });
 }

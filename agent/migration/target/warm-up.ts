@@ -5,9 +5,7 @@
 
 import { setImmediate } from "node:timers/promises";
 
-import { BinaryWriter } from "@bufbuild/protobuf/wire";
-
-import { Wire } from "../../criu/dump-files/cursor.ts";
+import { messageOf } from "../../criu/dump-files/edited-message.ts";
 import { fieldsOf, imageOf } from "../../criu/dump-files/image-entries.ts";
 import { lazyRanges, MM_MAGIC } from "../../criu/dump-files/pagemap-image.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
@@ -21,20 +19,11 @@ const FILES = 30;
 /** V8 compiles different code for such large numbers than for small ones. */
 const FIRST_ADDRESS = 0x7f00_0000_0000;
 
-/** Encodes a message from its fields, by their numbers. */
-function encoded(fields: Iterable<readonly [number | string, number | Uint8Array]>): Uint8Array {
-  const writer = new BinaryWriter();
-  for (const [field, value] of fields)
-    if (typeof value === "number") writer.tag(Number(field), Wire.varint).uint64(value);
-    else writer.tag(Number(field), Wire.bytes).bytes(value);
-  return writer.finish();
-}
-
 /** CRIU's vma_entry: start, end, offset, file, access, flags and status. */
 function mappingAt(at: number): Uint8Array {
   const start = FIRST_ADDRESS + at * PAGE_BYTES;
   const values = [start, start + PAGE_BYTES, at * PAGE_BYTES, at, 3, at % 4 === 0 ? 0x22 : 2, 0x41, 2 ** 53];
-  return encoded(values.map((value, index) => [index + 1, value]));
+  return messageOf(Object.fromEntries(values.map((value, index) => [index + 1, value])));
 }
 
 let hasRun = false;
@@ -42,11 +31,9 @@ let hasRun = false;
 export async function warmUpOnce(): Promise<void> {
   if (hasRun) return;
   hasRun = true;
-  const memory = Buffer.from(encoded(Array.from({ length: MAPPINGS }, (_, at) => [14, mappingAt(at)])));
-  const regular = encoded(
-    Object.entries({ 1: 1, 2: 0, 3: 0, 6: Buffer.from("/lib/libc.so.6"), 7: 1, 10: 0o100_755 }),
-  );
-  const file = Buffer.from(encoded(Object.entries({ 1: 1, 2: 1, 3: regular })));
+  const memory = Buffer.from(messageOf({ 14: Array.from({ length: MAPPINGS }, (_, at) => mappingAt(at)) }));
+  const regular = messageOf({ 1: 1, 2: 0, 3: 0, 6: "/lib/libc.so.6", 7: 1, 10: 0o100_755 });
+  const file = Buffer.from(messageOf({ 1: 1, 2: 1, 3: regular }));
   for (let process = 0; process < PROCESSES; process += 1) {
     readMessage(Memory, memory);
     lazyRanges(imageOf(MM_MAGIC, [memory]));

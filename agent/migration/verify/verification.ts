@@ -11,7 +11,7 @@ import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Digests, FileDigest, ProcessDigest } from "../../../proto/gen/godwit/v1/stream.ts";
 import { dumpReader } from "../../criu/dump-files/archive.ts";
-import { fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
+import { CORE_MAGIC, fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
 import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../../shared/linux/proc.ts";
 import { memoryTreesOf } from "../../runtime/container/memory-mounts.ts";
@@ -126,7 +126,6 @@ async function memoryOf(
   return { processes, contents: digester.contents };
 }
 
-const CORE_MAGIC = 0x5505_3847;
 /** Fields of CRIU's core_entry, thread_core_entry and rseq_entry. */
 const Field = { thread: 5, rseq: 15, address: 1, bytes: 2 } as const;
 
