@@ -29,7 +29,7 @@ export class MigrationProgress {
   #stepsBefore: BlackoutStep[] = [];
   #tracedUntil = 0;
 
-  constructor(id: string, containerId: string, role: Role, phase: MigrationPhase, changed: () => void) {
+  constructor(id: string, containerId: string, role: Role, phase: MigrationPhase, changed = (): void => {}) {
     this.id = id;
     this.#containerId = containerId;
     this.#role = role;

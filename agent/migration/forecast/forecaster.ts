@@ -19,7 +19,7 @@ import {
   verificationMs,
 } from "../../model/move-costs.ts";
 import type { CostBook } from "./cost-book.ts";
-import { askPeer } from "./peer-probe.ts";
+import { askArrivalMs, measureLink } from "./peer-probe.ts";
 
 /** Modes that are not listed here are forecast as pre-copy. */
 const WORDS: ReadonlyMap<MigrationMode, MoveToForecast["mode"]> = new Map([
@@ -56,16 +56,16 @@ export async function moveToForecast(
   const subject = mode === "precopy" ? question.subject : { ...question.subject, comparedBytes: 0 };
   const size = sizeOf(subject);
   const measured = bytesPerSecondTo(book.costs, to);
-  const peer = await askPeer(connection, to, size, false);
-  const probe = async () => (await askPeer(connection, to, size, true))?.bytesPerSecond;
+  const peerMs = await askArrivalMs(connection, to, size);
+  const probe = () => measureLink(connection, to);
   // The measured rate is that of memory before compression, so it says little about files.
   const needsProbe = measured === undefined || subject.filesystemBytes >= WORTH_A_PROBE_BYTES;
-  const probed = peer !== undefined && needsProbe ? await book.probe(to, probe) : undefined;
+  const probed = peerMs !== undefined && needsProbe ? await book.probe(to, probe) : undefined;
   const uncapped = measured ?? unmeasuredRate(probed, subject.compressedShare);
   return {
     subject,
     costs: book.costs,
-    arrivalMs: peer?.arrivalMs ?? arrivalMs(book.costs, size),
+    arrivalMs: peerMs ?? arrivalMs(book.costs, size),
     bytesPerSecond: cappedRate(
       rateWhenBusy(book.costs, uncapped, subject.slowdown),
       bandwidthBytesPerSecond,

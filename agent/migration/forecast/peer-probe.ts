@@ -1,6 +1,6 @@
 /** Asks another host how long it would take to restore a container, and measures the link to it. */
 
-import { randomBytes, randomFillSync } from "node:crypto";
+import { randomBytes } from "node:crypto";
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
@@ -21,58 +21,51 @@ const BURSTS = 3;
 /** No further burst is sent after this time, so a slow link is measured by a single one. */
 const ENOUGH_MS = 300;
 
-/** Random bytes, so that nothing on the way can compress them. */
-const filler = (): Buffer => randomFillSync(Buffer.allocUnsafe(FILLER_BYTES));
-
-export interface PeerFindings {
-  /** Expected time from the last byte of the container until it runs on that host. */
-  readonly arrivalMs: number;
-  /** Measured rate of the link; absent unless it was asked for. */
-  readonly bytesPerSecond?: number;
-}
-
 /** Returns undefined when the peer does not answer: it may run an older version, or be busy. */
-export async function askPeer(
+async function ask(
   connection: NatsConnection,
   peer: string,
-  size: MoveSize,
-  measureLink: boolean,
-): Promise<PeerFindings | undefined> {
-  const request = async (bytes: Buffer): Promise<PeerProbeReply> => {
-    const probe = PeerProbe.encode({
-      filler: bytes,
-      processes: size.processes,
-      memoryBytes: size.memoryBytes,
-      threads: size.threads ?? 0,
-      connections: size.connections ?? 0,
-      descriptors: size.descriptors ?? 0,
-      volumes: size.volumes ?? 0,
-    });
-    const answer = await connection.request(probeSubject(peer), probe.finish(), {
+  probe: Partial<PeerProbe>,
+): Promise<PeerProbeReply | undefined> {
+  try {
+    const question = PeerProbe.encode(PeerProbe.fromPartial(probe)).finish();
+    const answer = await connection.request(probeSubject(peer), question, {
       timeout: ANSWER_WITHIN_MS,
       noMux: true,
       reply: probeAnswerSubject(randomBytes(12).toString("hex")),
     });
     return PeerProbeReply.decode(answer.data);
-  };
-  try {
-    const startedAt = performance.now();
-    const { arrivalMs: expectedMs } = await request(Buffer.alloc(0));
-    const roundTripMs = performance.now() - startedAt;
-    if (!Number.isFinite(expectedMs) || expectedMs < 0) return undefined;
-    if (!measureLink) return { arrivalMs: expectedMs };
-    const bytes = filler();
-    let fastestMs = Infinity;
-    const begunAt = performance.now();
-    for (let burst = 0; burst < BURSTS && performance.now() - begunAt < ENOUGH_MS; burst += 1) {
-      const filledAt = performance.now();
-      await Promise.all(Array.from({ length: FILLERS_IN_BURST }, () => request(bytes)));
-      fastestMs = Math.min(fastestMs, Math.max(1, performance.now() - filledAt - roundTripMs));
-    }
-    return { arrivalMs: expectedMs, bytesPerSecond: ((FILLERS_IN_BURST * FILLER_BYTES) / fastestMs) * 1000 };
   } catch {
     return undefined;
   }
+}
+
+/** Returns the time that the peer expects from the last byte of such a container until it runs there. */
+export async function askArrivalMs(
+  connection: NatsConnection,
+  peer: string,
+  size: MoveSize,
+): Promise<number | undefined> {
+  const expectedMs = (await ask(connection, peer, size))?.arrivalMs ?? NaN;
+  return Number.isFinite(expectedMs) && expectedMs >= 0 ? expectedMs : undefined;
+}
+
+/** Returns the rate of the link in bytes per second. */
+export async function measureLink(connection: NatsConnection, peer: string): Promise<number | undefined> {
+  const startedAt = performance.now();
+  if ((await ask(connection, peer, {})) === undefined) return undefined;
+  const roundTripMs = performance.now() - startedAt;
+  // Nothing on the way can compress random bytes.
+  const filler = randomBytes(FILLER_BYTES);
+  let fastestMs = Infinity;
+  const begunAt = performance.now();
+  for (let burst = 0; burst < BURSTS && performance.now() - begunAt < ENOUGH_MS; burst += 1) {
+    const filledAt = performance.now();
+    const asked = Array.from({ length: FILLERS_IN_BURST }, () => ask(connection, peer, { filler }));
+    if ((await Promise.all(asked)).includes(undefined)) return undefined;
+    fastestMs = Math.min(fastestMs, Math.max(1, performance.now() - filledAt - roundTripMs));
+  }
+  return ((FILLERS_IN_BURST * FILLER_BYTES) / fastestMs) * 1000;
 }
 
 /** Answers the probes of other hosts until it is disposed. */

@@ -5,7 +5,7 @@ import { type PageSegment, type PageServerHeader, PageStreamParser } from "../..
 import { segmentOf } from "../../model/address-space.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { receiveInto, sendPacket } from "../../native/sockets.ts";
-import { BUFFER_BYTES, PageBuffer } from "./page-copier.ts";
+import { BUFFER_BYTES, type PageBuffer, pageBuffers } from "./page-copier.ts";
 
 /** Answers that tell CRIU which content of an address space to leave out. They match agent/c/criu/corrections/tracking.c. */
 const LeftOut = { nothing: 0, privatePages: 1, segment: 2 } as const;
@@ -18,8 +18,8 @@ export interface DumpListener {
   flush(buffer: PageBuffer): Promise<void>;
 }
 
-/** Two buffers: one is filled while the pages of the other are processed. They are made before the freeze. */
-export type DumpBuffers = readonly [PageBuffer, PageBuffer];
+/** One buffer is filled while the pages of the other are processed. Take them before the freeze. */
+export const takeDumpBuffers = () => [pageBuffers.take(), pageBuffers.take()] as const;
 
 export interface DumpSocket {
   /** The socket that CRIU writes to. */
@@ -29,10 +29,10 @@ export interface DumpSocket {
   readonly isSentAhead: (inode: number) => boolean;
 }
 
-/** Reads from CRIU's page socket until CRIU has finished. */
+/** Reads from CRIU's page socket until CRIU has finished, and then gives the buffers back. */
 export async function hearDump(
   { descriptor, header, isSentAhead }: DumpSocket,
-  buffers: DumpBuffers,
+  buffers: readonly [PageBuffer, PageBuffer],
   listener: DumpListener,
 ): Promise<void> {
   const parser = new PageStreamParser(header, PAGE_BYTES);
@@ -66,6 +66,8 @@ export async function hearDump(
     filled = await more;
   }
   sendPacket(descriptor, new Uint8Array(4));
+  // After a failure they are left alone, because a thread might still be receiving into one.
+  for (const buffer of buffers) pageBuffers.giveBack(buffer);
 }
 
 /** Returns how many bytes the buffer holds afterwards. */

@@ -20,10 +20,10 @@ import { changeablePages, type FoundMapping, lookAtMappings } from "../../memory
 import type { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { pagesOfSiblings, type SiblingPages } from "../crowd/crowd-note.ts";
 import type { Crowd, Sibling } from "../crowd/outgoing-crowd.ts";
-import { type DumpSocket, hearDump } from "./dump-listener.ts";
+import { type DumpSocket, hearDump, takeDumpBuffers } from "./dump-listener.ts";
 import { dumpedPages, withRows } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
-import { type PageBuffer, pageBuffers, type PageCopier, spaceOf } from "./page-copier.ts";
+import { type PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND, SIBLINGS_ROUND } from "./page-run.ts";
 import type { InTurn } from "../source/freeze.ts";
 import { PageWriter } from "./page-writer.ts";
@@ -49,7 +49,7 @@ export class LastRound {
   readonly siblingPages: SiblingPages[] = [];
   readonly #copier: PageCopier;
   readonly #tracker: WriteTracker;
-  readonly #buffers = [pageBuffers.take(), pageBuffers.take()] as const;
+  readonly #buffers = takeDumpBuffers();
   readonly #processes = new Map<string, FrozenProcess>();
   /** The pages that CRIU has named, by address space and in CRIU's order, until that space is completed. */
   readonly #named = new Map<string, Pages[]>();
@@ -127,8 +127,6 @@ export class LastRound {
     await Promise.allSettled([writtenSent.catch(() => shutdownSocket(descriptor)), heard]);
     await completed;
     await heard;
-    // The buffers go back only after a success. After a failure, a thread might still be receiving into one.
-    for (const buffer of this.#buffers) pageBuffers.giveBack(buffer);
     complete([...this.#named.keys()], encodeRecordHeader({ kind: RecordKind.ROUND_END, name: LAST_ROUND }));
     await completed;
     return {

@@ -18,18 +18,18 @@ import { shutdownSocket } from "../../native/sockets.ts";
 import { encodeRecordHeader } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import { lookAtMappings } from "../../memory/tracking/look.ts";
-import { hearDump } from "./dump-listener.ts";
+import { hearDump, takeDumpBuffers } from "./dump-listener.ts";
 import { dumpedPages } from "./dumped-pages.ts";
 import { type DumpToServe, type FrozenProcess, sendWhole } from "./last-round.ts";
 import type { RoundFigures } from "./round-figures.ts";
-import { PageBuffer, PageCopier, spaceOf } from "./page-copier.ts";
+import { type PageBuffer, PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND } from "./page-run.ts";
 import { PageWriter } from "./page-writer.ts";
 
 export class PostcopyRound {
   readonly #copier: PageCopier;
   readonly #imagesDir: string;
-  readonly #buffers = [new PageBuffer(), new PageBuffer()] as const;
+  readonly #buffers = takeDumpBuffers();
   readonly #spaces = new Map<string, FrozenProcess>();
   /** The pages that CRIU has named, by address space and in CRIU's order. */
   readonly #named = new Map<string, Pages[]>();

@@ -15,7 +15,7 @@ import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";
 import { type ImageSender, openSender } from "../../stream/sender.ts";
 import { bandwidthOf } from "../source/copy-pilot.ts";
-import { PageBuffer, spaceOf } from "../pages/page-copier.ts";
+import { pageBuffers, spaceOf } from "../pages/page-copier.ts";
 import { PageSet } from "../pages/page-set.ts";
 import { PageWriter } from "../pages/page-writer.ts";
 import { SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
@@ -92,7 +92,7 @@ async function sendRequested(
     if (memory !== undefined) memories.set(spaceOf(memory), opened.use(memory));
   }
   const sent = new Map<string, PageSet>();
-  const buffer = new PageBuffer();
+  const buffer = pageBuffers.take();
   const writer = new PageWriter(sender);
   const turn = fairTurns(signal);
   for (;;) {
@@ -100,7 +100,7 @@ async function sendRequested(
     if (request === undefined) {
       await sender.flush();
       if (await requests.more()) continue;
-      return;
+      return pageBuffers.giveBack(buffer);
     }
     const { space, address, pages } = request;
     const memory = memories.get(space);

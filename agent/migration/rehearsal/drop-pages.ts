@@ -1,8 +1,7 @@
 /** Listens to a dump whose memory nobody wants. */
 
 import { pageServerHeader } from "../../criu/page-server.ts";
-import { hearDump } from "../pages/dump-listener.ts";
-import { PageBuffer } from "../pages/page-copier.ts";
+import { hearDump, takeDumpBuffers } from "../pages/dump-listener.ts";
 import { processOf } from "../../model/address-space.ts";
 
 /**
@@ -13,7 +12,7 @@ export async function dropPages(
   descriptor: number,
   criuVersion: string,
 ): Promise<Record<"leftOut" | "sent", number>> {
-  const buffers = [new PageBuffer(), new PageBuffer()] as const;
+  const buffers = takeDumpBuffers();
   const counts = { leftOut: 0, sent: 0 };
   await hearDump({ descriptor, header: pageServerHeader(criuVersion), isSentAhead: () => false }, buffers, {
     opened: (space) => processOf(space) !== undefined,

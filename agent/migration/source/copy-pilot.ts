@@ -6,12 +6,8 @@
  */
 
 import { GodwitError } from "../../../shared/error.ts";
-import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import { forecastMessage, moveToForecast } from "../forecast/forecaster.ts";
-import type { SubjectSampler } from "../forecast/subject-sampler.ts";
-import type { MigrationHost } from "../migration-host.ts";
 import { DirtyCurve } from "../../model/dirty-curve.ts";
 import {
   budgetRefusal,
@@ -33,7 +29,6 @@ import {
   scanMs,
   unmeasuredRate,
 } from "../../model/move-costs.ts";
-import type { ContainerRecord } from "../../model/record.ts";
 import {
   type CopiedRound,
   type CopyDecision,
@@ -43,7 +38,7 @@ import {
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
-import type { MigrationProgress } from "../progress.ts";
+import type { OutgoingMove } from "./copy-job.ts";
 
 /**
  * The link is measured only by rounds that send at least this much. How long a smaller round takes depends
@@ -65,35 +60,24 @@ const TELL_EVERY_MS = 250;
 const OVERRUN_TIMES = 3;
 const OVERRUN_AT_LEAST_MS = 500;
 
-export interface PilotInputs {
-  readonly host: MigrationHost;
-  readonly runtime: ContainerRuntime;
-  readonly record: ContainerRecord;
-  readonly order: MigrationOrder;
-  readonly progress: MigrationProgress;
-  readonly sampler: SubjectSampler;
-  readonly signal: AbortSignal;
-}
-
 /** Cap on the rate of the compressed stream outside the blackout. 0 means no cap. */
-export const bandwidthOf = ({ order, host }: Pick<PilotInputs, "order" | "host">): number =>
+export const bandwidthOf = ({ order, host }: Pick<OutgoingMove, "order" | "host">): number =>
   order.bandwidthBytesPerSecond || (host.config.moveBytesPerSecond ?? 0);
 
 export class CopyPilot implements Disposable {
   /** Aborts with the copy's own signal, and when a freeze overruns its budget. */
   readonly signal: AbortSignal;
-  readonly #inputs: PilotInputs;
-  readonly #move: MoveToForecast | undefined;
+  readonly #inputs: OutgoingMove;
+  #move: MoveToForecast | undefined;
   #forecast: Forecast | undefined;
   #curve: DirtyCurve | undefined;
-  readonly #overrun: AbortController;
+  readonly #overrun = new AbortController();
   readonly #rounds: CopiedRound[] = [];
   readonly #beganAtMs = performance.now();
   readonly #ownCpuMillis: number;
   readonly #cpuAtBegin: number;
   #bytesPerSecond: number | undefined;
   #cpuPercent = 100;
-  #slowdown = 1;
   /** Measured by the last round. Until there is one, the sample's values are used. */
   #measured: Pick<MoveSubject, "comparedBytes" | "hashedBytes"> = {};
   #unsentFileBytes = 0;
@@ -102,11 +86,9 @@ export class CopyPilot implements Disposable {
   #ticker: NodeJS.Timeout | undefined;
   #overrunTimer: NodeJS.Timeout | undefined;
 
-  private constructor(inputs: PilotInputs, move: MoveToForecast | undefined, overrun: AbortController) {
+  private constructor(inputs: OutgoingMove, move: MoveToForecast | undefined) {
     this.#inputs = inputs;
-    this.#move = move;
-    this.#overrun = overrun;
-    this.signal = AbortSignal.any([inputs.signal, overrun.signal]);
+    this.signal = AbortSignal.any([inputs.signal, this.#overrun.signal]);
     this.#bytesPerSecond = move?.bytesPerSecond;
     this.#ownCpuMillis = inputs.record.spec.limits?.cpuMillis ?? 0;
     this.#cpuAtBegin = inputs.runtime.cgroup.cpuUsageUsec();
@@ -122,8 +104,8 @@ export class CopyPilot implements Disposable {
   #makeForecast(move: MoveToForecast): void {
     const { progress, sampler } = this.#inputs;
     const { dirty = [], slowdown = 1 } = sampler.subject() ?? {};
-    this.#slowdown = slowdown;
-    this.#forecast = forecastMove({ ...move, subject: { ...move.subject, dirty, slowdown } });
+    this.#move = { ...move, subject: { ...move.subject, dirty, slowdown } };
+    this.#forecast = forecastMove(this.#move);
     progress.forecast(forecastMessage(move, this.#forecast));
     progress.estimate(this.#forecast.copiedBytes);
   }
@@ -137,7 +119,7 @@ export class CopyPilot implements Disposable {
   }
 
   /** Makes the forecast. A container that cannot be measured is moved without one. */
-  static async begin(inputs: PilotInputs): Promise<CopyPilot> {
+  static async begin(inputs: OutgoingMove): Promise<CopyPilot> {
     const { host, order, runtime, sampler } = inputs;
     await sampler.first.catch((error: unknown) => {
       host.logger.warn(
@@ -159,7 +141,7 @@ export class CopyPilot implements Disposable {
             verify: order.verify,
             bandwidthBytesPerSecond: bandwidthOf(inputs),
           });
-    return new CopyPilot(inputs, move, new AbortController());
+    return new CopyPilot(inputs, move);
   }
 
   get elapsedMs(): number {
@@ -214,8 +196,7 @@ export class CopyPilot implements Disposable {
   /** Learns from the first copy of files and volumes, unless the link has set its pace or the target had most of them. */
   copiedFiles(bytes: number, tookMs: number): void {
     if (this.#move === undefined) return;
-    const { linkBytesPerSecond = Infinity } = this.#move;
-    const subject = { ...this.#move.subject, slowdown: this.#slowdown };
+    const { linkBytesPerSecond = Infinity, subject } = this.#move;
     const { host, order } = this.#inputs;
     if (bytes < subject.filesystemBytes / 4) return;
     const linkShare = linkMs(subject, linkBytesPerSecond) / tookMs;

@@ -70,31 +70,22 @@ export class RecordedContainer {
 
   /** Records an intended status. Persists before it returns; if that fails, it throws and leaves the record unchanged. */
   setStatus(status: RecordStatus): void {
-    if (this.#record === undefined) throw new GodwitError("internal", "a status without a record");
-    this.#write({ ...this.#record, status: keepKnown(this.#record.status, status) });
+    this.#write({ status: keepKnown(this.status, status) });
   }
 
   /** Records an observed status. If the record cannot be written now, the write is retried later. */
   found(status: RecordStatus): void {
-    if (this.#record === undefined) throw new GodwitError("internal", "a status without a record");
-    this.#record = { ...this.#record, status: keepKnown(this.#record.status, status) };
-    if (status.kind === "stopped" && this.isPaused) this.#record = { ...this.#record, paused: false };
-    this.#persist();
-    this.changed();
+    const endsPause = status.kind === "stopped" && this.isPaused;
+    this.#note({ status: keepKnown(this.status, status), ...(endsPause && { paused: false }) });
   }
 
   setHealth(health: HealthState): void {
-    if (this.#record === undefined) throw new GodwitError("internal", "a health without a record");
-    this.#record = { ...this.#record, health };
-    this.#persist();
-    this.changed();
+    this.#note({ health });
   }
 
   noteSleep(notes: SleepNotes): void {
     if (this.#record === undefined) return;
-    this.#record = { ...this.#record, sleepNotes: { ...this.#record.sleepNotes, ...notes } };
-    this.#persist();
-    this.changed();
+    this.#note({ sleepNotes: { ...this.#record.sleepNotes, ...notes } });
   }
 
   get isPaused(): boolean {
@@ -103,10 +94,7 @@ export class RecordedContainer {
 
   /** A container that fills the disk can be paused too, so the record may be written later. */
   setPaused(paused: boolean): void {
-    if (this.#record === undefined) throw new GodwitError("internal", "a pause without a record");
-    this.#record = { ...this.#record, paused };
-    this.#persist();
-    this.changed();
+    this.#note({ paused });
   }
 
   /** Ends a freeze, unless a user has paused the container. */
@@ -119,7 +107,22 @@ export class RecordedContainer {
     if (this.#isBehind) this.#persist();
   }
 
-  #write(record: ContainerRecord): void {
+  #with(change: Partial<ContainerRecord>): ContainerRecord {
+    if (this.#record === undefined)
+      throw new GodwitError("internal", "the container has no record to change");
+    return { ...this.#record, ...change };
+  }
+
+  /** The change counts at once, even if it reaches the disk later. */
+  #note(change: Partial<ContainerRecord>): void {
+    this.#record = this.#with(change);
+    this.#persist();
+    this.changed();
+  }
+
+  /** The change counts only if it has reached the disk. */
+  #write(change: Partial<ContainerRecord>): void {
+    const record = this.#with(change);
     writeRecord(this.host.config, record);
     this.#record = record;
     this.#isBehind = false;
@@ -151,16 +154,12 @@ export class RecordedContainer {
 
   /** Records settings that are in effect. If the record is not written before a crash, they are applied again. */
   setSpec(spec: ContainerSpec): void {
-    if (this.#record === undefined) throw new GodwitError("internal", "a spec without a record");
-    this.#record = { ...this.#record, spec };
-    this.#persist();
-    this.changed();
+    this.#note({ spec });
   }
 
   /** Gives the unchanged container a newer epoch. Persists before it returns. */
   inherit(epoch: number): void {
-    if (this.#record === undefined) throw new GodwitError("internal", "an epoch without a record");
-    this.#write({ ...this.#record, epoch });
+    this.#write({ epoch });
   }
 
   /** Forgets the record after its file was deleted with the container's other files. */
@@ -171,8 +170,8 @@ export class RecordedContainer {
 }
 
 /** Carries over what the record says about the received dump, which is needed until the container runs. */
-function keepKnown(before: RecordStatus, status: RecordStatus): RecordStatus {
-  if (status.kind !== "restoring" || before.kind !== "restoring") return status;
+function keepKnown(before: RecordStatus | undefined, status: RecordStatus): RecordStatus {
+  if (status.kind !== "restoring" || before?.kind !== "restoring") return status;
   const description = status.description ?? before.description;
   const following = status.following ?? before.following;
   return {

@@ -1,5 +1,6 @@
 /** The step that an allocation is taking, and how changed orders reach it. */
 
+import { quietResolvers } from "../../../shared/async/quiet-resolvers.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { freezes, interruption, type Step } from "../../model/next-step.ts";
@@ -8,7 +9,7 @@ import { freezes, interruption, type Step } from "../../model/next-step.ts";
 export class CurrentStep {
   #step: Step = { kind: "none" };
   #abort = new AbortController();
-  #commit = commitment();
+  #commit = quietResolvers();
 
   get step(): Step {
     return this.#step;
@@ -25,7 +26,7 @@ export class CurrentStep {
   begin(step: Step): void {
     this.#step = step;
     this.#abort = new AbortController();
-    this.#commit = commitment();
+    this.#commit = quietResolvers();
   }
 
   end(): void {
@@ -54,11 +55,4 @@ export class CurrentStep {
     if (desired?.role === Role.OWNER && desired.migration?.switched === true) return Promise.resolve();
     return this.#commit.promise;
   }
-}
-
-/** Creates a promise whose rejection does not count as unhandled if nobody awaits it. */
-function commitment(): PromiseWithResolvers<void> {
-  const made = Promise.withResolvers<void>();
-  made.promise.catch(() => undefined);
-  return made;
 }

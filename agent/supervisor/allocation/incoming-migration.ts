@@ -108,13 +108,7 @@ export class IncomingMigration {
     const { id, logger, runtime } = this.#container;
     const past = { restarts: 0, health: desired.health };
     this.#container.begin(desired, past);
-    const progress = new MigrationProgress(
-      checkpointId,
-      id,
-      Role.OWNER,
-      MigrationPhase.PREPARING,
-      () => undefined,
-    );
+    const progress = new MigrationProgress(checkpointId, id, Role.OWNER, MigrationPhase.PREPARING);
     const switched = (): Promise<void> => Promise.resolve();
     try {
       const inputs = this.#inputs({ migrationId: checkpointId, progress, signal, switched });

@@ -29,7 +29,7 @@ export function settledReport(
     : lacksMemory(status)
       ? MigrationPhase.FILLING
       : MigrationPhase.RUNNING;
-  const settled = new MigrationProgress(order.id, containerId, Role.TARGET, phase, () => undefined);
+  const settled = new MigrationProgress(order.id, containerId, Role.TARGET, phase);
   if (status?.kind === "restoring" && status.stage === "given-up" && isCleared)
     settled.giveUp(status.failure ?? "");
   else if (status?.kind !== "running" && !isBeginning) return undefined;
@@ -57,7 +57,6 @@ export function releasedReport(
     containerId,
     Role.RELEASED,
     MigrationPhase.RELEASED,
-    () => undefined,
   ).report();
   return { ...released, figures: measured?.figures, forecast: measured?.forecast, steps: measured?.steps };
 }

@@ -44,13 +44,7 @@ export async function restoreSleeper(inputs: WakeInputs): Promise<Woken> {
     setStatus({ kind: "waking", sleep: inputs.sleep });
     const init = await restoreImage({
       ...{ host, runtime, record, signal, migrationId: "wake" },
-      progress: new MigrationProgress(
-        "wake",
-        runtime.id,
-        Role.OWNER,
-        MigrationPhase.PREPARING,
-        () => undefined,
-      ),
+      progress: new MigrationProgress("wake", runtime.id, Role.OWNER, MigrationPhase.PREPARING),
       switched: () => Promise.resolve(signal.throwIfAborted()),
       setStatus: (status) => {
         if (status.kind === "restoring" && status.init !== undefined)

@@ -7,7 +7,7 @@ import koffi from "koffi";
 
 import { fairTurns } from "../../../../shared/async/fair-turns.ts";
 import { parseMountinfo } from "../../../../shared/linux/mountinfo.ts";
-import { innerId, listFolder, readLink, readText } from "../../../../shared/linux/proc.ts";
+import { innerId, listFolder, readLink, readText, threadsFrom } from "../../../../shared/linux/proc.ts";
 import { withinIpc } from "../../../native/within-namespace.ts";
 import { type DescriptorOptions, Descriptors } from "./descriptors.ts";
 import { Facts, type Portrait } from "./facts.ts";
@@ -63,11 +63,8 @@ export async function portray(
 
 /** Returns pairs of a pid inside the container and the host's, in the order of the first. Cgroups do not list ended processes. */
 function processesBelow(initPid: number): (readonly [number, number])[] {
-  const pids = [initPid]; // grows during the loop
-  for (const pid of pids)
-    for (const tid of listFolder(`/proc/${pid}/task`))
-      pids.push(...(readText(`/proc/${pid}/task/${tid}/children`).match(/\d+/g) ?? []).map(Number));
-  return pids.map((pid) => [innerId(pid, pid), pid] as const).sort(([a], [b]) => a - b);
+  const pids = new Set(threadsFrom(initPid).map(({ pid }) => pid));
+  return Array.from(pids, (pid) => [innerId(pid, pid), pid] as const).sort(([a], [b]) => a - b);
 }
 
 /** Each kernel has other files in /proc and /sys that must be hidden. */
