@@ -68,7 +68,7 @@ test("pre-copy makes the blackout of a container that writes nothing shorter", (
   fc.assert(
     fc.property(megabytes, (memory) => {
       const rounds = forecastMove(terms(memory, 0));
-      const stop = forecastMove(terms(memory, 0, { mode: "checkpoint" }));
+      const stop = forecastMove(terms(memory, 0, { mode: "stop-and-copy" }));
       expect(rounds.blackoutMs).toBeLessThan(stop.blackoutMs);
     }),
   );
@@ -77,8 +77,8 @@ test("pre-copy makes the blackout of a container that writes nothing shorter", (
 test("a faster link makes the blackout of a checkpoint shorter", () => {
   fc.assert(
     fc.property(megabytes, writes, (memory, rate) => {
-      const slow = forecastMove(terms(memory, rate, { mode: "checkpoint", bytesPerSecond: 50e6 }));
-      const fast = forecastMove(terms(memory, rate, { mode: "checkpoint", bytesPerSecond: 500e6 }));
+      const slow = forecastMove(terms(memory, rate, { mode: "stop-and-copy", bytesPerSecond: 50e6 }));
+      const fast = forecastMove(terms(memory, rate, { mode: "stop-and-copy", bytesPerSecond: 500e6 }));
       expect(fast.blackoutMs).toBeLessThan(slow.blackoutMs);
     }),
   );
@@ -97,7 +97,7 @@ test("a container that writes faster than the link is throttled, or refused if i
 test("a limit on bandwidth lengthens the whole move, but not what is sent in the freeze", () => {
   const capped = { bytesPerSecond: 10e6, frozenBytesPerSecond: 200e6 };
   const [free, limited] = [{}, capped].map((more) =>
-    forecastMove(terms(200, 0, { mode: "checkpoint", ...more })),
+    forecastMove(terms(200, 0, { mode: "stop-and-copy", ...more })),
   );
   expect(limited?.blackoutMs).toBe(free?.blackoutMs);
   expect(forecastMove(terms(200, 0, capped)).totalMs).toBeGreaterThan(forecastMove(terms(200, 0)).totalMs);

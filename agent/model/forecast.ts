@@ -68,10 +68,10 @@ export interface MoveToForecast {
   /** The link carries this many compressed bytes. Defaults to `bytesPerSecond`. */
   readonly linkBytesPerSecond?: number;
   /**
-   * "precopy" copies in rounds while the container runs, "checkpoint" only while it is frozen. With
+   * "precopy" copies in rounds while the container runs, "stop-and-copy" only while it is frozen. With
    * "postcopy", memory follows when the container runs on the target.
    */
-  readonly mode: "precopy" | "checkpoint" | "postcopy";
+  readonly mode: "precopy" | "stop-and-copy" | "postcopy";
   readonly budgetMs: number;
   readonly canThrottle: boolean;
   /** Milliseconds that the verification adds to the blackout, if the move is verified. */

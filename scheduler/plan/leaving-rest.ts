@@ -4,7 +4,7 @@ import { LEAVING_CHECKPOINT, cannotBeSaved } from "../../proto/contract/leaving.
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, type Container } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../proto/contract/stop-and-copy.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { chooseKeepers } from "./checkpoints.ts";
 import { blockersOf } from "./movable.ts";
@@ -43,7 +43,7 @@ export function bookCheckpoint(
     begun === undefined &&
     container.spec?.volumes[0] === undefined &&
     canBeDumped(seen, container) &&
-    timetable.obstacle(container, MigrationMode.CHECKPOINT) === undefined &&
+    timetable.obstacle(container, STOP_AND_COPY) === undefined &&
     chooseKeepers(cluster, seen, container).length > 0;
   if (isPossible || begun === CheckpointState.TAKING) timetable.bookCheckpoint(container);
   return isPossible || (begun !== undefined && begun !== CheckpointState.FAILED);

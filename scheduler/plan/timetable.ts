@@ -10,6 +10,7 @@ import { stopGraceMs } from "../../proto/contract/stop-grace.ts";
 import type { Leaving, MoveTimes } from "../../proto/gen/godwit/v1/leaving.ts";
 import { AllocationState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../proto/contract/stop-and-copy.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { priorityOf } from "../state/placement-index.ts";
@@ -23,7 +24,7 @@ import { observedOn, type ObservedNodes } from "./observed-cluster.ts";
  */
 const MARGINS: Partial<Record<MigrationMode, number>> = {
   [MigrationMode.POSTCOPY]: 2,
-  [MigrationMode.CHECKPOINT]: 1.5,
+  [STOP_AND_COPY]: 1.5,
 };
 const USUAL_MARGIN = 1.25;
 /** Assumed fixed time and copy rate for a container without a forecast. */
@@ -122,7 +123,7 @@ export class Timetable {
   }
 
   bookCheckpoint(container: Container): void {
-    const ms = this.#msOf(container, MigrationMode.CHECKPOINT);
+    const ms = this.#msOf(container, STOP_AND_COPY);
     this.#bookedMs += ms;
     this.#checkpointsMs += ms;
   }

@@ -3,6 +3,7 @@
 import { Feature } from "../../proto/contract/sandbox.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../proto/contract/stop-and-copy.ts";
 import { nameOf, type Cluster } from "./cluster.ts";
 import { groupDemandOf } from "./fit/group-demand.ts";
 import { obstaclesOf, spotOf } from "./fit/fit.ts";
@@ -76,7 +77,7 @@ const RESOLVED: Partial<Record<MigrationMode, MigrationMode>> = {
   [MigrationMode.UNSPECIFIED]: MigrationMode.PRECOPY,
   [MigrationMode.AUTO]: MigrationMode.PRECOPY,
   [MigrationMode.PRECOPY]: MigrationMode.PRECOPY,
-  [MigrationMode.CHECKPOINT]: MigrationMode.CHECKPOINT,
+  [STOP_AND_COPY]: STOP_AND_COPY,
   [MigrationMode.COLD]: MigrationMode.COLD,
   // Post-copy is only used on request: if the link is lost for good, so is the container.
   [MigrationMode.POSTCOPY]: MigrationMode.POSTCOPY,

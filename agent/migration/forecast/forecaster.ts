@@ -3,6 +3,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 
 import { MigrationForecast, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import {
   budgetRefusal,
   type Forecast,
@@ -23,7 +24,7 @@ import { askArrivalMs, measureLink } from "./peer-probe.ts";
 
 /** Modes that are not listed here are forecast as pre-copy. */
 const WORDS: ReadonlyMap<MigrationMode, MoveToForecast["mode"]> = new Map([
-  [MigrationMode.CHECKPOINT, "checkpoint"],
+  [STOP_AND_COPY, "stop-and-copy"],
   [MigrationMode.PRECOPY, "precopy"],
   [MigrationMode.POSTCOPY, "postcopy"],
 ]);

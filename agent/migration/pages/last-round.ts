@@ -63,7 +63,7 @@ export class LastRound {
    * Warms up the JIT: runs the first part of `serve` while the container still runs, and discards the result. Code is
    * several times slower on its first run, which should not happen during the freeze.
    */
-  async rehearse(pids: Iterable<number>, signal: AbortSignal): Promise<void> {
+  async warmUp(pids: Iterable<number>, signal: AbortSignal): Promise<void> {
     for (const pid of new Set(pids)) {
       using memory = ProcessMemory.open(pid);
       const tracked = memory === undefined ? undefined : this.#tracker.find(memory);

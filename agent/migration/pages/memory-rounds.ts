@@ -137,7 +137,7 @@ export class MemoryRounds {
     const tookMs = performance.now() - startedAt;
     this.rounds += 1;
     this.cachedPages += writer.cachedPages;
-    if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
+    if (this.rounds === 1) await this.prepareLast().warmUp(all, signal);
     const { contentPages: changedPages, cachedPages } = writer;
     const { pages } = this.#copier.ledger;
     const counts = { pages, changedPages, cachedPages, forkedPages, hotPages, skippedPages };

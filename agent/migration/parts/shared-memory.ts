@@ -1,6 +1,6 @@
 /** Shared memory segments. CRIU sends any segment that this part does not, in full, during the freeze. */
 
-import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { hasUserNamespace } from "../../model/user-ids.ts";
@@ -44,7 +44,7 @@ export class SharedMemory implements Part {
   static open(copy: Copy): SharedMemory {
     const { afterwards, host, order, runtime, sender, signal, tracker, writer } = copy;
     const { logger, segmentsProgram: path } = host;
-    const canLeaveOut = order.mode !== MigrationMode.CHECKPOINT;
+    const canLeaveOut = order.mode !== STOP_AND_COPY;
     if (path === undefined || !canLeaveOut || !sender.takesSegments) return new SharedMemory(undefined);
     const watch =
       canWatch(host, copy.record.spec) && tracker.tracer

@@ -7,6 +7,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import { forecastMessage, moveToForecast } from "../forecast/forecaster.ts";
 import { DirtyCurve } from "../../model/dirty-curve.ts";
 import {
@@ -302,7 +303,7 @@ export class CopyPilot implements Disposable {
   #decide(): CopyDecision {
     const { order, runtime } = this.#inputs;
     const budgetMs = order.blackoutBudgetMs;
-    if (order.mode === MigrationMode.CHECKPOINT || order.mode === MigrationMode.POSTCOPY) {
+    if (order.mode === STOP_AND_COPY || order.mode === MigrationMode.POSTCOPY) {
       const expectedMs = this.#forecast?.blackoutMs ?? 0;
       return { kind: budgetMs > 0 && expectedMs > budgetMs ? "refuse" : "freeze", expectedMs };
     }

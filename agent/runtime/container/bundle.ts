@@ -64,7 +64,7 @@ export function commandOf(spec: ContainerSpec, image: ImageConfig): string[] {
  * Variables that the user or the image has set are not changed.
  */
 function applyCures(environment: Map<string, string>): void {
-  // Go programs listen with multipath TCP, whose sockets cannot be checkpointed. Turning it off costs
+  // Go programs listen with multipath TCP, whose sockets cannot be dumped. Turning it off costs
   // nothing, because peers fall back to plain TCP anyway. GODEBUG may hold several settings.
   const debug = environment.get("GODEBUG");
   if (debug === undefined) environment.set("GODEBUG", "multipathtcp=0");

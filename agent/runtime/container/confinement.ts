@@ -64,7 +64,7 @@ const FORBIDDEN = [
 ]; // prettier-ignore
 /**
  * System calls that fail with ENOSYS ("this kernel has no such call"), so that programs fall back to older
- * ones. A filter cannot inspect the flags of clone3, and CRIU cannot checkpoint io_uring rings.
+ * ones. A filter cannot inspect the flags of clone3, and CRIU cannot dump io_uring rings.
  */
 const ABSENT = ["clone3"];
 const IO_URING = ["io_uring_setup", "io_uring_enter", "io_uring_register"];

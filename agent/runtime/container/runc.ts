@@ -71,7 +71,7 @@ export class Runc {
     // On a full disk runc leaves its temporary pid file behind, and would then refuse every further start.
     await rm(`${bundle}/.init.pid`, { force: true });
     // Standard input is a pipe without a writer, so reading it returns the end of file. The host's /dev/null would
-    // do the same, but it is not among the container's mounts, and a checkpoint could not find it again.
+    // do the same, but it is not among the container's mounts, and a dump could not find it again.
     const [inputDescriptor, writeEnd] = openPipe();
     closeSync(writeEnd);
     using input = new DisposableStack();

@@ -3,6 +3,7 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { Container, Migration } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy, type MigrationForecast } from "../../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import { checkedForecast } from "../../model/forecast-check.ts";
 import { command } from "../../plan/command.ts";
 import { chooseStoppedTarget, chooseTarget, stayCheck, targetRefusals } from "../../plan/movable.ts";
@@ -93,7 +94,7 @@ export class MigrationOperations extends Operations {
       return {
         from,
         to,
-        mode: MigrationMode.CHECKPOINT,
+        mode: STOP_AND_COPY,
         blackoutBudgetMs: 0,
         bandwidthBytesPerSecond,
         asleep: true,

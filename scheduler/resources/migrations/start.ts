@@ -3,6 +3,7 @@
 import { isId } from "../../../proto/contract/ids.ts";
 import { type Container, type MigrationStarted, MigrationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import type { MigrationGroup } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { companionsCheck, companionsOf, movesAsGroup } from "../../state/group-move.ts";
@@ -73,7 +74,7 @@ function begin(
       ...(start.returnId === undefined ? {} : { returnId: start.returnId }),
       ...(start.stopped ? { stoppedWith: allocation.exitCode } : {}),
       ...(isAsleep(container)
-        ? { asleep: true, mode: MigrationMode.CHECKPOINT, blackoutBudgetMs: 0 }
+        ? { asleep: true, mode: STOP_AND_COPY, blackoutBudgetMs: 0 }
         : verificationOf(state, container.spec, terms)),
       ...(state.directMoves === true && { direct: true }),
       ...(group && { group }),
