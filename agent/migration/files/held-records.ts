@@ -1,5 +1,6 @@
 /** Buffers records while another part of a copy uses the stream, so that they can be produced meanwhile. */
 
+import { quietResolvers } from "../../../shared/async/quiet-resolvers.ts";
 import type { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { writePieces } from "../../stream/record-writer.ts";
 import type { TreeSink } from "./tree-copy.ts";
@@ -14,7 +15,7 @@ export class HeldRecords implements TreeSink, Disposable {
   /** Undefined while records pass through. */
   #held: Parameters<TreeSink["write"]>[] | undefined;
   #bytes = 0;
-  #released = Promise.withResolvers<void>();
+  #released = quietResolvers();
 
   constructor(writer: Pick<TreeSink, "write">, mostBytes = MAX_BYTES) {
     this.#writer = writer;
@@ -22,8 +23,7 @@ export class HeldRecords implements TreeSink, Disposable {
   }
 
   hold(): void {
-    [this.#held, this.#bytes, this.#released] = [[], 0, Promise.withResolvers()];
-    this.#released.promise.catch(() => undefined); // awaited only if much is held
+    [this.#held, this.#bytes, this.#released] = [[], 0, quietResolvers()];
   }
 
   /** Writes what was held. Later records pass through. */
@@ -46,7 +46,6 @@ export class HeldRecords implements TreeSink, Disposable {
 
   /** Fails a producer whose records were never released, so that it closes its files. */
   [Symbol.dispose](): void {
-    this.#released.promise.catch(() => undefined);
     this.#released.reject(new Error("the copy has ended"));
   }
 }

@@ -2,6 +2,7 @@
 
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { SleepCause, type SleepReport, WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
+import { quietResolvers } from "../../../shared/async/quiet-resolvers.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { mayResumeAlone, sleepOf } from "../../model/record.ts";
 import { maySleepNow, type SleeperObservation, whyNoSleep } from "../../model/sleep-step.ts";
@@ -20,9 +21,8 @@ interface Wish<Cause> {
 }
 
 function wishOf<Cause>(cause: Cause): Wish<Cause> {
-  const done = Promise.withResolvers<void>();
-  done.promise.catch(() => undefined); // nobody waits for the wish of a packet
-  return { cause, atMs: performance.now(), done };
+  // Nobody waits for the wish of a packet.
+  return { cause, atMs: performance.now(), done: quietResolvers() };
 }
 
 export interface SleepSurroundings {
