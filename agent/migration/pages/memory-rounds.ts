@@ -137,7 +137,7 @@ export class MemoryRounds {
     const tookMs = performance.now() - startedAt;
     this.rounds += 1;
     this.heldPages += writer.heldPages;
-    if (this.rounds === 1) await this.prepareLast().rehearse(all, signal);
+    if (this.rounds === 1) await this.prepareLast().warmUp(all, signal);
     const { contentPages: changedPages, heldPages } = writer;
     const { pages } = this.#copier.ledger;
     const counts = { pages, changedPages, heldPages, forkedPages, hotPages, skippedPages };

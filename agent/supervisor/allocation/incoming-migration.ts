@@ -24,8 +24,8 @@ import {
   releaseNetwork,
   restoreAgain,
   stopFilling,
-  type TargetInputs,
 } from "../../migration/target/target.ts";
+import type { TargetInputs } from "../../migration/target/restore-job.ts";
 import { type InitProcess, lacksMemory } from "../../model/record.ts";
 import type { RecordedContainer } from "./container.ts";
 import { type GroupArrival, OVERTAKEN } from "./group-arrival.ts";
@@ -108,13 +108,7 @@ export class IncomingMigration {
     const { id, logger, runtime } = this.#container;
     const past = { restarts: 0, health: desired.health };
     this.#container.begin(desired, past);
-    const progress = new MigrationProgress(
-      checkpointId,
-      id,
-      Role.OWNER,
-      MigrationPhase.PREPARING,
-      () => undefined,
-    );
+    const progress = new MigrationProgress(checkpointId, id, Role.OWNER, MigrationPhase.PREPARING);
     const switched = (): Promise<void> => Promise.resolve();
     try {
       const inputs = this.#inputs({ migrationId: checkpointId, progress, signal, switched });
