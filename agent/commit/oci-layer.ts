@@ -1,13 +1,16 @@
 /** Converts the tar of a writable layer, with overlayfs whiteouts and attributes, into a layer of an OCI image. */
 
 import { GodwitError } from "../../shared/error.ts";
+import { paddingOf } from "../../shared/tar/block.ts";
+import type { TarHeader } from "../../shared/tar/header.ts";
 import { type PaxRecords, SPARSE_MAP, SPARSE_SIZE, XATTR_PREFIX } from "../../shared/tar/pax.ts";
 import { OPAQUE_WHITEOUT, WHITEOUT_PREFIX } from "../runtime/image/whiteouts.ts";
 import { OPAQUE_ATTRIBUTE } from "../runtime/layer/attributes.ts";
 import { entryOf, ownedBy } from "../runtime/layer/entries.ts";
 import { joinPath, splitPath } from "../runtime/layer/paths.ts";
-import { encodeTarHeader, paddingOf, TAR_END, type TarMember } from "../runtime/layer/tar-header.ts";
-import { readTar, type TarHeader } from "../runtime/layer/tar-reader.ts";
+import { encodeTarHeader, TAR_END, type TarMember } from "../../shared/tar/write.ts";
+import { readTar } from "../../shared/tar/read.ts";
+import { fromByteString } from "../../shared/text/byte-string.ts";
 import type { Owned } from "../runtime/layer/tree-writer.ts";
 import { attributeInside, idInside } from "./ids-inside.ts";
 
@@ -18,7 +21,7 @@ const REFERENCES = ["trusted.overlay.redirect", "trusted.overlay.metacopy"];
 const CAPABILITY = "security.capability";
 
 const refusal = (name: string, why: string): GodwitError =>
-  new GodwitError("refused", `an image cannot hold '/${Buffer.from(name, "latin1").toString()}': ${why}`);
+  new GodwitError("refused", `an image cannot hold '/${fromByteString(name)}': ${why}`);
 
 /** @param rootId the host's id of the container's root user and group */
 export async function* ociLayerOf(
@@ -27,10 +30,10 @@ export async function* ociLayerOf(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const earlier: Earlier = { leftOut: new Set(), capabilities: new Map() };
-  for await (const { body, header } of readTar(tar, signal)) {
+  for await (const { body, header } of readTar(tar, { signal })) {
     for (const member of membersOf(header, rootId, earlier)) yield encodeTarHeader(member);
     yield* body;
-    yield Buffer.alloc(paddingOf(header.size));
+    yield Buffer.alloc(paddingOf(header.bodyBytes));
   }
   yield TAR_END;
 }
@@ -78,8 +81,8 @@ function membersOf(header: TarHeader, rootId: number, { capabilities, leftOut }:
       if (capability !== undefined) capabilities.set(name, capability);
       const file = describe(name, entry, rootId);
       for (const key of [SPARSE_MAP, SPARSE_SIZE])
-        if (header.pax?.[key] !== undefined) file.pax[key] = header.pax[key];
-      return [{ ...file, type: "file", bodyBytes: header.size }];
+        if (header.pax[key] !== undefined) file.pax[key] = header.pax[key];
+      return [{ ...file, type: "file", bodyBytes: header.bodyBytes }];
     }
     case "patch":
       throw new GodwitError("internal", "a whole layer was packed with differences");

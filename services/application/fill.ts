@@ -9,6 +9,7 @@ import { shortName } from "../../proto/contract/full-names.ts";
 import type { EarlierFiles } from "../../proto/gen/godwit/v1/api.ts";
 import type { CreateVolumeRequest } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
+import { tarOfFile } from "../../shared/tar/write.ts";
 import { importVolume, packForVolume, type Source } from "../cli/upload.ts";
 import { type ApiClient, messagesOf } from "../client/api-client.ts";
 import { GRPC, isCallFailure } from "../client/call-failure.ts";
@@ -76,10 +77,8 @@ async function writtenConfig(
 
 async function packAs(path: string, content: Buffer): Promise<Source> {
   const { gid, mode, uid } = await stat(path);
-  const tar = (await import("tar-stream")).pack();
-  tar.entry({ name: basename(path), mode: mode & 0o7777, uid, gid }, content);
-  tar.finalize();
-  return { chunks: tar as AsyncIterable<Buffer>, totalBytes: 0 };
+  const mtimeNs = BigInt(Date.now()) * 1_000_000n;
+  return { chunks: tarOfFile(basename(path), content, { mode, uid, gid, mtimeNs }), totalBytes: 0 };
 }
 
 function sourceOf({ application }: Plan, { name }: CreateVolumeRequest) {

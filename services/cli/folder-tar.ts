@@ -1,9 +1,10 @@
 /** Packs a folder of plain files into a tar stream, which is how an OCI layout is sent to the API. */
 
-import { createReadStream } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
+import { open, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { pack } from "tar-stream";
+import { BLOCK_BYTES, paddingOf } from "../../shared/tar/block.ts";
+import { PLAIN_FILE, TAR_END, writeMember } from "../../shared/tar/write.ts";
+import { toByteString } from "../../shared/text/byte-string.ts";
 
 /**
  * Follows symbolic links, because some tools fill a layout with links into a cache.
@@ -18,45 +19,19 @@ export async function tarOfFolder(
     const found = await stat(join(root, name));
     if (found.isFile()) files.push({ name, size: found.size });
   }
-  const blocks = (bytes: number): number => Math.ceil(bytes / 512) * 512;
-  const totalBytes = files.reduce((sum, file) => sum + 512 + blocks(file.size), 1024);
-  return { chunks: packed(root, files), totalBytes };
-}
-
-async function* packed(
-  root: string,
-  files: readonly { name: string; size: number }[],
-): AsyncGenerator<Buffer> {
-  const tar = pack();
-  const filling = fill(tar, root, files);
-  filling.catch((error: unknown) => tar.destroy(error instanceof Error ? error : new Error(String(error))));
-  for await (const chunk of tar as AsyncIterable<Buffer>) yield chunk;
-  await filling;
-}
-
-async function fill(
-  tar: ReturnType<typeof pack>,
-  root: string,
-  files: readonly { name: string; size: number }[],
-): Promise<void> {
-  for (const { name, size } of files) {
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const entry = tar.entry({ name, size }, (error) => (error == null ? resolve() : reject(error)));
-    for await (const chunk of createReadStream(join(root, name)) as AsyncIterable<Buffer>) {
-      if (entry.write(chunk)) continue;
-      await untilDrained(entry);
+  const totalBytes = files.reduce(
+    (sum, { size }) => sum + BLOCK_BYTES + size + paddingOf(size),
+    TAR_END.length,
+  );
+  async function* packed(): AsyncGenerator<Buffer> {
+    for (const { name, size } of files) {
+      await using file = await open(join(root, name));
+      yield* writeMember(
+        { ...PLAIN_FILE, name: toByteString(name), bodyBytes: size },
+        file.createReadStream(),
+      );
     }
-    entry.end(null);
-    await promise;
+    yield TAR_END;
   }
-  tar.finalize();
-}
-
-async function untilDrained(entry: NodeJS.EventEmitter): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  entry.on("drain", resolve);
-  entry.on("close", resolve);
-  await promise;
-  entry.off("drain", resolve);
-  entry.off("close", resolve);
+  return { chunks: packed(), totalBytes };
 }

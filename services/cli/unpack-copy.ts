@@ -3,9 +3,9 @@
 import { randomBytes } from "node:crypto";
 import { link, lstat, mkdir, rename, rm, symlink, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { Readable } from "node:stream";
-import { extract } from "tar-stream";
 import { GodwitError } from "../../shared/error.ts";
+import { readTar } from "../../shared/tar/read.ts";
+import { fromByteString } from "../../shared/text/byte-string.ts";
 
 /** Makes a file under a temporary name first, so that a copy that breaks off does not destroy the former one. */
 async function replace(path: string, make: (draft: string) => Promise<void>): Promise<void> {
@@ -34,33 +34,20 @@ export async function unpackCopy(tar: AsyncIterable<Buffer>, target: string): Pr
       );
     return path;
   };
-  const entries = extract();
-  let broken: Error | undefined;
-  entries.on("error", (error) => (broken = error));
-  Readable.from(tar)
-    .on("error", (error) => entries.destroy(error))
-    .pipe(entries);
   let leftOut = 0;
-  for await (const entry of entries) {
-    const { linkname, mode, mtime, name, type } = entry.header;
-    const path = placeOf(name);
-    if (type === "file") {
-      await replace(path, (draft) =>
-        writeFile(draft, entry as AsyncIterable<Buffer>, { flag: "wx", mode: mode & 0o777 }),
-      ).catch((error: unknown) => {
-        // The entry only says that it was destroyed; the whole stream knows why.
-        throw broken ?? error;
-      });
+  for await (const { body, header } of readTar(tar, { where: "the copy" })) {
+    const { mode, mtimeSeconds, sparse, type } = header;
+    const [path, linkName] = [placeOf(fromByteString(header.name)), fromByteString(header.linkName)];
+    if (type === "file" && sparse === undefined) {
+      await replace(path, (draft) => writeFile(draft, body, { flag: "wx", mode: mode & 0o777 }));
+      const mtime = new Date(1_000 * mtimeSeconds);
       await utimes(path, mtime, mtime);
-      continue;
-    }
-    if (type === "directory") {
+    } else if (type === "directory") {
       await mkdir(path, { recursive: true, mode: (mode & 0o777) | 0o700 });
       if ((await lstat(path)).isDirectory()) folders.add(path);
-    } else if (type === "symlink") await replace(path, (draft) => symlink(linkname ?? "", draft));
-    else if (type === "link") await replace(path, (draft) => link(placeOf(linkname ?? ""), draft));
+    } else if (type === "symlink") await replace(path, (draft) => symlink(linkName, draft));
+    else if (type === "link") await replace(path, (draft) => link(placeOf(linkName), draft));
     else leftOut += 1;
-    entry.resume();
   }
   return leftOut;
 }

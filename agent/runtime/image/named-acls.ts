@@ -2,9 +2,9 @@
 
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 
+import type { TarHeader } from "../../../shared/tar/header.ts";
 import { ACL_ATTRIBUTES, MAX_TABLE_BYTES, numbersOf, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { joinPath, splitPath } from "../layer/paths.ts";
-import type { TarHeader } from "../layer/tar-reader.ts";
 import type { TreeWriter } from "../layer/tree-writer.ts";
 
 /**
@@ -23,7 +23,7 @@ export class NamedAcls {
     const path = joinPath(splitPath(name));
     this.#texts.delete(path);
     const texts = [...ACL_ATTRIBUTES].flatMap(([key, attribute]) => {
-      const text = pax?.[key];
+      const text = pax[key];
       return text !== undefined && parseAcl(text).unknown.length > 0 ? [{ attribute, text }] : [];
     });
     if (texts.length > 0) this.#texts.set(path, texts);

@@ -7,7 +7,7 @@ import { MAX_ENTRIES, diskError } from "../layer/apply.ts";
 import { OPAQUE_ATTRIBUTE, isPortable } from "../layer/attributes.ts";
 import { entryOf } from "../layer/entries.ts";
 import { joinPath, splitPath } from "../layer/paths.ts";
-import { readTar, type TarEntry } from "../layer/tar-reader.ts";
+import { readTar, type TarEntry } from "../../../shared/tar/read.ts";
 import { TreeWriter, type NewEntry } from "../layer/tree-writer.ts";
 import { setAttribute } from "../../native/files.ts";
 import { NamedAcls } from "./named-acls.ts";
@@ -52,7 +52,7 @@ export async function unpackLayer(
   const writer = new TreeWriter(Buffer.from(folder));
   const acls = new NamedAcls();
   try {
-    for await (const entry of readTar(hashed(tar, hash), signal)) {
+    for await (const entry of readTar(hashed(tar, hash), { signal })) {
       signal.throwIfAborted();
       if (writer.entries >= MAX_ENTRIES)
         throw new GodwitError("invalid", "the image layer has too many entries");

@@ -7,7 +7,7 @@ import { SPECIAL_TYPE } from "../../../shared/tar/pax.ts";
 import { collect } from "../../stream/record-bodies.ts";
 import { entryOf } from "./entries.ts";
 import { BATCH_TYPE, decodeBatch, MAX_BATCH_BYTES } from "./small-files.ts";
-import { readTar } from "./tar-reader.ts";
+import { readTar } from "../../../shared/tar/read.ts";
 import { TreeWriter } from "./tree-writer.ts";
 import type { UnsyncedFiles } from "./unsynced.ts";
 
@@ -38,10 +38,10 @@ export async function applyLayer(
   const writer = new TreeWriter(Buffer.from(upperDir), options.unsynced);
   let turnMs = performance.now();
   try {
-    for await (const { header, body } of readTar(tar, options.signal)) {
+    for await (const { header, body } of readTar(tar, options)) {
       options.signal.throwIfAborted();
       if (writer.entries >= MAX_ENTRIES) throw new GodwitError("refused", "the layer has too many entries");
-      if (header.pax?.[SPECIAL_TYPE] === BATCH_TYPE) {
+      if (header.pax[SPECIAL_TYPE] === BATCH_TYPE) {
         await writer.placeBatch(header.name, decodeBatch(await collect(body, MAX_BATCH_BYTES)));
         continue;
       }

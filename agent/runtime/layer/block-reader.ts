@@ -14,7 +14,7 @@ import {
   FileBlocks,
   windowsOf,
 } from "./file-blocks.ts";
-import type { Segment } from "./sparse.ts";
+import type { Segment } from "../../../shared/tar/sparse.ts";
 
 const readAsync = promisify(read);
 const WINDOW_BLOCKS = 16;

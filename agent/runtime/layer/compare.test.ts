@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { compareLayers, withOtherNames } from "./compare.ts";
 import { decodePaths, encodePaths, parentPath, splitPath } from "./paths.ts";
 import { decodePax, encodePax, formatTime, parseTime } from "../../../shared/tar/pax.ts";
-import { boundSegments, decodeSegments, encodeSegments } from "./sparse.ts";
+import { boundSegments, decodeSegments, encodeSegments } from "../../../shared/tar/sparse.ts";
 import { checkSize, type EntryKind, type EntryStamp } from "./stamp.ts";
 
 const stamp = (fields: Partial<EntryStamp> = {}): EntryStamp => ({

@@ -1,6 +1,7 @@
 /** Turns tar headers into the entries that they describe. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import type { TarHeader } from "../../../shared/tar/header.ts";
 import { ACL_ATTRIBUTES, MAX_ID, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { isPortable } from "./attributes.ts";
 import {
@@ -10,13 +11,11 @@ import {
   SPECIAL_TYPE,
   XATTR_PREFIX,
   parseTime,
-  type PaxRecords,
 } from "../../../shared/tar/pax.ts";
-import { decodeRanges, decodeSegments } from "./sparse.ts";
-import type { TarHeader } from "./tar-reader.ts";
+import { decodeSegments } from "../../../shared/tar/sparse.ts";
+import { fromByteString } from "../../../shared/text/byte-string.ts";
 import type { NewEntry, Owned } from "./tree-writer.ts";
 
-const EMPTY: PaxRecords = {};
 /**
  * Largest part of a device number. It has 32 bits in the C library and fewer in the kernel, which refuses
  * higher numbers.
@@ -24,26 +23,25 @@ const EMPTY: PaxRecords = {};
 const MAX_DEVICE = 0xffff_ffff;
 
 const corrupt = (name: string, what: string): GodwitError =>
-  new GodwitError("corrupt", `the tar entry '${Buffer.from(name, "latin1").toString("utf8")}' ${what}`);
+  new GodwitError("corrupt", `the tar entry '${fromByteString(name)}' ${what}`);
 
 /** Returns the owner, mode and time that a tar header gives its entry. */
 export function ownedBy(
-  { gid, mode, mtime, name, pax, uid }: TarHeader,
+  { gid, mode, mtimeSeconds, name, pax, uid }: TarHeader,
   attributes: Owned["attributes"],
 ): Owned {
   return {
     mode: mode & 0o7777,
-    uid: idOf(name, pax?.["uid"], uid),
-    gid: idOf(name, pax?.["gid"], gid),
-    mtimeNs: pax?.["mtime"] === undefined ? timeOf(name, mtime) : parseTime(pax["mtime"]),
+    uid: idOf(name, uid),
+    gid: idOf(name, gid),
+    mtimeNs: pax["mtime"] === undefined ? timeOf(name, mtimeSeconds) : parseTime(pax["mtime"]),
     attributes,
   };
 }
 
 /** Returns the entry that a tar header describes. `keepsAttribute` says which extended attributes the tar may set. */
 export function entryOf(header: TarHeader, keepsAttribute: (name: string) => boolean = isPortable): NewEntry {
-  const pax = header.pax ?? EMPTY;
-  const { name } = header;
+  const { name, pax } = header;
   const attributes = new Map<string, Buffer>();
   for (const [key, value] of Object.entries(pax)) {
     const acl = ACL_ATTRIBUTES.get(key);
@@ -55,21 +53,19 @@ export function entryOf(header: TarHeader, keepsAttribute: (name: string) => boo
   const owned = ownedBy(header, attributes);
   switch (header.type) {
     case "file":
-    case "contiguous-file":
-      return fileOf(name, header.size, pax, owned);
+      return fileOf(header, owned);
     case "directory":
     case "fifo":
       return { kind: header.type, ...owned };
     case "symlink":
-      if (!header.linkname) throw corrupt(name, "is a symbolic link without a target");
-      return { kind: "symlink", target: header.linkname, ...owned };
+      if (!header.linkName) throw corrupt(name, "is a symbolic link without a target");
+      return { kind: "symlink", target: header.linkName, ...owned };
     case "link":
-      if (!header.linkname) throw corrupt(name, "is a hard link without a target");
-      return { kind: "link", target: header.linkname };
-    case "character-device":
-    case "block-device": {
-      const kind = header.type === "character-device" ? "character" : "block";
-      const { devmajor: major, devminor: minor } = header;
+      if (!header.linkName) throw corrupt(name, "is a hard link without a target");
+      return { kind: "link", target: header.linkName };
+    case "character":
+    case "block": {
+      const { major, minor, type: kind } = header;
       if (![major, minor].every((number) => Number.isInteger(number) && number >= 0 && number <= MAX_DEVICE))
         throw corrupt(name, "has a device number out of range");
       return { kind, major, minor, ...owned };
@@ -80,8 +76,8 @@ export function entryOf(header: TarHeader, keepsAttribute: (name: string) => boo
 }
 
 /** Returns a header's time in nanoseconds. One that is not a number, or is out of the range of a Date, is refused. */
-function timeOf(name: string, time: Date): bigint {
-  const ms = time.getTime();
+function timeOf(name: string, seconds: number): bigint {
+  const ms = new Date(1_000 * seconds).getTime();
   if (Number.isNaN(ms)) throw corrupt(name, "has a modification time out of range");
   return BigInt(ms) * 1_000_000n;
 }
@@ -94,8 +90,8 @@ function aclOf(name: string, text: string): Buffer {
   }
 }
 
-function fileOf(name: string, bodyBytes: number, pax: PaxRecords, owned: Owned): NewEntry {
-  if (Object.keys(pax).some((key) => key.startsWith("GNU.sparse."))) {
+function fileOf({ bodyBytes, name, pax, sparse }: TarHeader, owned: Owned): NewEntry {
+  if (sparse !== undefined || Object.keys(pax).some((key) => key.startsWith("GNU.sparse."))) {
     throw corrupt(name, "is a GNU sparse file; create the archive without --sparse");
   }
   if (pax[SPECIAL_TYPE] === "socket") return { kind: "socket", ...owned };
@@ -104,7 +100,7 @@ function fileOf(name: string, bodyBytes: number, pax: PaxRecords, owned: Owned):
   if (cleared !== undefined) {
     const sizeBytes = Number(pax[SPARSE_SIZE]);
     const segments = decodeSegments(map ?? "", sizeBytes, bodyBytes);
-    return { kind: "patch", sizeBytes, segments, cleared: decodeRanges(cleared, sizeBytes), ...owned };
+    return { kind: "patch", sizeBytes, segments, cleared: decodeSegments(cleared, sizeBytes), ...owned };
   }
   if (map === undefined) {
     const segments = bodyBytes === 0 ? [] : [{ offset: 0, length: bodyBytes }];
@@ -114,8 +110,7 @@ function fileOf(name: string, bodyBytes: number, pax: PaxRecords, owned: Owned):
   return { kind: "file", sizeBytes, segments: decodeSegments(map, sizeBytes, bodyBytes), ...owned };
 }
 
-function idOf(name: string, pax: string | undefined, plain: number | null): number {
-  const id = pax === undefined ? (plain ?? 0) : Number(pax);
+function idOf(name: string, id: number): number {
   if (!Number.isInteger(id) || id < 0 || id > MAX_ID)
     throw corrupt(name, "has a user or group id out of range");
   return id;

@@ -1,7 +1,7 @@
 /** Remembers large files by the hashes of their blocks, so that only changed blocks are sent again. */
 
 import { DIGEST_WORDS } from "../../native/block-hash.ts";
-import type { Segment } from "./sparse.ts";
+import type { Segment } from "../../../shared/tar/sparse.ts";
 
 /** Size of the blocks in which large files are compared. */
 export const BLOCK_BYTES = 64 * 1024;

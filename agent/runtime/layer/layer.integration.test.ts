@@ -27,6 +27,7 @@ import { setTimeout } from "node:timers/promises";
 
 import { expect, test } from "vitest";
 
+import { paddingOf } from "../../../shared/tar/block.ts";
 import { parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { deviceNumber, makeNode, setAttribute, setModified } from "../../native/files.ts";
 import { applyDeletions, applyLayer } from "./apply.ts";
@@ -35,7 +36,7 @@ import { packLayer } from "./pack.ts";
 import { removeUnlessMounted } from "./remove.ts";
 import { listFolder, scanLayer, walkLayer } from "./scan.ts";
 import type { EntryStamp } from "./stamp.ts";
-import { encodeTarHeader, paddingOf, TAR_END, type TarMember } from "./tar-header.ts";
+import { encodeTarHeader, TAR_END, type TarMember } from "../../../shared/tar/write.ts";
 import { gather, once, portrait, temporaryFolder } from "./testing/tree.ts";
 import { testIf } from "../../../test/ci/test-if.ts";
 

@@ -20,12 +20,13 @@ import {
 } from "../../../shared/tar/pax.ts";
 import { openFolder, statEntry, walkLayer } from "./scan.ts";
 import { BATCH_TYPE, BatchReader } from "./small-files.ts";
-import { boundSegments, encodeSegments, type Segment } from "./sparse.ts";
+import { boundSegments, encodeSegments, type Segment } from "../../../shared/tar/sparse.ts";
 import { stampOf, type EntryStamp } from "./stamp.ts";
-import { TAR_END, encodeTarHeader, paddingOf, type TarMember } from "./tar-header.ts";
+import { TAR_END, encodeTarHeader, type TarMember } from "../../../shared/tar/write.ts";
 import type { WrittenBlocks } from "./written-blocks.ts";
 import { openRegular } from "../../native/read-inside.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { paddingOf } from "../../../shared/tar/block.ts";
 
 const readAsync = promisify(read);
 /** Size of the pieces that are yielded, whatever the files' sizes are. */

@@ -30,7 +30,7 @@ import { patchOf } from "./patch.ts";
 import { PATCH, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
 import { scanLayer } from "./scan.ts";
 import type { EntryStamp } from "./stamp.ts";
-import { encodeTarHeader, TAR_END } from "./tar-header.ts";
+import { encodeTarHeader, TAR_END } from "../../../shared/tar/write.ts";
 import { gather, once, portrait, temporaryFolder } from "./testing/tree.ts";
 
 const signal = new AbortController().signal;

@@ -2,7 +2,7 @@
 
 import { BLOCK_BYTES, blockLength, type FileBlocks } from "./file-blocks.ts";
 import { PATCH, type PaxRecords, SPARSE_MAP, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
-import { encodeRanges, encodeSegments, type Segment } from "./sparse.ts";
+import { encodeRanges, encodeSegments, type Segment } from "../../../shared/tar/sparse.ts";
 
 /** Brings a file from the state in which it was sent to its present one. */
 export interface Patch {

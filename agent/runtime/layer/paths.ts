@@ -8,12 +8,13 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { NAME_MAX } from "../../../shared/linux/kernel-constants.ts";
+import { fromByteString } from "../../../shared/text/byte-string.ts";
 
 /** Path of the layer's root. */
 export const ROOT_PATH = ".";
 
 const invalid = (path: string, why: string): GodwitError =>
-  new GodwitError("invalid", `refused the entry '${Buffer.from(path, "latin1").toString("utf8")}': ${why}`);
+  new GodwitError("invalid", `refused the entry '${fromByteString(path)}': ${why}`);
 
 /**
  * Splits a path that came from outside into its components. The root has none.

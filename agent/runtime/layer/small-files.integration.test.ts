@@ -4,6 +4,7 @@ import { chmodSync, chownSync, mkdirSync, readdirSync, symlinkSync, writeFileSyn
 
 import { expect, test } from "vitest";
 
+import { paddingOf } from "../../../shared/tar/block.ts";
 import { SPECIAL_TYPE } from "../../../shared/tar/pax.ts";
 import { parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { setAttribute } from "../../native/files.ts";
@@ -12,7 +13,7 @@ import { applyLayer } from "./apply.ts";
 import { packLayer } from "./pack.ts";
 import { BATCH_TYPE } from "./small-files.ts";
 import type { EntryStamp } from "./stamp.ts";
-import { encodeTarHeader, paddingOf, TAR_END } from "./tar-header.ts";
+import { encodeTarHeader, TAR_END } from "../../../shared/tar/write.ts";
 import { gather, once, portrait, temporaryFolder } from "./testing/tree.ts";
 
 const signal = new AbortController().signal;

@@ -33,7 +33,8 @@ import { ROOT_PATH, atPath, joinPath, splitPath } from "./paths.ts";
 import { removeUnlessMounted } from "./remove.ts";
 import { statEntry } from "./scan.ts";
 import { type Batch, writeBatch } from "./small-files.ts";
-import type { Segment } from "./sparse.ts";
+import type { Segment } from "../../../shared/tar/sparse.ts";
+import { fromByteString } from "../../../shared/text/byte-string.ts";
 
 /** If a folder has a default ACL, new entries in it inherit an ACL that the tar did not specify. */
 const DEFAULT_ACL = "system.posix_acl_default";
@@ -198,7 +199,7 @@ export class TreeWriter {
         stats = statEntry(full);
       }
       if (stats?.isDirectory() !== true) {
-        const where = Buffer.from(components.join("/"), "latin1").toString("utf8");
+        const where = fromByteString(components.join("/"));
         throw new GodwitError("invalid", `refused the entry '${where}': part of its path is not a folder`);
       }
       this.#folders.set(path, stats.mtimeNs);
@@ -243,7 +244,7 @@ export class TreeWriter {
   #linkTarget(at: string, target: string): Buffer {
     const components = splitPath(target);
     const full = atPath(this.#root, joinPath(components));
-    const shown = Buffer.from(target, "latin1").toString("utf8");
+    const shown = fromByteString(target);
     for (let depth = 1; depth < components.length; depth++) {
       const path = joinPath(components.slice(0, depth));
       if (!this.#folders.has(path) && statEntry(atPath(this.#root, path))?.isDirectory() !== true) {
@@ -277,7 +278,7 @@ export class TreeWriter {
     body: AsyncIterable<Uint8Array>,
   ): Promise<void> {
     if (statEntry(full)?.isFile() !== true) {
-      const shown = Buffer.from(at, "latin1").toString("utf8");
+      const shown = fromByteString(at);
       throw new GodwitError("corrupt", `cannot change '${shown}': it is not a file on this host`);
     }
     const descriptor = openSync(full, constants.O_WRONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);

@@ -7,7 +7,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { O_TMPFILE } from "../../../shared/linux/kernel-constants.ts";
 import { blocksWithEvents, type EventCounts, PageCacheEvents } from "../../native/page-cache-events.ts";
 import { BLOCK_BYTES, type FileBlocks } from "./file-blocks.ts";
-import type { Segment } from "./sparse.ts";
+import type { Segment } from "../../../shared/tar/sparse.ts";
 
 /** A smaller file is hashed in less time than it takes to sync it. */
 export const WATCHED_FROM_BYTES = 4 * 1024 * 1024;

@@ -2,7 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { fileSystemOf, isVolume } from "../../../proto/contract/volumes.ts";
-import { type TarMember, TarScanner } from "../image/tar-members.ts";
+import type { TarHeader } from "../../../shared/tar/header.ts";
+import { TarScanner } from "../../../shared/tar/read.ts";
 import type { Copying } from "../service/snapshots.ts";
 import { volumePart } from "./catalog.ts";
 import type { BackupReader } from "./parts.ts";
@@ -13,35 +14,25 @@ import { withImageOf } from "./restore.ts";
 const SCRATCH = /^verify-[0-9a-f]{12}$/;
 
 /** Describes a member without what depends on the run of tar, such as the name under which it files a sparse file. */
-function described({ block, link, name, pax, sparse, type }: TarMember): string {
-  const attributes = Object.entries(pax).filter(([key]) => /^(SCHILY\.|[ug]id$|mtime$)/.test(key));
-  const [modeAndOwner, mtime] = [block.toString("latin1", 100, 124), block.toString("latin1", 136, 148)];
-  const device = block.toString("latin1", 329, 345);
-  return JSON.stringify([
-    name,
-    type,
-    link,
-    modeAndOwner,
-    mtime,
-    device,
-    sparse,
-    attributes.map(String).sort(),
-  ]);
+function described({ block: _, pax, ...fields }: TarHeader): string {
+  const attributes = Object.entries(pax).filter(([key]) => /^(SCHILY\.|mtime$)/.test(key));
+  return JSON.stringify([fields, attributes.map(String).sort()]);
 }
 
 /** Sums up the names, attributes and contents of the files in a tar. */
 export class FilesSum {
   readonly #hash = createHash("sha256");
-  readonly #scanner = new TarScanner(Infinity);
+  readonly #scanner = new TarScanner("the backup", Infinity);
 
   add(chunk: Buffer): void {
-    for (const { isContent, member, raw } of this.#scanner.push(chunk))
-      if (member !== undefined) this.#hash.update(described(member));
-      else if (isContent || raw.some((byte) => byte !== 0)) this.#hash.update(raw);
+    for (const { header, kind, raw } of this.#scanner.push(chunk))
+      if (header !== undefined) this.#hash.update(described(header));
+      else if (kind === "body" || raw.some((byte) => byte !== 0)) this.#hash.update(raw);
   }
 
   end(): string {
-    return this.#hash.update(this.#scanner.rest()).digest("hex");
+    this.#scanner.end();
+    return this.#hash.digest("hex");
   }
 }
 

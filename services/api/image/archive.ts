@@ -5,11 +5,11 @@
 
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { readTar } from "../../../shared/tar/read.ts";
+import { fromByteString } from "../../../shared/text/byte-string.ts";
 import { compressionOf, decompress, MAGIC_BYTES } from "./decompress.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";
-import { rewriteTar, type TarChanges } from "./tar-rewrite.ts";
-import type { TarMember } from "./tar-members.ts";
-import { walkTar } from "./tar-walk.ts";
+import type { TarChanges } from "./tar-rewrite.ts";
 
 export const FORMATS = ["auto", "tar", "docker-archive", "oci", "incus"] as const;
 export type Format = (typeof FORMATS)[number];
@@ -68,17 +68,16 @@ export class ArchiveIndex {
     await checkTarStart(spool);
     const index = new ArchiveIndex(spool);
     const wanted = new Set(["manifest.json", "oci-layout", "index.json", INCUS_METADATA]);
-    const onMember = (member: TarMember, offset: number): void => {
-      const path = normalised(utf8(member.name));
-      if (index.#files.size >= MAX_INDEXED && !wanted.has(path)) return;
-      if (member.type === "1" || member.type === "2") {
-        const linkTo = { path: utf8(member.link), symbolic: member.type === "2" };
+    for await (const { byteOffset, header } of readTar(spool.read(), { where: "the archive" })) {
+      const path = normalised(fromByteString(header.name));
+      if (index.#files.size >= MAX_INDEXED && !wanted.has(path)) continue;
+      if (header.type === "link" || header.type === "symlink") {
+        const linkTo = { path: fromByteString(header.linkName), symbolic: header.type === "symlink" };
         index.#files.set(path, { offset: 0, sizeBytes: 0, linkTo });
-      } else if ((member.type === "0" || member.type === "7") && member.sparse === undefined) {
-        index.#files.set(path, { offset, sizeBytes: member.bodyBytes });
+      } else if (header.type === "file" && header.sparse === undefined) {
+        index.#files.set(path, { offset: byteOffset, sizeBytes: header.bodyBytes });
       }
-    };
-    await walkTar(rewriteTar(spool.read(), { onMember }), "the archive", () => undefined);
+    }
     await checkTarEnd(spool);
     return index;
   }
@@ -137,7 +136,6 @@ export class ArchiveIndex {
   }
 }
 
-const utf8 = (text: string): string => Buffer.from(text, "latin1").toString();
 const normalised = (path: string): string => resolved(path.split("/"));
 function resolved(components: readonly string[]): string {
   const out: string[] = [];

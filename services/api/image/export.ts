@@ -3,11 +3,11 @@
 import { createHash } from "node:crypto";
 import { GodwitError } from "../../../shared/error.ts";
 import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
+import { PLAIN_FILE, TAR_END, writeMember } from "../../../shared/tar/write.ts";
 import { decompress } from "./decompress.ts";
 import { ociConfigOf } from "./oci-config.ts";
 import type { PieceSource } from "./serve-pieces.ts";
-import { BLOCK_BYTES, padded } from "./tar-members.ts";
-import { fileHeader, withGnuSparseFiles } from "./tar-rewrite.ts";
+import { withGnuSparseFiles } from "./tar-rewrite.ts";
 
 interface Descriptor {
   readonly mediaType: string;
@@ -62,7 +62,7 @@ export async function* exportImage(
     "manifest.json": json([{ Config: blobPath(config), RepoTags: [tag], Layers: layers.map(blobPath) }]),
   }))
     yield* file(name, content.length, () => [content]);
-  yield Buffer.alloc(2 * BLOCK_BYTES);
+  yield TAR_END;
 }
 
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
@@ -73,11 +73,8 @@ function dockerTagOf(name: string): string {
   return /:[^/]+$/.test(plain) ? plain : `${plain}:latest`;
 }
 
-async function* file(name: string, size: number, content: Content): AsyncGenerator<Buffer> {
-  yield fileHeader(name, size);
-  yield* content();
-  yield Buffer.alloc(padded(size) - size);
-}
+const file = (name: string, bodyBytes: number, content: Content): AsyncGenerator<Buffer> =>
+  writeMember({ ...PLAIN_FILE, name, bodyBytes }, content());
 
 export const storedTar = (layer: ImageLayer, store: PieceSource): AsyncIterable<Buffer> =>
   decompress(stored(layer, store), layer.object);

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { pino } from "pino";
+import { extract } from "tar-stream";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { compress, decompress } from "zstd-napi";
 import { ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
@@ -13,7 +14,6 @@ import { LayerLedger } from "./layer-ledger.ts";
 import { SpoolFolder } from "./spool.ts";
 import { dockerArchive, ociLayout, sha256, tarOf, type SampleEntry } from "./testing/archives.ts";
 import { MemoryLayers } from "./testing/memory-layers.ts";
-import { walkTar, type TarHeader } from "./tar-walk.ts";
 
 let folder: string;
 let layers: MemoryLayers;
@@ -175,10 +175,16 @@ describe("formats", () => {
 });
 
 describe("archives as other programs write them", () => {
-  const stored = async (image: Image, layer = 0): Promise<TarHeader[]> => {
+  /** Reads the layer with tar-stream, as hosts of earlier versions do. */
+  const stored = async (image: Image, layer = 0) => {
     const tar = decompress(layers.objects.get(image.layers[layer]?.object ?? "") ?? Buffer.alloc(0));
-    const headers: TarHeader[] = [];
-    await walkTar(pieces(tar), "the layer", (header) => headers.push(header));
+    const parser = extract();
+    parser.end(tar);
+    const headers = [];
+    for await (const entry of parser) {
+      headers.push(entry.header);
+      entry.resume();
+    }
     return headers;
   };
 

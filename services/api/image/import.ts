@@ -7,6 +7,8 @@ import type { Logger } from "pino";
 import { type Image, ImageConfig, type ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import type { TarHeader } from "../../../shared/tar/header.ts";
+import { fromByteString } from "../../../shared/text/byte-string.ts";
 import {
   ArchiveIndex,
   detectFormat,
@@ -26,7 +28,6 @@ import { findLinkedFiles } from "./linked-files.ts";
 import { checkDigest } from "./oci-config.ts";
 import { openOciLayout } from "./oci-layout.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";
-import type { TarMember } from "./tar-members.ts";
 import { pathOf } from "./tar-rewrite.ts";
 
 export interface ImportSettings {
@@ -92,8 +93,9 @@ export async function importImage(
   const sources: LayerSource[] = [];
   for (const layer of source.layers) {
     const targets = new Set<string>();
-    const onMember = ({ link, type }: TarMember): void => {
-      if (type === "1" && sources.length > 0 && targets.size < MAX_LINK_TARGETS) targets.add(pathOf(link));
+    const onMember = ({ linkName, type }: TarHeader): void => {
+      if (type === "link" && sources.length > 0 && targets.size < MAX_LINK_TARGETS)
+        targets.add(pathOf(linkName));
     };
     const left = settings.maxImageBytes - sizeBytes;
     let inspected = await inspectLayer(layer, left, signal, { onDevice: devices.add, onMember, onNotice });
@@ -155,7 +157,7 @@ class LeftOutDevices {
 
   readonly add = (name: string): void => {
     this.#count += 1;
-    if (this.#shown.length < 3) this.#shown.push(Buffer.from(name.slice(0, 200), "latin1").toString());
+    if (this.#shown.length < 3) this.#shown.push(fromByteString(name.slice(0, 200)));
   };
 
   notices(): string[] {

@@ -5,24 +5,20 @@ import zstd, { type CCtx, type EndDirective } from "zstd-napi/binding.js";
 import type { ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { MAX_TABLE_BYTES, numbersOf } from "../../../shared/tar/posix-acl.ts";
+import { readTar } from "../../../shared/tar/read.ts";
+import { fromByteString } from "../../../shared/text/byte-string.ts";
 import type { LayerSource } from "./archive.ts";
-import { componentsOf, TarPolicy } from "./tar-policy.ts";
-import { rewriteTar, type TarChanges } from "./tar-rewrite.ts";
-import { walkTar } from "./tar-walk.ts";
+import { TarPolicy } from "./tar-policy.ts";
+import { rewriteTar, type TarChanges, pathOf } from "./tar-rewrite.ts";
 
 /** zstd's own default. Level 3 packs system files about as well as gzip -9, at hundreds of MB/s. */
 const COMPRESSION_LEVEL = 3;
 
 const { continue: CONTINUE, end: END } = zstd.EndDirective;
 
-interface Slice {
-  readonly offset: number;
-  readonly length: number;
-}
-
 /** Yields the layer's tar as hosts get it. */
 export const hostedTar = (source: LayerSource): AsyncIterable<Buffer> =>
-  rewriteTar(source.open(), source.changes);
+  rewriteTar(source.open(), source.where, source.changes);
 
 /**
  * Reads the whole layer once, and checks that every entry is harmless and that the content has the digest
@@ -57,23 +53,26 @@ export async function inspectLayer(
   }
   const original = { hash: source.diffId === undefined ? undefined : createHash("sha256"), bytes: 0 };
   const hosted = { hash: createHash("sha256"), bytes: 0 };
-  const changed = rewriteTar(counted(source.open(), original), { ...source.changes, ...watch });
+  const changed = rewriteTar(counted(source.open(), original), source.where, { ...source.changes, ...watch });
   const tar = counted(changed, hosted);
-  const tables: { [path: string]: Slice } = {};
-  await walkTar(tar, source.where, (header) => {
-    policy.check(header);
-    const path = componentsOf(header.name, "entry").join("/");
-    if (path === "etc/passwd" || path === "etc/group")
-      tables[path] = { offset: header.byteOffset, length: Math.min(header.size, MAX_TABLE_BYTES) };
-  });
+  const tables = { "etc/passwd": "", "etc/group": "" };
+  for await (const { body, header } of readTar(tar, { where: source.where })) {
+    try {
+      policy.check(header);
+    } catch (cause) {
+      const { code, message } = GodwitError.from(cause);
+      throw new GodwitError(code, `${source.where}: ${message}`, { cause });
+    }
+    const path = pathOf(header.name);
+    if (path === "etc/passwd" || path === "etc/group") tables[path] = await readTable(body);
+  }
   if (policy.needsAccounts) {
-    const [passwd, group] = [tables["etc/passwd"], tables["etc/group"]];
-    const numberOf = numbersOf(await readSlice(source, passwd), await readSlice(source, group));
+    const numberOf = numbersOf(tables["etc/passwd"], tables["etc/group"]);
     const unknown = policy.unknownAccounts(numberOf);
     const shown = `${unknown.slice(0, 3).join(", ")}${unknown.length > 3 ? ", …" : ""}`;
     if (unknown.length > 0)
       watch.onNotice?.(
-        `left out what ACLs say of ${shown}: /etc/passwd and /etc/group in ${source.where} do not list them`,
+        `left out what ACLs say of ${fromByteString(shown)}: /etc/passwd and /etc/group in ${source.where} do not list them`,
       );
   }
   const found = original.hash && `sha256:${original.hash.digest("hex")}`;
@@ -87,18 +86,10 @@ export async function inspectLayer(
   return { diffId: `sha256:${hex}`, object: `layer/${hex}`, sizeBytes: hosted.bytes };
 }
 
-async function readSlice(source: LayerSource, slice: Slice | undefined): Promise<string> {
-  if (slice === undefined) return "";
-  const parts: Buffer[] = [];
-  const end = slice.offset + slice.length;
-  let at = 0;
-  for await (const chunk of hostedTar(source)) {
-    if (at + chunk.length > slice.offset)
-      parts.push(chunk.subarray(Math.max(0, slice.offset - at), end - at));
-    at += chunk.length;
-    if (at >= end) break;
-  }
-  return Buffer.concat(parts).toString("latin1");
+async function readTable(body: AsyncIterable<Buffer>): Promise<string> {
+  let text = "";
+  for await (const piece of body) text += piece.toString("latin1", 0, MAX_TABLE_BYTES - text.length);
+  return text;
 }
 
 /** Yields the layer as it is stored: its tar as hosts get it, compressed with zstd. */

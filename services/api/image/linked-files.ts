@@ -4,10 +4,12 @@
  */
 
 import { GodwitError } from "../../../shared/error.ts";
+import type { TarHeader } from "../../../shared/tar/header.ts";
+import { readTar } from "../../../shared/tar/read.ts";
+import { quotedName } from "../../../shared/text/byte-string.ts";
 import type { LayerSource } from "./archive.ts";
 import { hostedTar } from "./layer.ts";
 import type { SpoolFile, SpoolFolder } from "./spool.ts";
-import { TarScanner, type TarMember, type TarPiece } from "./tar-members.ts";
 import { pathOf, type FileCopy } from "./tar-rewrite.ts";
 
 /** Largest number of links to links that are followed within a layer. */
@@ -33,10 +35,9 @@ export async function findLinkedFiles(
 ): Promise<LinkedFiles | undefined> {
   const missing = new Set(targets);
   if (missing.size > 0)
-    for await (const { member } of piecesOf(layer))
-      if (member !== undefined) missing.delete(pathOf(member.name));
+    for await (const { header } of readTar(hostedTar(layer))) missing.delete(pathOf(header.name));
   if (missing.size === 0) return undefined;
-  const places = new Map<string, { member: TarMember; offset: number }>();
+  const places = new Map<string, { member: TarHeader; offset: number }>();
   const contents = await spool.write(
     collect(earlier.toReversed(), missing, places),
     "the files that hard links need",
@@ -45,10 +46,9 @@ export async function findLinkedFiles(
   const [lost] = missing;
   if (lost !== undefined) {
     await contents[Symbol.asyncDispose]();
-    const shown = JSON.stringify(Buffer.from(lost.slice(0, 200), "latin1").toString());
     throw new GodwitError(
       "invalid",
-      `${layer.where}: no layer contains ${shown}, to which it has a hard link`,
+      `${layer.where}: no layer contains ${quotedName(lost)}, to which it has a hard link`,
     );
   }
   const copies = new Map(
@@ -60,16 +60,11 @@ export async function findLinkedFiles(
   return { copies, contents };
 }
 
-async function* piecesOf(layer: LayerSource): AsyncGenerator<TarPiece, void, undefined> {
-  const scanner = new TarScanner();
-  for await (const chunk of hostedTar(layer)) yield* scanner.push(chunk);
-}
-
 /** Yields the contents of the files, removes these from `missing`, and notes their places. */
 async function* collect(
   layers: readonly LayerSource[],
   missing: Set<string>,
-  places: Map<string, { member: TarMember; offset: number }>,
+  places: Map<string, { member: TarHeader; offset: number }>,
 ): AsyncGenerator<Buffer, void, undefined> {
   let written = 0;
   for (const layer of layers) {
@@ -77,20 +72,11 @@ async function* collect(
     let wanted = new Map([...missing].map((path) => [path, [path]]));
     for (let hop = 0; hop < MAX_HOPS && wanted.size > 0; hop += 1) {
       const further = new Map<string, string[]>();
-      let leftBytes = 0;
-      for await (const { member, raw } of piecesOf(layer)) {
-        if (member === undefined) {
-          const content = raw.subarray(0, leftBytes);
-          leftBytes -= content.length;
-          written += content.length;
-          if (content.length > 0) yield content;
-          continue;
-        }
-        leftBytes = 0;
+      for await (const { body, header: member } of readTar(hostedTar(layer))) {
         const found = wanted.get(pathOf(member.name));
-        if (found === undefined || member.type === "5") continue;
-        if (member.type === "1") {
-          const next = pathOf(member.link);
+        if (found === undefined || member.type === "directory") continue;
+        if (member.type === "link") {
+          const next = pathOf(member.linkName);
           further.set(next, [...(further.get(next) ?? []), ...found]);
           continue;
         }
@@ -100,7 +86,8 @@ async function* collect(
           places.set(path, { member: kept, offset: written });
           missing.delete(path);
         }
-        leftBytes = member.bodyBytes;
+        yield* body;
+        written += member.bodyBytes;
       }
       wanted = further;
     }

@@ -5,9 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
+import type { TarHeader } from "../../../shared/tar/header.ts";
 import { SPARSE_MAP, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
+import { readTar } from "../../../shared/tar/read.ts";
 import { rewriteTar } from "./tar-rewrite.ts";
-import { walkTar, type TarHeader } from "./tar-walk.ts";
 
 const SIZE = 64 * 2 ** 20;
 
@@ -32,10 +33,12 @@ test.each([
     execFileSync("tar", ["-C", folder, "--sparse", ...options, "-cf", join(folder, "tar"), "lastlog"]);
     const tar = readFileSync(join(folder, "tar"));
     for (const size of [700, tar.length]) {
-      const changed = Buffer.concat(await Array.fromAsync(rewriteTar(pieces(tar, size))));
-      const headers: TarHeader[] = [];
-      await walkTar(pieces(changed, 10_000), "the archive", (header) => headers.push(header));
-      const [{ byteOffset, name, pax, size: bodyBytes } = {} as Partial<TarHeader>, ...others] = headers;
+      const changed = Buffer.concat(await Array.fromAsync(rewriteTar(pieces(tar, size), "the archive")));
+      const [first, ...others] = await Array.fromAsync(readTar(pieces(changed, 10_000)));
+      const [byteOffset, { bodyBytes, name, pax } = {} as Partial<TarHeader>] = [
+        first?.byteOffset,
+        first?.header,
+      ];
       expect([name, others, pax?.[SPARSE_SIZE]]).toEqual(["lastlog", [], String(SIZE)]);
       const found = Buffer.alloc(SIZE);
       const numbers = (pax?.[SPARSE_MAP] ?? "").split(",").map(Number);

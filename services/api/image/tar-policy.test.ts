@@ -1,13 +1,14 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import type { TarHeader } from "../../../shared/tar/header.ts";
 import { componentsOf, TarPolicy } from "./tar-policy.ts";
 
-const header = (name: string, type: string | null = "file", linkname: string | null = null) => ({
+const header = (name: string, type: TarHeader["type"] = "file", linkName = "") => ({
   name,
   type,
-  linkname,
-  size: 0,
-  pax: null,
+  linkName,
+  bodyBytes: 0,
+  pax: {},
 });
 
 test("property: every accepted path stays below the root", () => {
@@ -42,7 +43,7 @@ test("property: no accepted entry lies below a symbolic link that was accepted b
       const links = new Set<string>();
       for (const { path: name, type, target } of entries) {
         try {
-          policy.check(header(name, type, type === "symlink" || type === "link" ? target : null));
+          policy.check(header(name, type, type === "symlink" || type === "link" ? target : ""));
         } catch {
           continue;
         }
@@ -60,7 +61,7 @@ test("refuses too many entries, links or bytes, invalid sizes and unsupported ty
   expect(() => few.check(header("b", "symlink", "x"))).toThrow("more than 1 symbolic links");
   expect(() => few.check(header("c"))).toThrow("more than 2 entries");
   const small = new TarPolicy({ maxEntries: 9, maxSymlinks: 9, maxBytes: 10 });
-  expect(() => small.check({ ...header("a"), size: 11 })).toThrow("limit of 10 bytes");
-  expect(() => new TarPolicy().check({ ...header("a"), size: Number.NaN })).toThrow("size");
-  expect(() => new TarPolicy().check(header("a", null))).toThrow("unsupported type");
+  expect(() => small.check({ ...header("a"), bodyBytes: 11 })).toThrow("limit of 10 bytes");
+  expect(() => new TarPolicy().check({ ...header("a"), bodyBytes: Number.NaN })).toThrow("size");
+  expect(() => new TarPolicy().check(header("a", "unknown"))).toThrow("unsupported type");
 });

@@ -5,8 +5,9 @@
  */
 
 import { GodwitError } from "../../../shared/error.ts";
+import type { TarHeader } from "../../../shared/tar/header.ts";
 import { ACL_ATTRIBUTES, FOREIGN_ACL, type NumberOf, parseAcl } from "../../../shared/tar/posix-acl.ts";
-import type { TarHeader } from "./tar-walk.ts";
+import { quotedName } from "../../../shared/text/byte-string.ts";
 
 export interface TarLimits {
   readonly maxEntries: number;
@@ -24,20 +25,11 @@ const DEFAULT_TAR_LIMITS: TarLimits = {
   maxBytes: 64 * 2 ** 30,
 };
 
-type EntryHeader = Omit<TarHeader, "byteOffset">;
+type EntryHeader = Pick<TarHeader, "bodyBytes" | "linkName" | "name" | "pax" | "type">;
 
 const MAX_PATH_BYTES = 4096;
 const MAX_NAMED_ACLS = 10_000;
 const WHITEOUT = ".wh.";
-const KNOWN_TYPES: ReadonlySet<string> = new Set([
-  "file",
-  "contiguous-file",
-  "link",
-  "symlink",
-  "directory",
-  "fifo",
-]);
-const shown = (name: string): string => JSON.stringify(name.length > 200 ? `${name.slice(0, 200)}…` : name);
 
 /**
  * Splits a path into its components from the root, or throws a refusal. `what` names the path's role in
@@ -45,12 +37,12 @@ const shown = (name: string): string => JSON.stringify(name.length > 200 ? `${na
  */
 export function componentsOf(path: string, what: string): string[] {
   const refuse = (why: string): never => {
-    throw new GodwitError("invalid", `${what} ${shown(path)} ${why}`);
+    throw new GodwitError("invalid", `${what} ${quotedName(path)} ${why}`);
   };
   if (path === "") refuse("has an empty path");
   if (path.includes("\0")) refuse("has a NUL in its path");
   if (path.startsWith("/")) refuse("has an absolute path; paths must be relative to the root file system");
-  if (Buffer.byteLength(path) > MAX_PATH_BYTES) refuse(`has a path longer than ${MAX_PATH_BYTES} bytes`);
+  if (path.length > MAX_PATH_BYTES) refuse(`has a path longer than ${MAX_PATH_BYTES} bytes`);
   const components = path.split("/").filter((component) => component !== "" && component !== ".");
   if (components.includes("..")) refuse("has '..' in its path and could lead out of the root");
   return components;
@@ -82,23 +74,23 @@ export class TarPolicy {
     if (this.#entries > this.#limits.maxEntries)
       throw new GodwitError("invalid", `it has more than ${this.#limits.maxEntries} entries`);
     const refuse = (why: string): never => {
-      throw new GodwitError("invalid", `entry ${shown(header.name)} ${why}`);
+      throw new GodwitError("invalid", `entry ${quotedName(header.name)} ${why}`);
     };
     const components = componentsOf(header.name, "entry");
     const path = components.join("/");
     this.#refuseLinkedParent(components, "entry", header.name);
     this.#checkPax(header, refuse);
 
-    const type = typeOf(header);
-    if (type === "character-device" || type === "block-device") {
+    // A slash at the end marks a folder, which must have no content.
+    const type = header.type === "file" && header.name.endsWith("/") ? "directory" : header.type;
+    if (type === "character" || type === "block") {
       refuse(
         "is a device node, which images cannot contain; pack it with --exclude='./dev/*', the runtime creates /dev",
       );
     }
-    if (!KNOWN_TYPES.has(type)) refuse("has an unsupported type (sparse, multi-volume or unknown)");
-    const bytes = header.size;
-    if (type !== "file" && type !== "contiguous-file" && bytes !== 0)
-      refuse(`is a ${type} with ${bytes} bytes of content`);
+    if (type === "unknown") refuse("has an unsupported type (sparse, multi-volume or unknown)");
+    const bytes = header.bodyBytes;
+    if (type !== "file" && bytes !== 0) refuse(`is a ${type} with ${bytes} bytes of content`);
     if (!Number.isSafeInteger(bytes) || bytes < 0) refuse("has a size that is not a number");
     this.#bytes += bytes;
     if (this.#bytes > this.#limits.maxBytes)
@@ -107,16 +99,16 @@ export class TarPolicy {
     checkWhiteout(components, type, refuse);
 
     if (type === "symlink") {
-      if ((header.linkname ?? "") === "") refuse("is a symbolic link without a target");
-      if (header.linkname?.includes("\0") === true) refuse("has a NUL in its link");
+      if (header.linkName === "") refuse("is a symbolic link without a target");
+      if (header.linkName.includes("\0")) refuse("has a NUL in its link");
       this.#addSymlink(path);
     }
     if (type === "link") {
       const target = componentsOf(
-        header.linkname ?? "",
-        `entry ${shown(header.name)} is a hard link; its target`,
+        header.linkName,
+        `entry ${quotedName(header.name)} is a hard link; its target`,
       );
-      this.#refuseLinkedParent(target, `hard link ${shown(header.name)} to`, header.linkname ?? "");
+      this.#refuseLinkedParent(target, `hard link ${quotedName(header.name)} to`, header.linkName);
       // A second name of a symbolic link is a symbolic link as well.
       if (this.#symlinks.has(target.join("/"))) this.#addSymlink(path);
     }
@@ -159,14 +151,14 @@ export class TarPolicy {
       if (this.#symlinks.has(parent)) {
         throw new GodwitError(
           "invalid",
-          `${what} ${shown(name)} lies below ${shown(parent)}, a symbolic link of the same layer, and could lead out of the root`,
+          `${what} ${quotedName(name)} lies below ${quotedName(parent)}, a symbolic link of the same layer, and could lead out of the root`,
         );
       }
     }
   }
 
   #checkPax(header: EntryHeader, refuse: (why: string) => never): void {
-    for (const [key, value] of Object.entries(header.pax ?? {})) {
+    for (const [key, value] of Object.entries(header.pax)) {
       if (ACL_ATTRIBUTES.has(key)) this.#checkAcl(value, refuse);
       if (key === FOREIGN_ACL) refuse("has an NFSv4 ACL, which Linux file systems do not support");
       if (key.startsWith("GNU.sparse.")) refuse("is stored as a sparse file; pack it without --sparse");
@@ -175,12 +167,6 @@ export class TarPolicy {
         refuse("has overlayfs attributes");
     }
   }
-}
-
-/** Returns the entry's type. Old archives mark a directory only by a trailing slash. */
-function typeOf(header: EntryHeader): string {
-  const type = header.type ?? "unknown";
-  return type === "file" && header.name.endsWith("/") ? "directory" : type;
 }
 
 function checkWhiteout(components: readonly string[], type: string, refuse: (why: string) => never): void {

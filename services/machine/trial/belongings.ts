@@ -2,10 +2,9 @@
 
 import { readFileSync } from "node:fs";
 
-import { pack } from "tar-stream";
-
 import type { ContainerInfo, ImageInfo, ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { tarOfFile } from "../../../shared/tar/write.ts";
 import { ending } from "../../cli/failure.ts";
 import { waitForContainer } from "../../cli/patience.ts";
 import { lastAddress } from "../../cli/session.ts";
@@ -34,10 +33,8 @@ export class Belongings implements AsyncDisposable {
 
   async importImage(name: string, programPath: string): Promise<void> {
     const api = this.#api;
-    const tar = pack();
-    // With a fixed time, all trials have the same layer, and hosts cache it only once.
-    tar.entry({ name: PROGRAM.slice(1), mode: 0o755, mtime: new Date(0) }, readFileSync(programPath));
-    tar.finalize();
+    // All trials have the same layer, so hosts cache it only once.
+    const chunks = tarOfFile(PROGRAM.slice(1), readFileSync(programPath), { mode: 0o755 });
     this.#note(`image rm ${name}`, async () => {
       const { images } = await api.call("listImages", {});
       if (!images.some((image) => image.name === name)) return;
@@ -47,7 +44,7 @@ export class Belongings implements AsyncDisposable {
     await upload<ImportImageHeader, ImageInfo>(
       (done) => api.stub.importImage(done),
       { name, format: "tar", config: undefined },
-      { chunks: tar as AsyncIterable<Buffer>, totalBytes: 0 },
+      { chunks, totalBytes: 0 },
     );
   }
 

@@ -4,14 +4,10 @@ import { ociLayerOf } from "../../../agent/commit/oci-layer.ts";
 import { entryOf } from "../../../agent/runtime/layer/entries.ts";
 import { formatTime, XATTR_PREFIX } from "../../../shared/tar/pax.ts";
 import { joinPath, splitPath } from "../../../agent/runtime/layer/paths.ts";
-import {
-  encodeTarHeader,
-  paddingOf,
-  TAR_END,
-  type TarMember,
-} from "../../../agent/runtime/layer/tar-header.ts";
-import { readTar } from "../../../agent/runtime/layer/tar-reader.ts";
+import { encodeTarHeader, TAR_END, type TarMember } from "../../../shared/tar/write.ts";
+import { readTar } from "../../../shared/tar/read.ts";
 import type { NewEntry } from "../../../agent/runtime/layer/tree-writer.ts";
+import { paddingOf } from "../../../shared/tar/block.ts";
 import { withChecksums } from "../tar-checksums.ts";
 import { atOnce, awaitOrRefuse, holds, inPieces, sameText, type Target } from "../target.ts";
 
@@ -23,7 +19,7 @@ interface Read {
 
 async function read(tar: AsyncIterable<Uint8Array>): Promise<Read[]> {
   const all: Read[] = [];
-  for await (const { header, body } of readTar(tar, new AbortController().signal)) {
+  for await (const { header, body } of readTar(tar)) {
     const path = joinPath(splitPath(header.name));
     const entry = entryOf(header);
     const pieces: Uint8Array[] = [];

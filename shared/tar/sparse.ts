@@ -1,6 +1,6 @@
 /** Describes which parts of a file have data. */
 
-import { GodwitError } from "../../../shared/error.ts";
+import { GodwitError } from "../error.ts";
 
 /** A run of data in a file. What lies between runs is a hole. */
 export interface Segment {
@@ -12,7 +12,7 @@ export interface Segment {
  * Largest number of runs, which keeps their map within a PAX header. A file with more runs loses its smallest
  * holes.
  */
-const MAX_SEGMENTS = 16_384;
+export const MAX_SEGMENTS = 16_384;
 
 /** Joins runs across the smallest holes until there are at most `maximum`. The runs must be in order. */
 export function boundSegments(segments: readonly Segment[], maximum = MAX_SEGMENTS): Segment[] {
@@ -41,29 +41,28 @@ export function encodeRanges(ranges: readonly Segment[]): string | undefined {
   return ranges.length > MAX_SEGMENTS ? undefined : encodeSegments(ranges);
 }
 
-/** Decodes ranges and checks that they are in order and within the file. */
-export function decodeRanges(text: string, sizeBytes: number): Segment[] {
-  const numbers = text === "" ? [] : text.split(",").map(Number);
-  const total = numbers.reduce((sum, length, index) => sum + (index % 2 === 0 ? 0 : length), 0);
-  return decodeSegments(text, sizeBytes, total);
-}
+/** Pairs offsets with lengths. */
+export const pairsOf = (numbers: readonly number[]): Segment[] =>
+  Array.from({ length: Math.ceil(numbers.length / 2) }, (_, index) => ({
+    offset: numbers[2 * index] ?? Number.NaN,
+    length: numbers[2 * index + 1] ?? Number.NaN,
+  }));
 
-/** Decodes runs and checks that they are in order, within the file, and together as long as the entry's body. */
-export function decodeSegments(text: string, sizeBytes: number, bodyBytes: number): Segment[] {
-  const corrupt = (): GodwitError => new GodwitError("corrupt", "a tar entry has a malformed sparse map");
-  if (!Number.isSafeInteger(sizeBytes) || sizeBytes < 0) throw corrupt();
-  const numbers = text === "" ? [] : text.split(",").map(Number);
-  if (numbers.length % 2 !== 0 || numbers.length / 2 > MAX_SEGMENTS) throw corrupt();
-  const segments: Segment[] = [];
+/** Returns whether the runs are in order, within the file, and together as long as their body, if they have one. */
+export function isSparseMap(segments: readonly Segment[], sizeBytes: number, bodyBytes?: number): boolean {
   let [end, total] = [0, 0];
-  for (let index = 0; index < numbers.length; index += 2) {
-    const [offset, length] = [numbers[index] ?? Number.NaN, numbers[index + 1] ?? Number.NaN];
+  for (const { length, offset } of segments) {
     if (!Number.isSafeInteger(offset) || !Number.isSafeInteger(length) || length <= 0 || offset < end)
-      throw corrupt();
-    segments.push({ offset, length });
+      return false;
     end = offset + length;
     total += length;
   }
-  if (end > sizeBytes || total !== bodyBytes) throw corrupt();
+  return Number.isSafeInteger(sizeBytes) && end <= sizeBytes && total === (bodyBytes ?? total);
+}
+
+export function decodeSegments(text: string, sizeBytes: number, bodyBytes?: number): Segment[] {
+  const segments = pairsOf(text === "" ? [] : text.split(",", 2 * MAX_SEGMENTS + 1).map(Number));
+  if (segments.length > MAX_SEGMENTS || !isSparseMap(segments, sizeBytes, bodyBytes))
+    throw new GodwitError("corrupt", "a tar entry has a malformed sparse map");
   return segments;
 }

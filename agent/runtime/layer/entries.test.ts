@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 
+import { paddingOf } from "../../../shared/tar/block.ts";
 import { entryOf } from "./entries.ts";
-import { encodeTarHeader, paddingOf, TAR_END, type TarMember } from "./tar-header.ts";
-import { readTar } from "./tar-reader.ts";
+import { encodeTarHeader, TAR_END, type TarMember } from "../../../shared/tar/write.ts";
+import { readTar } from "../../../shared/tar/read.ts";
 
 const ROOM = { size: 124, mtime: 136, devmajor: 329 } as const;
 const PLAIN: TarMember = {
@@ -31,7 +32,7 @@ async function read(tar: Buffer): Promise<string[]> {
     yield tar;
   }
   const seen: string[] = [];
-  for await (const { body, header } of readTar(once(), new AbortController().signal)) {
+  for await (const { body, header } of readTar(once())) {
     const entry = entryOf(header);
     let bytes = 0;
     for await (const piece of body) bytes += piece.byteLength;
