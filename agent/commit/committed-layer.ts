@@ -21,8 +21,19 @@ export interface Committable {
 
 export type LayerPieces = AsyncGenerator<Pick<LayerAnswer, "blackoutMs" | "data">, void, undefined>;
 
+/** Cuts a stream into pieces that fit a NATS message. */
+export async function* inLayerPieces(
+  stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  blackoutMs = 0,
+): LayerPieces {
+  const pieces = new Pieces();
+  for await (const bytes of stream)
+    for (const piece of pieces.add(bytes)) yield { blackoutMs, data: Buffer.from(piece) };
+  for (const piece of pieces.end()) yield { blackoutMs, data: Buffer.from(piece) };
+}
+
 /**
- * Yields the layer in pieces that fit a NATS message. From the first piece on, the container is no longer needed.
+ * Yields the layer. From the first piece on, the container is no longer needed.
  * @param folder holds a temporary copy of the layer
  */
 export async function* committedLayer(
@@ -38,10 +49,7 @@ export async function* committedLayer(
     }, signal);
     removeUnchangedEtc(folder, record);
     const tar = packLayer(folder, "all", { signal, tolerateVanished: false });
-    const pieces = new Pieces();
-    for await (const bytes of ociLayerOf(tar, storedRootOf(record.spec), signal))
-      for (const piece of pieces.add(bytes)) yield { blackoutMs, data: Buffer.from(piece) };
-    for (const piece of pieces.end()) yield { blackoutMs, data: Buffer.from(piece) };
+    yield* inLayerPieces(ociLayerOf(tar, storedRootOf(record.spec), signal), blackoutMs);
   } finally {
     await unmountAndRemove(folder);
   }

@@ -15,11 +15,11 @@ import type { VolumeHost } from "../volumes/volume-host.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
-import { lendLayer } from "../volumes/root-volume.ts";
+import { lendLayer } from "../runtime/mounts/root-volume.ts";
 import { type PreparedSnapshot, prepareSnapshot } from "../volumes/taking.ts";
 import { checkNewSnapshot } from "../volumes/user-snapshots.ts";
 import { tarOfVolume } from "../volumes/volume-tar.ts";
-import { type Committable, committedLayer } from "./committed-layer.ts";
+import { type Committable, committedLayer, inLayerPieces } from "./committed-layer.ts";
 import { LayerSessions } from "./layer-sessions.ts";
 import { exportPath } from "./path-export.ts";
 
@@ -37,7 +37,9 @@ export function serveLayers(
   const sessions = stack.use(
     new LayerSessions(async function* ({ containerId, path, session, snapshot, volumeId }, signal) {
       if (volumeId !== "")
-        return yield* tarOfVolume(host.volumes.find({ id: volumeId }, VolumeRole.HOME), snapshot, signal);
+        return yield* inLayerPieces(
+          tarOfVolume(host.volumes.find({ id: volumeId }, VolumeRole.HOME), snapshot, signal),
+        );
       await emptied;
       const container = find(containerId);
       if (container === undefined)

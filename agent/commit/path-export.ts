@@ -10,8 +10,8 @@ import { carryConfig } from "../runtime/container/carried-configs.ts";
 import { containerPaths } from "../runtime/container/paths.ts";
 import { prepareOverlay } from "../runtime/container/rootfs.ts";
 import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
-import { inLayerPieces, tarOfFolder } from "../volumes/volume-tar.ts";
-import type { Committable, LayerPieces } from "./committed-layer.ts";
+import { tarOfFolder } from "../volumes/volume-tar.ts";
+import { type Committable, inLayerPieces, type LayerPieces } from "./committed-layer.ts";
 
 /** See ExportPathRequest. `scratch` names a folder that does not exist yet. */
 export async function* exportPath(
@@ -44,7 +44,9 @@ export async function* exportPath(
     )();
     using folder = folderInside(target, path);
     // A folder that the container has never made is like the empty one on top.
-    yield* tarOfFolder(folder?.path.replace("self", String(process.pid)) ?? `${scratch}/upper`, signal);
+    yield* inLayerPieces(
+      tarOfFolder(folder?.path.replace("self", String(process.pid)) ?? `${scratch}/upper`, signal),
+    );
   } finally {
     await unmountAndRemove(scratch);
   }

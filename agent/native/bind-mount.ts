@@ -3,12 +3,13 @@
  * into a user namespace (Linux 5.12; below an overlay, 5.19).
  */
 
-import { closeSync } from "node:fs";
+import { closeSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 
 import { failed } from "../../shared/linux/errno.ts";
-import { MountFlag } from "../../shared/linux/process.ts";
 import { syscall } from "../../shared/linux/system-call.ts";
 import { AT_FDCWD } from "../../shared/linux/kernel-constants.ts";
+import { mount, MountFlag } from "../../shared/linux/process.ts";
 
 /** The numbers of these system calls are the same on every architecture. */
 const SYS_OPEN_TREE = 428;
@@ -84,4 +85,22 @@ export function bindMount(
   } finally {
     closeSync(tree);
   }
+}
+
+/** Names the folder in which the root user of a container's user namespace can reach its mounts. */
+export interface Staging {
+  readonly staging: string;
+}
+
+export const stagedPath = ({ staging }: Staging, folder: string): string => `${staging}/${basename(folder)}`;
+
+/** Bind-mounts one of the container's folders or files at its `stagedPath`; recursively if `hasMounts` is set. */
+export function stage(paths: Staging, folder: string, hasMounts = false): void {
+  const target = stagedPath(paths, folder);
+  const isFile = statSync(folder).isFile();
+  if (isFile) writeFileSync(target, "");
+  else mkdirSync(target, { recursive: true, mode: 0o700 });
+  mount(folder, target, null, MountFlag.bind | (hasMounts ? MountFlag.recursive : 0));
+  // On hosts with systemd the new mount would be a shared peer of the first, and propagate mounts to it.
+  mount("none", target, null, MountFlag.private);
 }

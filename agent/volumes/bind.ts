@@ -2,25 +2,14 @@
 
 import { closeSync, openSync } from "node:fs";
 
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { isGuest } from "../model/guest.ts";
-import { hasUserNamespace } from "../model/user-ids.ts";
-import { bindMount, type BindOptions } from "../native/bind-mount.ts";
+import { bindMount, type BindOptions, stage, type Staging } from "../native/bind-mount.ts";
 import { mount, MountFlag } from "../../shared/linux/process.ts";
-import type { ContainerPaths } from "../runtime/container/paths.ts";
-import { stage } from "../runtime/guest/staging.ts";
 
 export interface Place {
   readonly target: string;
-  readonly paths: ContainerPaths;
+  readonly paths: Staging;
   /** The path of the user namespace whose ids the mount shows, if the container has one. */
   readonly mapping: string | undefined;
-}
-
-export function placeOf(spec: ContainerSpec, paths: ContainerPaths, target: string): Place {
-  // The stored ids of a system container are those of its layer, and not of its volumes.
-  const mapping = isGuest(spec) ? paths.userNamespace : paths.storedNamespace;
-  return { target, paths, mapping: hasUserNamespace(spec) ? mapping : undefined };
 }
 
 /** Files are stored with the uids that the container sees, so one with a user namespace gets an idmapped mount. */

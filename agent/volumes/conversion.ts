@@ -2,7 +2,7 @@
 
 import type { FileSystem } from "../../proto/contract/volumes.ts";
 import { whileRoom } from "../native/disk-room.ts";
-import type { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import type { QuotaDisk } from "../disks/quota-disk.ts";
 import { VolumeFiles } from "./volume-files.ts";
 
 interface Copy {

@@ -10,7 +10,7 @@ import { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
 import { isFull, roomIn } from "../native/disk-room.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
-import { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import { QuotaDisk } from "../disks/quota-disk.ts";
 import { convertCopy } from "./conversion.ts";
 import { ExtraRoom } from "./extra-room.ts";
 import { ReplicaLink } from "./replica-link.ts";

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 
-import { DISK_FOLDER } from "../runtime/limits/quota-disk.ts";
+import { DISK_FOLDER } from "../disks/quota-disk.ts";
 import type { VolumeNotes } from "./volume-notes.ts";
 import { replaceFileSync, syncFolderSync } from "../../shared/files/replace-file.ts";
 

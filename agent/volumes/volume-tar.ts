@@ -5,10 +5,8 @@ import { PassThrough } from "node:stream";
 
 import { GodwitError } from "../../shared/error.ts";
 import type { TarPiece } from "../../proto/gen/godwit/v1/volume.ts";
-import type { LayerPieces } from "../commit/committed-layer.ts";
 import { roomIn, whileRoom } from "../native/disk-room.ts";
 import { outputOf, runWithInput } from "../../shared/programs/piped-command.ts";
-import { Pieces } from "../runtime/layer/pack.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { SharedBlocks } from "./shared-blocks.ts";
 import { lendCopy } from "./taking.ts";
@@ -29,12 +27,16 @@ const ABANDONED_MS = 300_000;
 const SHORT_OF_ROOM_BYTES = 2 ** 30;
 
 /** @param label names a snapshot; empty means the files as they are now */
-export async function* tarOfVolume(volume: LocalVolume, label: string, signal: AbortSignal): LayerPieces {
+export async function* tarOfVolume(
+  volume: LocalVolume,
+  label: string,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer> {
   await using copy = await lendCopy(volume, label === "" ? undefined : () => findSnapshot(volume, label));
   yield* tarOfFolder(copy.path, signal);
 }
 
-export async function* tarOfFolder(folder: string, signal: AbortSignal): LayerPieces {
+export async function* tarOfFolder(folder: string, signal: AbortSignal): AsyncGenerator<Buffer> {
   const args = [
     "-c",
     "--sparse",
@@ -47,14 +49,7 @@ export async function* tarOfFolder(folder: string, signal: AbortSignal): LayerPi
     ".",
   ];
   await using tar = outputOf("tar", args, signal);
-  yield* inLayerPieces(tar);
-}
-
-export async function* inLayerPieces(stream: AsyncIterable<Buffer> | Iterable<Buffer>): LayerPieces {
-  const pieces = new Pieces();
-  for await (const bytes of stream)
-    for (const piece of pieces.add(bytes)) yield { blackoutMs: 0, data: Buffer.from(piece) };
-  for (const piece of pieces.end()) yield { blackoutMs: 0, data: Buffer.from(piece) };
+  yield* tar;
 }
 
 /** Unpacks a tar. Whenever half of the free space is used up, it pauses, and deduplicates blocks if space is short. */

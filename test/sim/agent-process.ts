@@ -4,7 +4,7 @@ import type { AgentContext } from "../../agent/supervisor/agent-context.ts";
 import { Blackouts } from "../../agent/migration/blackouts.ts";
 import { serveKept } from "../../agent/runtime/kept/kept-service.ts";
 import { Reporter } from "../../agent/supervisor/node/reporter.ts";
-import { keptCopiesOf } from "../../agent/volumes/kept-copies.ts";
+import { keptCopiesOf } from "../../agent/runtime/kept/kept-copies.ts";
 import { Replication } from "../../agent/volumes/replication.ts";
 import { serveVolumes } from "../../agent/volumes/volume-service.ts";
 import { VolumeStore } from "../../agent/volumes/volume-store.ts";

@@ -32,16 +32,16 @@ const REPLACED: Readonly<Record<string, string>> = {
   "agent/native/clocks.ts": here("boot-clock"),
   "agent/supervisor/allocation/health-probe.ts": here("health-probe"),
   "agent/native/network-bytes.ts": here("network-bytes"),
+  "agent/runtime/kept/hidden-copies.ts": here("hidden-copies"),
 };
 /** These are replaced only for the code of volumes, which is the only one that uses them in a simulation. */
 const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
-  "agent/volumes/hidden-copies.ts": here("hidden-copies"),
   "agent/volumes/volume-files.ts": here("volume-files"),
   "agent/volumes/volume-folders.ts": here("volume-host"),
   "agent/volumes/extra-room.ts": here("volume-host"),
   "agent/volumes/image/outgoing-image.ts": here("volume-host"),
   "agent/volumes/image/incoming-image.ts": here("volume-host"),
-  "agent/runtime/limits/quota-disk.ts": here("volume-host"),
+  "agent/disks/quota-disk.ts": here("volume-host"),
   "agent/native/disk-room.ts": here("volume-host"),
   "shared/linux/mountinfo.ts": here("volume-host"),
   "agent/native/remove-tree.ts": here("volume-host"),

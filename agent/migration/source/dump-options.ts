@@ -10,7 +10,7 @@ import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { statOf } from "../../native/cached-status.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { bootIdOf } from "../../runtime/container/boot-id.ts";
-import { checkSubpathsUnchanged } from "../../volumes/subpath.ts";
+import { checkSubpathsUnchanged } from "../../runtime/mounts/subpath.ts";
 import { boundFilesOf } from "../../runtime/container/bound-files.ts";
 import { BOOT_ID, MASKED_PATHS } from "../../runtime/container/bundle.ts";
 import { mayMount } from "../../runtime/container/confinement.ts";

@@ -16,7 +16,7 @@ import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../../shared/linux/proc.ts";
 import { memoryTreesOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
-import { layerInVolume } from "../../volumes/root-volume.ts";
+import { layerInVolume } from "../../runtime/mounts/root-volume.ts";
 import { readCrowdNote } from "../crowd/crowd-note.ts";
 import { fileDifference, memoryDifference } from "./differences.ts";
 import { digestFiles } from "./file-digests.ts";

@@ -10,8 +10,8 @@ import { chmodSync, writeFileSync } from "node:fs";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { hasUserNamespace } from "../../model/user-ids.ts";
+import { stage } from "../../native/bind-mount.ts";
 import { runTool } from "../../native/run-tool.ts";
-import { stage } from "../guest/staging.ts";
 import { BOOT_ID } from "./bundle.ts";
 import type { ContainerPaths } from "./paths.ts";
 

@@ -1,7 +1,7 @@
 /** Says where the files of each container are on this host. */
 
 import type { AgentConfig } from "../../config.ts";
-import { layerParentIn } from "../limits/quota-disk.ts";
+import { layerParentIn } from "../../disks/quota-disk.ts";
 
 /** Folders and files of one container on this host. */
 export interface ContainerPaths {

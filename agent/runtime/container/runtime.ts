@@ -28,18 +28,13 @@ import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf } from "../network/attachment.ts";
 import { withMappedLayers } from "../guest/layers.ts";
 import { makeUserNamespaces } from "../guest/namespaces.ts";
-import { reachablePath, stage, stagedPath } from "../guest/staging.ts";
+import { reachablePath } from "../guest/staging.ts";
 import { prepareSystemd } from "../guest/systemd.ts";
 import { enforceLimits } from "../limits/container-limits.ts";
-import { QuotaDisk } from "../limits/quota-disk.ts";
-import { mountVolumes, prepareVolumeFolders } from "../../volumes/container-mounts.ts";
-import { ContainerStorage } from "../../volumes/container-storage.ts";
-import {
-  type LayerFolders,
-  layerInVolume,
-  mountRootVolume,
-  placeholderOf,
-} from "../../volumes/root-volume.ts";
+import { QuotaDisk } from "../../disks/quota-disk.ts";
+import { mountVolumes, prepareVolumeFolders } from "../mounts/container-mounts.ts";
+import { ContainerStorage } from "../mounts/container-storage.ts";
+import { type LayerFolders, layerInVolume, mountRootVolume, placeholderOf } from "../mounts/root-volume.ts";
 import { expectBootId, renewBootId } from "./boot-id.ts";
 import { type BoundFile, boundFilesOf } from "./bound-files.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
@@ -69,6 +64,7 @@ import { provideSecrets } from "./secret-files.ts";
 import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
 import { syncFolder } from "../../../shared/files/replace-file.ts";
+import { stage, stagedPath } from "../../native/bind-mount.ts";
 import { disownMutexes } from "../../native/robust-list.ts";
 
 /** One container's presence on this host: its folders, mounts, network, cgroup and processes. */

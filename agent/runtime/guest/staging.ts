@@ -4,20 +4,19 @@
  * that user and the host's root can enter.
  */
 
-import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { mount, MountFlag } from "../../../shared/linux/process.ts";
+import { isGuest } from "../../model/guest.ts";
 import { hasUserNamespace, rootIdOf } from "../../model/user-ids.ts";
+import { stagedPath } from "../../native/bind-mount.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
+import type { Place } from "../../volumes/bind.ts";
 import type { ContainerPaths } from "../container/paths.ts";
-
-export const stagedPath = ({ staging }: ContainerPaths, folder: string): string =>
-  `${staging}/${basename(folder)}`;
 
 /** Returns the path by which runc and CRIU reach a mounted folder of any container. */
 export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
@@ -41,15 +40,11 @@ export async function beginStaging(spec: ContainerSpec, { staging }: ContainerPa
   chmodSync(staging, 0o710);
 }
 
-/** Bind-mounts one of the container's folders or files at its `stagedPath`; recursively if `hasMounts` is set. */
-export function stage(paths: ContainerPaths, folder: string, hasMounts = false): void {
-  const target = stagedPath(paths, folder);
-  const isFile = statSync(folder).isFile();
-  if (isFile) writeFileSync(target, "");
-  else mkdirSync(target, { recursive: true, mode: 0o700 });
-  mount(folder, target, null, MountFlag.bind | (hasMounts ? MountFlag.recursive : 0));
-  // On hosts with systemd the new mount would be a shared peer of the first, and propagate mounts to it.
-  mount("none", target, null, MountFlag.private);
+/** Says how a volume or a folder of shared storage is mounted at `target` for this container. */
+export function placeOf(spec: ContainerSpec, paths: ContainerPaths, target: string): Place {
+  // The stored ids of a system container are those of its layer, and not of its volumes.
+  const mapping = isGuest(spec) ? paths.userNamespace : paths.storedNamespace;
+  return { target, paths, mapping: hasUserNamespace(spec) ? mapping : undefined };
 }
 
 /**

@@ -32,7 +32,7 @@ import type { ContainerPaths } from "../container/paths.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { runCommand } from "../../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
-import { DISK_FOLDER } from "../limits/quota-disk.ts";
+import { DISK_FOLDER } from "../../disks/quota-disk.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 const DESCRIPTION = "copy.json";

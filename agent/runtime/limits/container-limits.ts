@@ -10,7 +10,7 @@ import type { ContainerCgroup } from "../container/cgroup.ts";
 import type { Attachment } from "../network/attachment.ts";
 import { diskOf, sharingOf } from "./data-disk.ts";
 import { limitNetwork } from "./net-rate.ts";
-import type { QuotaDisk } from "./quota-disk.ts";
+import type { QuotaDisk } from "../../disks/quota-disk.ts";
 
 interface Limited {
   readonly cgroup: ContainerCgroup;

@@ -12,7 +12,7 @@ import { serveSignals } from "../../sessions/signal-service.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { hardLimit } from "../../../shared/linux/process.ts";
 import type { Node } from "./node.ts";
-import { keptCopiesOf } from "../../volumes/kept-copies.ts";
+import { keptCopiesOf } from "../../runtime/kept/kept-copies.ts";
 import { serveVolumes } from "../../volumes/volume-service.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { tenantOf } from "../../../proto/contract/tenant.ts";

@@ -3,7 +3,7 @@
 import { type Dirent, readdirSync } from "node:fs";
 
 import { GodwitError } from "../../../shared/error.ts";
-import type { DraftDisk } from "../../runtime/limits/draft-disk.ts";
+import type { DraftDisk } from "../../disks/draft-disk.ts";
 import type { LocalVolume } from "../local-volume.ts";
 import { decodeRun, RUN_HEAD_BYTES } from "./format.ts";
 

@@ -8,7 +8,7 @@ import { pino } from "pino";
 import { expect, onTestFinished, test } from "vitest";
 
 import { unmountAndRemove } from "../../native/remove-tree.ts";
-import { QuotaDisk } from "../../runtime/limits/quota-disk.ts";
+import { QuotaDisk } from "../../disks/quota-disk.ts";
 import { sendSnapshot, SENDS_HOLES } from "./send-stream.ts";
 import { VolumeFiles } from "../volume-files.ts";
 

@@ -66,14 +66,14 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
   type Cache = typeof import("../../../agent/migration/page-cache/page-cache.ts");
   type Identity = typeof import("../../../agent/stream/identity.ts");
   type Costs = typeof import("../../../agent/migration/forecast/cost-book.ts");
-  type Quota = typeof import("../../../agent/runtime/limits/quota-disk.ts");
+  type Quota = typeof import("../../../agent/disks/quota-disk.ts");
   const from = <T>(path: string): Promise<T> => importFrom<T>(tree, `agent/${path}`);
   const { readAgentConfig } = await from<Config>("config.ts");
   const { listContainers, readRecord } = await from<Records>("runtime/container/record-store.ts");
   const { containerPaths } = await from<Paths>("runtime/container/paths.ts");
   const { packLayer } = await from<Pack>("runtime/layer/pack.ts");
   const { applyLayer } = await from<Apply>("runtime/layer/apply.ts");
-  const { QuotaDisk } = await from<Quota>("runtime/limits/quota-disk.ts");
+  const { QuotaDisk } = await from<Quota>("disks/quota-disk.ts");
   const { openImageStore } = await from<Images>("runtime/image/mod.ts");
   const { readChain } = await from<Chain>("checkpoints/chain.ts");
   const { PageCache } = await from<Cache>("migration/page-cache/page-cache.ts");

@@ -1,4 +1,4 @@
-/** Replaces agent/volumes/hidden-copies.ts. The simulated operator removes copies with --now, so none is ever hidden. */
+/** Replaces agent/runtime/kept/hidden-copies.ts. The simulated operator removes copies with --now, so none is ever hidden. */
 
 import type { KeptCopy } from "../../../proto/gen/godwit/v1/kept.ts";
 

@@ -2,20 +2,21 @@
 
 import { mkdirSync, opendirSync } from "node:fs";
 
-import { isRootVolume, isVolume } from "../../proto/contract/volumes.ts";
-import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
-import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import { hasUserNamespace } from "../model/user-ids.ts";
-import type { VolumeHost } from "./volume-host.ts";
-import { mustRun } from "../../shared/programs/command.ts";
-import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
-import { unmountBelow } from "../native/remove-tree.ts";
-import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
-import { reachablePath, stage } from "../runtime/guest/staging.ts";
-import { statEntry } from "../runtime/layer/scan.ts";
-import { bind, placeOf } from "./bind.ts";
-import { claim, isTaken } from "./claim.ts";
-import type { LocalVolume } from "./local-volume.ts";
+import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
+import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts";
+import { hasUserNamespace } from "../../model/user-ids.ts";
+import type { VolumeHost } from "../../volumes/volume-host.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
+import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
+import { stage } from "../../native/bind-mount.ts";
+import { unmountBelow } from "../../native/remove-tree.ts";
+import { type ContainerPaths, volumeFolder } from "../container/paths.ts";
+import { reachablePath, placeOf } from "../guest/staging.ts";
+import { statEntry } from "../layer/scan.ts";
+import { bind } from "../../volumes/bind.ts";
+import { claim, isTaken } from "../../volumes/claim.ts";
+import type { LocalVolume } from "../../volumes/local-volume.ts";
 import { mountSubpath } from "./subpath.ts";
 
 const COPY_MS = 3_600_000;

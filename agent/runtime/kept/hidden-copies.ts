@@ -2,8 +2,8 @@
 
 import { existsSync, readFileSync } from "node:fs";
 
-import type { KeptCopy } from "../../proto/gen/godwit/v1/kept.ts";
-import { replaceFileSync } from "../../shared/files/replace-file.ts";
+import type { KeptCopy } from "../../../proto/gen/godwit/v1/kept.ts";
+import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 /** A volume that comes back and is removed again leaves a copy with the same id, which must be listed. */
 const keyOf = ({ id, keptAtMs }: KeptCopy): string => `${id} ${keptAtMs}`;

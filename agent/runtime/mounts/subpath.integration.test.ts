@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 
 import { afterEach, beforeEach, expect, test } from "vitest";
 
-import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { unmountAndRemove } from "../native/remove-tree.ts";
-import { type ContainerPaths, mountSource, volumeFolder } from "../runtime/container/paths.ts";
+import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { type ContainerPaths, mountSource, volumeFolder } from "../container/paths.ts";
 import { checkSubpathsUnchanged, mountSubpath } from "./subpath.ts";
 
 let paths: ContainerPaths;

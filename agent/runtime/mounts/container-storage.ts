@@ -2,15 +2,15 @@
 
 import { mkdirSync } from "node:fs";
 
-import { GodwitError } from "../../shared/error.ts";
-import { isVolume } from "../../proto/contract/volumes.ts";
-import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
-import type { AgentConfig } from "../config.ts";
-import { mountPointsBelow } from "../../shared/linux/mountinfo.ts";
-import { listFolder } from "../../shared/linux/proc.ts";
-import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
-import { placeOf } from "./bind.ts";
-import { askStorage, runOnStorage } from "./storage-process.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
+import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { AgentConfig } from "../../config.ts";
+import { mountPointsBelow } from "../../../shared/linux/mountinfo.ts";
+import { listFolder } from "../../../shared/linux/proc.ts";
+import { type ContainerPaths, volumeFolder } from "../container/paths.ts";
+import { askStorage, runOnStorage } from "../../volumes/storage-process.ts";
+import { placeOf } from "../guest/staging.ts";
 
 /** A storage counts as silent when a call has waited for it this long. */
 const SILENT_MS = 5_000;

@@ -5,14 +5,13 @@
 
 import { lstatSync, mkdirSync, rmdirSync, statSync, unlinkSync, writeFileSync } from "node:fs";
 
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../shared/error.ts";
-import { hasUserNamespace } from "../model/user-ids.ts";
-import { bindMount } from "../native/bind-mount.ts";
-import { entryOfVolume } from "../native/read-inside.ts";
-import { unmountBelow } from "../native/remove-tree.ts";
-import { type ContainerPaths, mountSource, volumeFolder } from "../runtime/container/paths.ts";
-import { stage, stagedPath } from "../runtime/guest/staging.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { hasUserNamespace } from "../../model/user-ids.ts";
+import { bindMount, stage, stagedPath } from "../../native/bind-mount.ts";
+import { entryOfVolume } from "../../native/read-inside.ts";
+import { unmountBelow } from "../../native/remove-tree.ts";
+import { type ContainerPaths, mountSource, volumeFolder } from "../container/paths.ts";
 
 /** The subpath may have been a folder at the last start, and be a file now. */
 async function removeMountPoint(path: string): Promise<void> {

@@ -1,12 +1,12 @@
 /** Shows everything that a host keeps as one list: files of containers, copies of volumes, and replaced files in volumes. */
 
-import type { KeptCopy } from "../../proto/gen/godwit/v1/kept.ts";
-import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
+import type { KeptCopy } from "../../../proto/gen/godwit/v1/kept.ts";
+import { VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts";
 import { hide, withHidden } from "./hidden-copies.ts";
-import type { VolumeHost } from "./volume-host.ts";
-import type { KeptCopies } from "../runtime/kept/kept-service.ts";
-import { dropSnapshot, keptSnapshots } from "./user-snapshots.ts";
-import type { KeptStore } from "../runtime/kept/kept-store.ts";
+import type { VolumeHost } from "../../volumes/volume-host.ts";
+import type { KeptCopies } from "./kept-service.ts";
+import { dropSnapshot, keptSnapshots } from "../../volumes/user-snapshots.ts";
+import type { KeptStore } from "./kept-store.ts";
 
 /** A snapshot that is being sent cannot be deleted, and the API does not wait much longer. */
 const DROP_WITHIN_MS = 8_000;

@@ -6,9 +6,9 @@
 import { mkdirSync, renameSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 
-import { detachMount, mount, MountFlag, mountOnThread } from "../../../shared/linux/process.ts";
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
-import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { detachMount, mount, MountFlag, mountOnThread } from "../../shared/linux/process.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { unmountAndRemove } from "../native/remove-tree.ts";
 import { DISK_FORMATS } from "./disk-formats.ts";
 
 export class DraftDisk implements AsyncDisposable {

@@ -7,18 +7,18 @@
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 
-import { GodwitError } from "../../shared/error.ts";
-import { isRootVolume, isVolume, layerFolderOf, RootFolder } from "../../proto/contract/volumes.ts";
-import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import type { VolumeHost } from "./volume-host.ts";
-import { isGuest } from "../model/guest.ts";
-import { isReadOnly } from "../../shared/linux/read-only.ts";
-import { mount, MountFlag } from "../../shared/linux/process.ts";
-import { unmountBelow } from "../native/remove-tree.ts";
-import { type ContainerPaths, volumeFolder } from "../runtime/container/paths.ts";
-import { claim } from "./claim.ts";
-import { lendCopy } from "./taking.ts";
+import { GodwitError } from "../../../shared/error.ts";
+import { isRootVolume, isVolume, layerFolderOf, RootFolder } from "../../../proto/contract/volumes.ts";
+import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts";
+import type { VolumeHost } from "../../volumes/volume-host.ts";
+import { isGuest } from "../../model/guest.ts";
+import { isReadOnly } from "../../../shared/linux/read-only.ts";
+import { mount, MountFlag } from "../../../shared/linux/process.ts";
+import { unmountBelow } from "../../native/remove-tree.ts";
+import { type ContainerPaths, volumeFolder } from "../container/paths.ts";
+import { claim } from "../../volumes/claim.ts";
+import { lendCopy } from "../../volumes/taking.ts";
 
 const NEARLY_FULL_BYTES = 8 * 2 ** 20;
 

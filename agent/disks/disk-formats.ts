@@ -1,6 +1,6 @@
 /** The sizes and commands in which the file systems of disk quotas and volumes differ. Pure. */
 
-import type { FileSystem } from "../../../proto/contract/volumes.ts";
+import type { FileSystem } from "../../proto/contract/volumes.ts";
 
 const MIB = 2 ** 20;
 

@@ -11,12 +11,12 @@ import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
 
-import type { FileSystem } from "../../../proto/contract/volumes.ts";
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
-import { roomIn } from "../../native/disk-room.ts";
-import { isReadOnly, isShutDown } from "../../../shared/linux/read-only.ts";
-import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
-import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
+import type { FileSystem } from "../../proto/contract/volumes.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { roomIn } from "../native/disk-room.ts";
+import { isReadOnly, isShutDown } from "../../shared/linux/read-only.ts";
+import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
+import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { ballastFor, DISK_FORMATS, type DiskFormat, sizeFor } from "./disk-formats.ts";
 import { DraftDisk } from "./draft-disk.ts";
 import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { pino } from "pino";
 import { expect, onTestFinished, test, vi } from "vitest";
 
-import { mustRun } from "../../../shared/programs/command.ts";
-import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
+import { mustRun } from "../../shared/programs/command.ts";
+import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "./quota-disk.ts";
 
 const QUOTA = 100 * 2 ** 20;
