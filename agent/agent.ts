@@ -11,7 +11,7 @@ import { connectToNats } from "./nats/connection.ts";
 import { HostLeaving } from "./leaving/host-leaving.ts";
 import { memoFile } from "./leaving/memo-file.ts";
 import { LeavingQuestions } from "./leaving/questions.ts";
-import { serveSocket } from "./leaving/socket.ts";
+import { serveSocket } from "../proto/contract/leaving-socket.ts";
 import { GoingDown } from "./supervisor/node/going-down.ts";
 import { retiredIncarnationOf, retireIncarnation } from "./supervisor/node/incarnation.ts";
 import { Node } from "./supervisor/node/node.ts";

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { findProgram } from "../shared/programs/installed.ts";
 import { parseAgentConfig, readAgentConfig } from "./config.ts";
 
 let prefix: string;
@@ -14,7 +15,7 @@ afterEach(() => {
   rmSync(prefix, { recursive: true });
 });
 
-test("findProgram returns a path with the version, so that an update does not affect a running agent", async () => {
+test("findProgram returns a path with the version, so that an update does not affect a running agent", () => {
   const tools = join(prefix, "tools");
   mkdirSync(join(tools, "bin"), { recursive: true });
   const put = (version: string): void => {
@@ -25,8 +26,6 @@ test("findProgram returns a path with the version, so that an update does not af
   };
   put("runc-1");
   symlinkSync("../runc/runc", join(tools, "bin/runc"));
-  // config.ts reads GODWIT_PREFIX when it is loaded, so this needs a copy of its own.
-  const { findProgram } = (await import(`./config.ts?${prefix}`)) as typeof import("./config.ts");
   expect(findProgram("runc")).toBe(join(tools, "versions/runc-1/runc"));
   put("runc-2");
   expect(findProgram("runc")).toBe(join(tools, "versions/runc-2/runc"));

@@ -1,13 +1,12 @@
 /** The agent's configuration file, its secrets, and where setup.sh puts the programs that the agent runs. */
 
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { isIP, isIPv4 } from "node:net";
 
 import { GodwitError } from "../shared/error.ts";
 import { nearestWord } from "../shared/text/suggest.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
-import { toolsFolder } from "./native/own-tools.ts";
 import { FORMER_SHORTCUTS, type Shortcut, SHORTCUTS } from "./criu/changes.ts";
 
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
@@ -216,38 +215,4 @@ export function readSecret(path: string): string {
   const { mode } = statSync(path);
   if ((mode & 0o077) !== 0) throw new GodwitError("invalid", `${path} can be read by others; chmod 600 it`);
   return readFileSync(path, "utf8").trim();
-}
-
-const TOOLS = toolsFolder();
-const PRIVATE_TOOLS = `${TOOLS}/bin`;
-
-/** Finds the program built from agent/c/fence/fence.c; undefined if setup.sh has not built it. */
-export function findFence(): string | undefined {
-  const path = `${PRIVATE_TOOLS}/godwit-fence`;
-  return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
-}
-
-/** Finds a program built from the C file of this name in deploy; undefined if setup.sh has not built it. */
-export function findOwnProgram(
-  name:
-    "bind" | "confine" | "crowd" | "relay" | "segments" | "sockets" | "trees" | "trial" | "unshare" | "xsave",
-): string | undefined {
-  const path = `${PRIVATE_TOOLS}/godwit-${name}`;
-  return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? false) ? path : undefined;
-}
-
-/**
- * Finds a program of this host. The private copy comes first: it is installed only when the host's own is not
- * good enough. Its path names the folder of its version and not the link to it, so that an agent keeps the
- * version it started with when setup.sh installs a newer one.
- *
- * @throws unavailable if the program is not installed
- */
-export function findProgram(name: string): string {
-  for (const folder of [PRIVATE_TOOLS, ...(process.env["PATH"] ?? "").split(":"), "/usr/sbin", "/sbin"]) {
-    const path = `${folder}/${name}`;
-    if (folder === "" || !(statSync(path, { throwIfNoEntry: false })?.isFile() ?? false)) continue;
-    return folder === PRIVATE_TOOLS ? realpathSync(path) : path;
-  }
-  throw new GodwitError("unavailable", `${name} is not installed; run deploy/setup.sh`);
 }

@@ -12,12 +12,13 @@ import { parseArgs } from "node:util";
 import { pino } from "pino";
 
 import { GodwitError } from "../shared/error.ts";
-import { findFence, readAgentConfig } from "./config.ts";
+import { readAgentConfig } from "./config.ts";
 import { LeaseKeeper } from "./fence/keeper.ts";
 import { incarnationOf } from "./supervisor/node/incarnation.ts";
 import { logDestination } from "../shared/daemon/log-destination.ts";
 import { loadIdentity } from "./stream/identity.ts";
 import { PORTS } from "../proto/contract/ports.ts";
+import { findOwnProgram } from "../shared/programs/installed.ts";
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { config: { type: "string" } } });
@@ -46,7 +47,7 @@ async function main(): Promise<void> {
     address: config.underlayAddress,
     port: config.leasePort ?? PORTS.lease,
     ...identity,
-    fenceProgram: findFence(),
+    fenceProgram: findOwnProgram("fence"),
     logger,
   });
   const { runAgent } = await import("./agent.ts");

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 
 import { afterEach, expect, test } from "vitest";
 
-import { findProgram } from "../config.ts";
+import { findProgram } from "../../shared/programs/installed.ts";
 import { CgroupTree } from "../runtime/container/cgroup.ts";
 import { CriuSession } from "./criu-session.ts";
 

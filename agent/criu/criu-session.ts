@@ -7,7 +7,7 @@ import { type Options, Request, RequestType, Response } from "../../proto/gen/cr
 import { Program } from "../native/program.ts";
 import { openPacketPair, receivePacket, sendPacket, shutdownSocket } from "../native/sockets.ts";
 import { beginPlan, type Plan } from "./plan.ts";
-import { toolsFolder } from "../native/own-tools.ts";
+import { toolsFolder } from "../../shared/programs/installed.ts";
 import { forgetReport } from "./report.ts";
 
 /** Largest packet that is read from CRIU. Its answers are far smaller; the longest is an error message. */

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 
 import { expect, onTestFinished, test } from "vitest";
 
-import { findProgram } from "../config.ts";
 import { readText } from "../../shared/linux/proc.ts";
+import { findProgram } from "../../shared/programs/installed.ts";
 import { ARCHIVE, beginArchive, dumpReader } from "./dump-files/archive.ts";
 import { edited } from "./dump-files/edited-message.ts";
 import { imageEntries } from "./dump-files/image-entries.ts";

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 
 import { expect, test } from "vitest";
 
-import { findProgram } from "../config.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import { readText } from "../../shared/linux/proc.ts";
+import { findProgram } from "../../shared/programs/installed.ts";
 import { completeVdsos, describeVdso, functionsIn } from "./vdso.ts";
 
 /** Writes the resolution of the clock to a file whenever that is missing. */

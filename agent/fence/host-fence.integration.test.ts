@@ -5,12 +5,12 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { expect, test } from "vitest";
 
-import { findFence } from "../config.ts";
+import { findOwnProgram } from "../../shared/programs/installed.ts";
 import { bootTimeNs } from "../native/clocks.ts";
 import { HostFence } from "./host-fence.ts";
 import { until } from "../../test/support/until.ts";
 
-const program = findFence();
+const program = findOwnProgram("fence");
 /** A moment by the fence's clock, in so many milliseconds from now. */
 const inMs = (ms: number): bigint => bootTimeNs() + BigInt(ms) * 1_000_000n;
 

@@ -7,7 +7,7 @@ import { leavingSubject } from "../../proto/contract/subjects.ts";
 import { type LeavingItem, LeavingQuestion, LeavingStatus } from "../../proto/gen/godwit/v1/leaving.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { HostLeaving } from "./host-leaving.ts";
-import { type Question, statusIn } from "./socket.ts";
+import { type Question, statusIn } from "../../proto/contract/leaving-socket.ts";
 
 /** The API takes up to five seconds for the forecasts of a notice. */
 const ANSWER_WITHIN_MS = { announce: 10_000, other: 3_000 };

@@ -3,7 +3,7 @@
 import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
-import { toolsFolder } from "./own-tools.ts";
+import { toolsFolder } from "../../shared/programs/installed.ts";
 
 const PATH = `${toolsFolder()}/lib/libgodwit-bulk.so`;
 

@@ -8,9 +8,9 @@ import { flushCompileCache } from "node:module";
 
 import { replaceProcess } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { lookUp } from "../../shared/programs/installed.ts";
 import { joinGroup } from "./cgroups.ts";
 import { enterNamespacesOf, namespaceHolder, ownGroups } from "./namespaces.ts";
-import { lookUp } from "./programs.ts";
 import { canonicalDataDir, readRecord } from "./record.ts";
 
 /** Exit code for a command that does not exist, as shells have it. */

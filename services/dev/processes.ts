@@ -10,6 +10,7 @@ import { daemonEnvironment, lastWords, launch, type Launched, type LaunchOrder }
 import { SCHEDULER_USER } from "../../deploy/nats/rights.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
+import { findProgram } from "../../shared/programs/installed.ts";
 import { NATS_READY, passwordFile } from "./nats.ts";
 import {
   type ClusterPlan,
@@ -21,7 +22,6 @@ import {
   UPLINK_READY,
 } from "./plan.ts";
 import { namespaceHolder, ownGroups } from "./namespaces.ts";
-import { findProgram } from "./programs.ts";
 import { clusterGroups, type DevRecord } from "./record.ts";
 import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
 

@@ -7,32 +7,32 @@ import {
   globSync,
   mkdtempDisposableSync,
   openSync,
-  readFileSync,
   statfsSync,
   writeSync,
 } from "node:fs";
-import { release } from "node:os";
 import { basename, dirname } from "node:path";
 
-import { findProgram, readAgentConfig } from "../../agent/config.ts";
-import { criuVersion } from "../../agent/criu/criu.ts";
+import { readAgentConfig } from "../../agent/config.ts";
 import { runCommand } from "../../shared/programs/command.ts";
-import { parseCgroupMounts } from "../../agent/runtime/container/cgroup-layout.ts";
-import { Runc } from "../../agent/runtime/container/runc.ts";
-import { findPathMtu, pinging } from "../../agent/runtime/network/path-mtu.ts";
 import { messageOf } from "../../shared/error.ts";
 import { expiriesOf, natsExpiries } from "../../shared/net/certificate-expiry.ts";
 import { DAY_MS, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../shared/net/expiry-words.ts";
 import { openHoles } from "../../scheduler/mod.ts";
 import { formatBytes } from "../text/quantity.ts";
-import { examineFastPaths } from "./checks/fast-paths.ts";
-import { firewall } from "./checks/firewall.ts";
-import { interfaceWith } from "./checks/own-address.ts";
-import { failed, type Finding, ok, type Surroundings, type Verdict, warning } from "./checks/verdict.ts";
+import { examineFastPaths } from "../../agent/machine/fast-paths.ts";
+import { firewall } from "../../agent/machine/firewall.ts";
+import { cgroups, criu, kernel, mtu, runcVersion } from "../../agent/machine/requirements.ts";
+import {
+  failed,
+  type Finding,
+  ok,
+  type Surroundings,
+  type Verdict,
+  warning,
+} from "../../proto/contract/verdict.ts";
 import { ask } from "./control-client.ts";
 import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
-import { checkpointFault } from "../../agent/migration/self-test/fitness.ts";
 
 const SLOW_SYNC_MS = 50;
 const LITTLE_BYTES = 5 * 2 ** 30;
@@ -40,59 +40,8 @@ const SKEW_MS = 2_000;
 
 const agentConfig = () => (existsSync(FILES.agent) ? readAgentConfig(FILES.agent) : undefined);
 
-/** Tests the kernel features in a temporary network namespace. */
-async function kernel(): Promise<Verdict> {
-  const [major = 0, minor = 0] = release().split(".").map(Number);
-  if (major * 100 + minor < 516) return failed(`Linux ${release()}`, "install Linux 5.16 or later");
-  const parts = {
-    veth: "ip link add type veth",
-    bridge: "ip link add type bridge",
-    vxlan: "ip link add type vxlan id 1 dstport 1",
-    macvlan: "ip link add name base type veth && ip link add link base type macvlan",
-    nftables:
-      "nft 'add table ip t; add chain ip t c { type nat hook postrouting priority 0; }; add rule ip t c masquerade'",
-    overlay: "grep -qw overlay /proc/filesystems || modprobe overlay",
-  };
-  const missing: string[] = [];
-  for (const [name, script] of Object.entries(parts))
-    if ((await runCommand("unshare", ["--net", "sh", "-c", script])).code !== 0) missing.push(name);
-  return missing.length === 0
-    ? ok(`Linux ${release()}`)
-    : failed(
-        `Linux ${release()} lacks ${missing.join(", ")}`,
-        "boot Debian's own kernel (linux-image-amd64)",
-      );
-}
-
-function cgroups(): Verdict {
-  const { mode } = parseCgroupMounts(
-    readFileSync("/proc/self/mountinfo", "utf8"),
-    readFileSync("/proc/self/cgroup", "utf8"),
-  );
-  const controllers =
-    mode === "v2" ? readFileSync("/sys/fs/cgroup/cgroup.controllers", "utf8").split(/\s/) : [];
-  const missing = ["cpu", "memory", "pids"].filter(
-    (name) => !controllers.includes(name) && !existsSync(`/sys/fs/cgroup/${name}`),
-  );
-  return missing.length === 0
-    ? ok(mode)
-    : failed(
-        `${mode}, without ${missing.join(", ")}`,
-        "take cgroup_disable off the kernel's command line, and reboot",
-      );
-}
-
-async function criu(): Promise<Verdict> {
-  const path = findProgram("criu");
-  const version = await criuVersion(path);
-  const fault = await checkpointFault(path, version);
-  return fault === ""
-    ? ok(version)
-    : failed(fault, "boot Debian's own kernel, or upgrade Godwit, which brings CRIU");
-}
-
 async function runc(): Promise<Verdict> {
-  const version = await new Runc(findProgram("runc"), "/nonexistent").version();
+  const version = await runcVersion();
   const holes = openHoles(version);
   return holes.length === 0
     ? ok(version)
@@ -122,27 +71,6 @@ async function clock({ controlTimeMs }: Surroundings): Promise<Verdict> {
     () => undefined,
   );
   return said?.stdout.trim() === "yes" ? ok("synchronized") : warning("not known to be synchronized", cure);
-}
-
-async function mtu({ address, controlAddress }: Surroundings): Promise<Verdict | undefined> {
-  if (address === undefined) return undefined;
-  const name = interfaceWith(address);
-  if (name === undefined)
-    return failed(`no interface has the address ${address}`, "give one of this machine's with --address");
-  const own = Number(readFileSync(`/sys/class/net/${name}/mtu`, "utf8"));
-  if (controlAddress === undefined || controlAddress === address) return ok(`${own} on ${name}`);
-  const path = await findPathMtu(pinging(address, controlAddress), own, 1_500);
-  if (path === undefined)
-    return warning(
-      `${controlAddress} answers no ping`,
-      "let pings pass between hosts, so that a smaller MTU is found",
-    );
-  return path === own
-    ? ok(`${own} on ${name} and to ${controlAddress}`)
-    : warning(
-        `${own} on ${name}, but ${path} to ${controlAddress}`,
-        `moves may stall: set the MTU of ${name} to ${path}, or mend the path`,
-      );
 }
 
 function dataFolder(): string {

@@ -4,9 +4,9 @@ import { createPublicKey, X509Certificate } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 
 import { readAgentConfig } from "../../agent/config.ts";
-import { listContainers } from "../../agent/runtime/container/record-store.ts";
+import { countContainers } from "../../agent/machine/inventory.ts";
 import { runCommand } from "../../shared/programs/command.ts";
-import { removeNetwork } from "../../agent/runtime/network/removal.ts";
+import { removeNetwork } from "../../agent/machine/removal.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { type JoinToken, keyHashOf } from "../../proto/contract/join-token.ts";
 import { newKey, selfSigned } from "../api/membership/authority.ts";
@@ -142,7 +142,7 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
       async () => (await hasLeft()) || undefined,
     );
   await systemctl("disable", "godwit-containers");
-  const containers = existsSync(FILES.agent) ? listContainers(readAgentConfig(FILES.agent)).length : 0;
+  const containers = existsSync(FILES.agent) ? countContainers(readAgentConfig(FILES.agent)) : 0;
   // Remaining containers may be running elsewhere too, so the fence has to stay and keep them frozen.
   if (containers === 0) {
     await systemctl("stop", "godwit-containers");

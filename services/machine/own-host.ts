@@ -1,7 +1,7 @@
 /** Lets the command ask the agent of this machine about its leaving. */
 
 import { readAgentConfig } from "../../agent/config.ts";
-import { askOwnAgent, type Question } from "../../agent/leaving/socket.ts";
+import { askOwnAgent, type Question } from "../../proto/contract/leaving-socket.ts";
 import type { LeavingStatus } from "../../proto/gen/godwit/v1/leaving.ts";
 import { FILES } from "./files.ts";
 import { checkRoot } from "./units.ts";

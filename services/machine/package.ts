@@ -9,9 +9,9 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 
-import { findProgram } from "../../agent/config.ts";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { findProgram } from "../../shared/programs/installed.ts";
 import { WORK_DIR } from "./files.ts";
 
 export async function checksumOf(file: string): Promise<string> {

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
 import { readAgentConfig } from "../../agent/config.ts";
-import { askOwnAgent } from "../../agent/leaving/socket.ts";
+import { askOwnAgent } from "../../proto/contract/leaving-socket.ts";
 import {
   type LeavingStatus,
   ShutdownKind,

@@ -12,7 +12,7 @@ import Table from "cli-table3";
 import dns from "dns-packet";
 
 import { mustRun } from "../../shared/programs/command.ts";
-import { DirectoryReader } from "../../agent/runtime/network/directory.ts";
+import { DirectoryReader } from "../../proto/contract/directory-reader.ts";
 import { OverlayNetwork } from "../../agent/runtime/network/overlay.ts";
 import { PacketFilter } from "../../agent/runtime/network/packet-filter.ts";
 import { Resolver } from "../../agent/runtime/network/resolver/resolver.ts";

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { CODE_CACHE } from "../../services/dev/mod.ts";
-import type { Finding } from "../../services/machine/checks/verdict.ts";
+import type { Finding } from "../../proto/contract/verdict.ts";
 import { mainPathOf } from "../ci/main-path.ts";
 import { TestCluster, until } from "./cluster.ts";
 import { CLI, type ContainerRow, type MoveRow } from "./cluster-user.ts";

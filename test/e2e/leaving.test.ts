@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 
-import { askOwnAgent } from "../../agent/leaving/socket.ts";
+import { askOwnAgent } from "../../proto/contract/leaving-socket.ts";
 import { type LeavingStatus, ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 

@@ -5,7 +5,7 @@ import { basename } from "node:path";
 
 import { expect, test } from "vitest";
 
-import type { Finding } from "../../services/machine/checks/verdict.ts";
+import type { Finding } from "../../proto/contract/verdict.ts";
 import { REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { INSTALL, json, PACKAGE, rackForTest, tokenIn } from "./operator.ts";
 import type { Machine } from "./rack.ts";

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { DirectoryReader } from "../../agent/runtime/network/directory.ts";
+import { DirectoryReader } from "../../proto/contract/directory-reader.ts";
 import { DirectoryPage, Listing } from "../../proto/gen/godwit/v1/network.ts";
 import { DirectoryBook } from "../../scheduler/leader/hosts/directory-book.ts";
 

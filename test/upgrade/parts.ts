@@ -17,8 +17,8 @@ import { ownGroups } from "../../services/dev/namespaces.ts";
 import { NATS_READY } from "../../services/dev/nats.ts";
 import { planCluster } from "../../services/dev/plan.ts";
 import { CONTROL_GROUP } from "../../services/dev/processes.ts";
-import { findProgram } from "../../services/dev/programs.ts";
 import { clusterGroups, readRecord, type DevRecord } from "../../services/dev/record.ts";
+import { findProgram } from "../../shared/programs/installed.ts";
 import { until } from "../e2e/cluster.ts";
 
 const STOP_MS = 60_000;

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
 
 import { buildDeb } from "../../deploy/package/deb.ts";
-import type { Finding } from "../../services/machine/checks/verdict.ts";
+import type { Finding } from "../../proto/contract/verdict.ts";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { type ContainerRow, type MoveRow, PREFIX } from "../e2e/cluster.ts";
 import { tokenIn } from "../rack/operator.ts";

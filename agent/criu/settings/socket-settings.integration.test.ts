@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 
 import { readText } from "../../../shared/linux/proc.ts";
-import { findOwnProgram } from "../../config.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import { savedSockets, SocketSettings } from "./socket-settings.ts";
 
 /** This program replaces its sockets all the time. Like nginx, it leaves it to `close` to end their watches. */

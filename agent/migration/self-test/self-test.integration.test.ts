@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 import { expect, test } from "vitest";
 
-import { findProgram } from "../../config.ts";
+import { findProgram } from "../../../shared/programs/installed.ts";
 import { CHANGES, type Correction, CORRECTIONS } from "../../criu/changes.ts";
 import { CRIU_LIBRARY } from "../../criu/criu-session.ts";
 import { ENTRIES } from "../../criu/plan.ts";

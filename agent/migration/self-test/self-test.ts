@@ -14,7 +14,7 @@ import {
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { readLink, readText } from "../../../shared/linux/proc.ts";
-import { findOwnProgram } from "../../config.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
 import { listDumpFiles } from "../files/dump-folder.ts";
 import { dropPages } from "../rehearsal/drop-pages.ts";

@@ -10,7 +10,7 @@ import { innerId, listFolder, readLink, readText } from "../../../shared/linux/p
 import { mount } from "../../../shared/linux/process.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
 import { GUEST_IDS, GUEST_ROOT } from "../../model/guest.ts";
-import { toolsFolder } from "../../native/own-tools.ts";
+import { toolsFolder } from "../../../shared/programs/installed.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 
 const PATIENCE_MS = 60_000;

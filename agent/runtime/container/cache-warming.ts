@@ -10,7 +10,7 @@ import type { Logger } from "pino";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
-import { toolsFolder } from "../../native/own-tools.ts";
+import { toolsFolder } from "../../../shared/programs/installed.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
 import { type ContainerPaths, volumeFolder } from "./paths.ts";
 

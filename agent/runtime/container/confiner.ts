@@ -5,7 +5,7 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { hardLimit } from "../../../shared/linux/process.ts";
-import { findOwnProgram } from "../../config.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import { hasUserNamespace } from "../../model/user-ids.ts";
 import { ALLOW_LIST } from "./allow-list.ts";
 import { restrictionsOf } from "./bundle.ts";

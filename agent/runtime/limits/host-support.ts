@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { FileSystem } from "../../../proto/contract/volumes.ts";
-import { findOwnProgram } from "../../config.ts";
 import { runCommand } from "../../../shared/programs/command.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import type { CgroupTree } from "../container/cgroup.ts";
 import { diskOf, sharingOf } from "./data-disk.ts";
 

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import type { Logger } from "pino";
 
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
-import { Directory } from "./directory.ts";
+import { Directory } from "../../../proto/contract/directory-reader.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 /** Changes are collected for this long, because the file is always written whole. */

@@ -32,7 +32,7 @@ import {
   removeAttachment,
 } from "./attachment.ts";
 import { DirectoryFile } from "./directory-file.ts";
-import { DirectoryReader } from "./directory.ts";
+import { DirectoryReader } from "../../../proto/contract/directory-reader.ts";
 import { EntryGateway } from "./entry-gateway.ts";
 import { type Fact, settingFact } from "./facts.ts";
 import { trackGateways } from "./gateways.ts";

@@ -10,7 +10,7 @@ import {
   hasOtherSource,
   TCP_ESTABLISHED,
 } from "../../native/conntrack.ts";
-import type { Directory } from "./directory.ts";
+import type { Directory } from "../../../proto/contract/directory-reader.ts";
 
 const EXAMPLES = 3;
 /** Containers decide how many flows there are, so only this many are looked at. */

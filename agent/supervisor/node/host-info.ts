@@ -12,7 +12,7 @@ import { fencedStorageFeature, storageFeature } from "../../../proto/contract/vo
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
-import { findOwnProgram } from "../../config.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { memoryRoomBytes } from "../../runtime/container/host-reserve.ts";
 import { hasLxcfs } from "../../runtime/container/lxcfs.ts";

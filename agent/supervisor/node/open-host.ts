@@ -4,7 +4,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
 import { criuVersion } from "../../criu/criu.ts";
-import { type AgentConfig, findOwnProgram, findProgram } from "../../config.ts";
+import { type AgentConfig } from "../../config.ts";
 import { CheckpointStore } from "../../checkpoints/store.ts";
 import { CgroupTree } from "../../runtime/container/cgroup.ts";
 import { reserveForHost } from "../../runtime/container/host-reserve.ts";
@@ -33,6 +33,7 @@ import { isKnownCriu } from "../../../proto/contract/criu-release.ts";
 import { SHORTCUTS } from "../../criu/changes.ts";
 import { checkpointFault } from "../../migration/self-test/fitness.ts";
 import { TenantLimit } from "../../../shared/async/tenant-limit.ts";
+import { findOwnProgram, findProgram } from "../../../shared/programs/installed.ts";
 
 /**
  * Largest number of containers copied at once: each copy has up to 20 MB of buffers, and all share one event loop.

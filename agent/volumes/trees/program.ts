@@ -4,13 +4,13 @@ import { closeSync, readFileSync, writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import {
   type Output,
   outputOf,
   type OutputRun,
   type Standby,
 } from "../../../shared/programs/piped-command.ts";
-import { findOwnProgram } from "../../config.ts";
 import { makeMemfd } from "../../native/memfd.ts";
 import type { Paths } from "./differences.ts";
 

@@ -2,14 +2,14 @@
 
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import { type ContainerRecord, decodeRecord } from "../../../agent/model/record.ts";
-import { Directory } from "../../../agent/runtime/network/directory.ts";
+import { Directory } from "../../../proto/contract/directory-reader.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import { contains, numberOf, rangeOf } from "../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR } from "../../../proto/contract/network.ts";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Member } from "../control/plane.ts";
-import type { Inventory } from "./inventory.ts";
+import type { Inventory } from "../../../agent/machine/inventory.ts";
 
 export type Host = Member & Inventory;
 

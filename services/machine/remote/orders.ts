@@ -2,6 +2,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 
+import { readAgentConfig } from "../../../agent/config.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { VERSION } from "../../../shared/daemon/version.ts";
 import type { Change, ControlPlane } from "../control/plane.ts";
@@ -15,10 +16,10 @@ import {
   takeRole,
 } from "../control/role.ts";
 import { examineHost } from "../doctor.ts";
-import { FILES, pairOf, store } from "../files.ts";
+import { pairOf, store, FILES, readMembership } from "../files.ts";
 import { follow, ownKeyHash } from "../host.ts";
 import { installedNats, installPackage } from "../package.ts";
-import { takeInventory } from "../recovery/inventory.ts";
+import { takeInventory } from "../../../agent/machine/inventory.ts";
 
 const ownIn = ({ machines }: ControlPlane) => machines.find(({ keyHash }) => keyHash === ownKeyHash());
 
@@ -91,7 +92,7 @@ export const ORDERS = {
     isChanging: [FILES.change, FILES.restore].some(existsSync),
   }),
   examine: examineHost,
-  inventory: takeInventory,
+  inventory: () => takeInventory(readAgentConfig(FILES.agent), readMembership()?.hosts ?? []),
   follow: ({ hosts }: { hosts: readonly string[] }) => follow(hosts),
   install: installPackage,
   prepare,

@@ -12,7 +12,7 @@ import { upload } from "../../cli/upload.ts";
 import { gone } from "../../cli/verb/lifecycle.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { GRPC, isCallFailure } from "../../client/call-failure.ts";
-import { failed, type Finding, warning } from "../checks/verdict.ts";
+import { failed, type Finding, warning } from "../../../proto/contract/verdict.ts";
 
 export const PROGRAM = "/godwit-trial";
 const NEVER = new AbortController().signal;

@@ -2,13 +2,13 @@
 
 import { randomBytes } from "node:crypto";
 
-import { findOwnProgram } from "../../../agent/config.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { EXIT, ExitWith } from "../../cli/failure.ts";
 import { type OutputFormat, printJson } from "../../cli/output.ts";
 import { say } from "../../cli/say.ts";
 import { connectApi } from "../../cli/session.ts";
-import { failed, type Finding, lineOf, ok, warning } from "../checks/verdict.ts";
+import { failed, type Finding, lineOf, ok, warning } from "../../../proto/contract/verdict.ts";
+import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import { Belongings, reasonOf } from "./belongings.ts";
 import { catchInterruptions } from "./interruption.ts";
 import { Pair } from "./pair.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { cp, mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findProgram } from "../../../services/dev/programs.ts";
+import { findProgram } from "../../../shared/programs/installed.ts";
 import { importFrom, type Tree } from "../tree.ts";
 
 const OWN = { name: "m1", address: "127.0.46.1", keyHash: "" };

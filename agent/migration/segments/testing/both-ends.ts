@@ -4,7 +4,7 @@ import { closeSync, mkdtempDisposableSync, openSync, readFileSync, writeFileSync
 import { tmpdir } from "node:os";
 
 import type { RecordKind } from "../../../../proto/gen/godwit/v1/stream.ts";
-import { findOwnProgram } from "../../../config.ts";
+import { findOwnProgram } from "../../../../shared/programs/installed.ts";
 import { edited } from "../../../criu/dump-files/edited-message.ts";
 import { imageOf, MEMFD_MAGIC } from "../../../criu/dump-files/image-entries.ts";
 import { IncomingSegments } from "../incoming-segments.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { Listing } from "../../../../proto/gen/godwit/v1/network.ts";
-import { Directory } from "../directory.ts";
+import { Directory } from "../../../../proto/contract/directory-reader.ts";
 import { answersTo } from "./answers.ts";
 
 const container = (name: string, last: number, aliases: string[] = [], more = {}): Listing => {

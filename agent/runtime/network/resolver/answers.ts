@@ -8,7 +8,12 @@ import { shortName } from "../../../../proto/contract/full-names.ts";
 import { contains, isIpv4, numberOf, rangeOf, withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import { CONTAINER_CIDR, SERVICE_CIDR } from "../../../../proto/contract/network.ts";
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
-import { aliasKey, type Directory, memberKey, privateKey } from "../directory.ts";
+import {
+  aliasKey,
+  type Directory,
+  memberKey,
+  privateKey,
+} from "../../../../proto/contract/directory-reader.ts";
 
 /** A short TTL: a container keeps its addresses for life, but its name may soon belong to another container. */
 const TTL_SECONDS = 5;

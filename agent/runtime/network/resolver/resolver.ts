@@ -7,7 +7,7 @@ import { createServer, type Socket } from "node:net";
 import dns, { type Answer, type DecodedPacket } from "dns-packet";
 import type { Logger } from "pino";
 
-import type { Directory } from "../directory.ts";
+import type { Directory } from "../../../../proto/contract/directory-reader.ts";
 import { answersTo } from "./answers.ts";
 import { Rations } from "./rations.ts";
 import { framed, messagesOn, type Transport, type Upstream } from "./upstream.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { mustRun } from "../../../../shared/programs/command.ts";
-import { Directory } from "../directory.ts";
+import { Directory } from "../../../../proto/contract/directory-reader.ts";
 import { BRIDGE } from "../names.ts";
 import { ADDRESS, TestWire } from "../testing/wire.ts";
 import { hostTable } from "./host-table.ts";

@@ -17,7 +17,7 @@ import type { ListedContainer, PrivateLink } from "../../../../proto/gen/godwit/
 import type { Allowance } from "../../../../proto/gen/godwit/v1/spec.ts";
 import { hexOf6 } from "../../../model/addresses.ts";
 import { linkLocalOf } from "../attachment.ts";
-import { type Directory, groupsOf, wholeProject } from "../directory.ts";
+import { type Directory, groupsOf, wholeProject } from "../../../../proto/contract/directory-reader.ts";
 import { BRIDGE, HAIRPIN_IN } from "../names.ts";
 import {
   isPrivateReceiver,

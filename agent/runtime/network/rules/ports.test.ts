@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { DesiredAllocation, Role } from "../../../../proto/gen/godwit/v1/agent.ts";
 import { DesiredState } from "../../../../proto/gen/godwit/v1/log.ts";
 import { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
-import { Directory } from "../directory.ts";
+import { Directory } from "../../../../proto/contract/directory-reader.ts";
 import { clusterForwards, forwardRules, ownForwards } from "./ports.ts";
 
 const WEB = { hostPort: 8080, containerPort: 80, protocol: "tcp" };

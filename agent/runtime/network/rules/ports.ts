@@ -7,7 +7,7 @@ import { type DesiredAllocation, Role } from "../../../../proto/gen/godwit/v1/ag
 import { DesiredState } from "../../../../proto/gen/godwit/v1/log.ts";
 import type { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
 import type { Allowance, PublishedPort } from "../../../../proto/gen/godwit/v1/spec.ts";
-import type { Directory } from "../directory.ts";
+import type { Directory } from "../../../../proto/contract/directory-reader.ts";
 import { oneOf, spread } from "./table.ts";
 
 interface Target {

@@ -1,7 +1,7 @@
 /** All inputs from which a host's rules are generated. */
 
 import type { DesiredAllocation } from "../../../../proto/gen/godwit/v1/agent.ts";
-import type { Directory } from "../directory.ts";
+import type { Directory } from "../../../../proto/contract/directory-reader.ts";
 
 export interface HostView {
   /** This node's address on the container network, without prefix length. */

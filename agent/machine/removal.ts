@@ -1,14 +1,14 @@
 /** Removes the container network from a host that has left its cluster. */
 
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
-import { removeZone, removeZoneOffline } from "./firewalld/zone.ts";
-import { forwardChains, isOfFirewalld } from "./forward-chains.ts";
-import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "./names.ts";
-import { HAIRPIN_TABLE } from "./overlay.ts";
-import { HOST_TABLE } from "./rules/host-table.ts";
-import { LINK_TABLE } from "./rules/link-table.ts";
-import { SHARE_TABLE } from "./rules/share-tables.ts";
-import { PORTS } from "../../../proto/contract/ports.ts";
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { removeZone, removeZoneOffline } from "../runtime/network/firewalld/zone.ts";
+import { forwardChains, isOfFirewalld } from "../runtime/network/forward-chains.ts";
+import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "../runtime/network/names.ts";
+import { HAIRPIN_TABLE } from "../runtime/network/overlay.ts";
+import { HOST_TABLE } from "../runtime/network/rules/host-table.ts";
+import { LINK_TABLE } from "../runtime/network/rules/link-table.ts";
+import { SHARE_TABLE } from "../runtime/network/rules/share-tables.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 
 /** Deleting a table, rule or link fails if it does not exist; such failures are ignored. */
 export async function removeNetwork(): Promise<void> {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import type { Settings } from "../../../agent/runtime/network/firewalld/settings.ts";
+import type { Settings } from "../runtime/network/firewalld/settings.ts";
 import { closedPorts } from "./firewalld-ports.ts";
 
 const BOTH = ["4223/tcp", "4223/udp"];

@@ -9,20 +9,15 @@ import {
   RUNTIME,
   zoneOfInterface,
   zoneSettings,
-} from "../../../agent/runtime/network/firewalld/bus.ts";
-import type { Settings } from "../../../agent/runtime/network/firewalld/settings.ts";
-import { HOW_TO_LOAD, isZoneInForce } from "../../../agent/runtime/network/firewalld/zone.ts";
-import {
-  type Chain,
-  forwardChains,
-  isClosed,
-  isOfFirewalld,
-} from "../../../agent/runtime/network/forward-chains.ts";
-import { BRIDGE, WIREGUARD } from "../../../agent/runtime/network/names.ts";
-import { HOST_TABLE } from "../../../agent/runtime/network/rules/host-table.ts";
-import { PORTS } from "../../../proto/contract/ports.ts";
-import { messageOf } from "../../../shared/error.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
+} from "../runtime/network/firewalld/bus.ts";
+import type { Settings } from "../runtime/network/firewalld/settings.ts";
+import { HOW_TO_LOAD, isZoneInForce } from "../runtime/network/firewalld/zone.ts";
+import { type Chain, forwardChains, isClosed, isOfFirewalld } from "../runtime/network/forward-chains.ts";
+import { BRIDGE, WIREGUARD } from "../runtime/network/names.ts";
+import { HOST_TABLE } from "../runtime/network/rules/host-table.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
+import { messageOf } from "../../shared/error.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import {
   closedPorts,
   CONTROL_PORTS,
@@ -31,8 +26,8 @@ import {
   openingCommand,
   TUNNEL_PORT,
 } from "./firewalld-ports.ts";
-import { addressToOutside, interfaceWith } from "./own-address.ts";
-import { ok, type Surroundings, type Verdict, warning } from "./verdict.ts";
+import { addressToOutside, interfaceWith } from "../../shared/net/own-address.ts";
+import { ok, type Surroundings, type Verdict, warning } from "../../proto/contract/verdict.ts";
 
 const PORTS_TO_OPEN = `accept UDP ${PORTS.lease}, ${PORTS.wireGuard} and ${PORTS.vxlan} and TCP ${PORTS.machine} from the other hosts (and TCP ${PORTS.direct} for direct moves), and on control machines TCP ${PORTS.nats}, ${PORTS.natsRoutes}, ${PORTS.api} and ${PORTS.join}`;
 

@@ -1,8 +1,8 @@
 /** This host's copy of the directory: all containers and services of the cluster. No I/O. */
 
-import { withoutPrefix } from "../../../shared/net/ipv4.ts";
-import { shortName } from "../../../proto/contract/full-names.ts";
-import { isInDefaultNetwork, macOfAddress } from "../../../proto/contract/network.ts";
+import { withoutPrefix } from "../../shared/net/ipv4.ts";
+import { shortName } from "./full-names.ts";
+import { isInDefaultNetwork, macOfAddress } from "./network.ts";
 import {
   Connectivity,
   type DirectoryPage,
@@ -10,7 +10,7 @@ import {
   type ListedContainer,
   type ListedService,
   type Listing,
-} from "../../../proto/gen/godwit/v1/network.ts";
+} from "../gen/godwit/v1/network.ts";
 
 /** Returns the lookup key of a private address, which is unique only within its network. */
 export const privateKey = (network: string, address: string): string =>

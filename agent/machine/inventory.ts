@@ -3,17 +3,16 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 
-import { readAgentConfig } from "../../../agent/config.ts";
-import { LeaseFile, PeersFile } from "../../../agent/fence/lease-file.ts";
-import { encodeRecord } from "../../../agent/model/record.ts";
-import { listContainers, readRecord } from "../../../agent/runtime/container/record-store.ts";
-import { directoryPath } from "../../../agent/runtime/network/directory-file.ts";
-import { BRIDGE } from "../../../agent/runtime/network/names.ts";
-import { incarnationOf } from "../../../agent/supervisor/node/incarnation.ts";
-import { readNotes } from "../../../agent/volumes/volume-folders.ts";
-import type { VolumeNotes } from "../../../agent/volumes/volume-notes.ts";
-import { isId } from "../../../proto/contract/ids.ts";
-import { FILES, readMembership } from "../files.ts";
+import { LeaseFile, PeersFile } from "../fence/lease-file.ts";
+import { encodeRecord } from "../model/record.ts";
+import { listContainers, readRecord } from "../runtime/container/record-store.ts";
+import { directoryPath } from "../runtime/network/directory-file.ts";
+import { BRIDGE } from "../runtime/network/names.ts";
+import { incarnationOf } from "../supervisor/node/incarnation.ts";
+import { readNotes } from "../volumes/volume-folders.ts";
+import type { VolumeNotes } from "../volumes/volume-notes.ts";
+import { isId } from "../../proto/contract/ids.ts";
+import type { AgentConfig } from "../config.ts";
 
 export interface Inventory {
   readonly incarnation: string;
@@ -31,8 +30,7 @@ export interface Inventory {
   readonly directory: { readonly page: string; readonly atMs: number } | undefined;
 }
 
-export function takeInventory(): Inventory {
-  const config = readAgentConfig(FILES.agent);
+export function takeInventory(config: AgentConfig, controlHosts: readonly string[]): Inventory {
   const { dataDir, stateDir } = config;
   const [volumes, directory] = [`${dataDir}/volumes`, directoryPath(stateDir)];
   const lease = new LeaseFile(stateDir).read()?.memory;
@@ -42,7 +40,7 @@ export function takeInventory(): Inventory {
     leaderEpoch: lease?.leaderEpoch ?? 0,
     voters: lease?.voters,
     peers: new PeersFile(stateDir).read().map(({ address, node }) => ({ name: node, address })),
-    controlHosts: readMembership()?.hosts ?? [],
+    controlHosts,
     records: listContainers(config)
       .flatMap((id) => readRecord(config, id) ?? [])
       .map(encodeRecord),
@@ -56,3 +54,6 @@ export function takeInventory(): Inventory {
       : undefined,
   };
 }
+
+/** This also counts containers whose record cannot be read. */
+export const countContainers = (config: AgentConfig): number => listContainers(config).length;

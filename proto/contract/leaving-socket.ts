@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { chmodSync, rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 
-import { LeavingAnswer, LeavingQuestion, type LeavingStatus } from "../../proto/gen/godwit/v1/leaving.ts";
+import { LeavingAnswer, LeavingQuestion, type LeavingStatus } from "../gen/godwit/v1/leaving.ts";
 import { GodwitError, isErrorCode, messageOf } from "../../shared/error.ts";
 
 export type Question = LeavingQuestion["question"];

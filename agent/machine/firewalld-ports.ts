@@ -1,8 +1,8 @@
 /** Decides which of Godwit's ports a zone of firewalld keeps closed. Pure. */
 
-import type { Port, Settings } from "../../../agent/runtime/network/firewalld/settings.ts";
-import { PORTS } from "../../../proto/contract/ports.ts";
-import { contains, numberOf, rangeOf } from "../../../shared/net/ipv4.ts";
+import type { Port, Settings } from "../runtime/network/firewalld/settings.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
+import { contains, numberOf, rangeOf } from "../../shared/net/ipv4.ts";
 
 export const TUNNEL_PORT = `${PORTS.vxlan}/udp`;
 export const HOST_PORTS = [

@@ -2,7 +2,7 @@
 
 import { networkInterfaces } from "node:os";
 
-import { runCommand } from "../../../shared/programs/command.ts";
+import { runCommand } from "../programs/command.ts";
 
 /** Only looks the route up, and sends nothing. */
 export async function addressToOutside(): Promise<string> {

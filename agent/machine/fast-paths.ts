@@ -2,17 +2,18 @@
 
 import { existsSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 
-import { type AgentConfig, findOwnProgram } from "../../../agent/config.ts";
-import { aioStateOf } from "../../../agent/memory/io/aio.ts";
-import { detectWriteTracking, possibleTracking } from "../../../agent/memory/tracking/support.ts";
-import { Journal } from "../../../agent/runtime/layer/journal.ts";
-import { WrittenBlocks } from "../../../agent/runtime/layer/written-blocks.ts";
-import { diskOf } from "../../../agent/runtime/limits/data-disk.ts";
-import { hasFileSystem } from "../../../agent/runtime/limits/host-support.ts";
-import { messageOf } from "../../../shared/error.ts";
-import { readText } from "../../../shared/linux/proc.ts";
-import { mustRun } from "../../../shared/programs/command.ts";
-import { type Finding, ok, warning } from "./verdict.ts";
+import { type AgentConfig } from "../config.ts";
+import { aioStateOf } from "../memory/io/aio.ts";
+import { detectWriteTracking, possibleTracking } from "../memory/tracking/support.ts";
+import { Journal } from "../runtime/layer/journal.ts";
+import { WrittenBlocks } from "../runtime/layer/written-blocks.ts";
+import { diskOf } from "../runtime/limits/data-disk.ts";
+import { hasFileSystem } from "../runtime/limits/host-support.ts";
+import { messageOf } from "../../shared/error.ts";
+import { readText } from "../../shared/linux/proc.ts";
+import { mustRun } from "../../shared/programs/command.ts";
+import { type Finding, ok, warning } from "../../proto/contract/verdict.ts";
+import { findOwnProgram } from "../../shared/programs/installed.ts";
 
 interface Host {
   /** The data folder, or the nearest one above it that exists. */

@@ -2,9 +2,9 @@ import { mkdtempDisposableSync, readdirSync } from "node:fs";
 
 import { expect, test } from "vitest";
 
-import { mustRun } from "../../../shared/programs/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { examineFastPaths } from "./fast-paths.ts";
-import { type Finding, lineOf } from "./verdict.ts";
+import { type Finding, lineOf } from "../../proto/contract/verdict.ts";
 
 const textOf = (findings: readonly Finding[]): string => findings.map(lineOf).join("\n");
 
