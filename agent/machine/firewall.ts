@@ -29,7 +29,7 @@ import {
 import { addressToOutside, interfaceWith } from "../../shared/net/own-address.ts";
 import { ok, type Surroundings, type Verdict, warning } from "../../proto/contract/verdict.ts";
 
-const PORTS_TO_OPEN = `accept UDP ${PORTS.lease}, ${PORTS.wireGuard} and ${PORTS.vxlan} and TCP ${PORTS.machine} from the other hosts (and TCP ${PORTS.direct} for direct moves), and on control machines TCP ${PORTS.nats}, ${PORTS.natsRoutes}, ${PORTS.api} and ${PORTS.join}`;
+const PORTS_TO_OPEN = `accept UDP ${PORTS.lease}, ${PORTS.wireGuard} and ${PORTS.vxlan} and TCP ${PORTS.machine} from the other hosts (and TCP ${PORTS.direct} for direct moves), and on control machines TCP ${PORTS.nats}, ${PORTS.natsRoutes}, ${PORTS.api}, ${PORTS.join} and ${PORTS.webUi}`;
 
 /** firewalld chooses a packet's zone by its source, or else by its interface. */
 async function zoneOf(peer: string, link: string | undefined): Promise<string> {
