@@ -56,7 +56,7 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
   printf '%s' "$recipe" >"$stamp"
 }
 
-tasks=("$c"/tasks/* "$c"/kernel/listing.[ch] "$c/bytes.h")
+tasks=("$c"/tasks/* "$c"/kernel/* "$c/bytes.h")
 crowd=("$c"/crowd/{lending,registers,tcp,workers}.c "$c"/crowd/*.h "$c"/crowd/inside/* "${tasks[@]}" -pthread)
 build criu lib/libgodwit-criu.so "corrects CRIU, and makes it faster" "$c"/criu/{,corrections/,shortcuts/}*.[ch] "${crowd[@]}" \
   "$c"/crowd/{hide,restore/*}.c "$c"/sockets/terminal-queues.[ch] -fvisibility=hidden -Wl,--no-undefined
@@ -68,7 +68,7 @@ build sockets bin/godwit-sockets "keeps what CRIU loses of sockets and other ope
   "$c/tasks/clocks.h" "$c/bytes.h"
 build segments bin/godwit-segments "copies shared memory while its container runs" "$c"/segments/*.[ch]
 build trees bin/godwit-trees "takes and sends snapshots of volumes with XFS" "$c"/trees/*.[ch]
-build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$c"/bulk/*.[ch] "$c"/kernel/listing.[ch] -pthread \
+build bulk lib/libgodwit-bulk.so "hashes, compresses and encrypts for the agent" "$c"/bulk/*.[ch] "$c"/kernel/* -pthread \
   -Wl,--no-as-needed -l:libxxhash.so.0 -l:libzstd.so.1
 build warm bin/godwit-warm "brings the page cache of files along in a move" "$c"/warm/*.[ch]
 build xsave bin/godwit-xsave "tells which CPUs a running container can move to" "$c/platform/xsave.c"

@@ -3,8 +3,6 @@
  * process ends (SEM_UNDO). No system call tells the latter.
  */
 
-import { readFileSync } from "node:fs";
-
 import { innerId, readText } from "../../shared/linux/proc.ts";
 import { KernelTypes } from "../native/btf.ts";
 import { KernelMemory } from "../native/kernel-memory.ts";
@@ -25,7 +23,7 @@ const THREADS = new Listing("threads", [
 ]);
 
 function openKernel() {
-  const types = new KernelTypes(readFileSync("/sys/kernel/btf/vmlinux"));
+  using types = new KernelTypes();
   const [link, set, values] = ["list_proc", "semid", "semadj"].map((name) =>
     types.offsetOf("sem_undo", name),
   ) as [bigint, bigint, bigint];

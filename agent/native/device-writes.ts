@@ -1,6 +1,6 @@
 /** Tells which parts of a block device have been written. BPF programs note each request when it completes, before its writer hears of that. */
 
-import { close, readFileSync } from "node:fs";
+import { close } from "node:fs";
 
 import {
   add,
@@ -41,7 +41,7 @@ const DISCARD = 3;
 let members: Readonly<Record<"queue" | "flags" | "sector" | "disk" | "major" | "minor", number>> | undefined;
 
 function readMembers(): NonNullable<typeof members> {
-  const types = new KernelTypes(readFileSync("/sys/kernel/btf/vmlinux"));
+  using types = new KernelTypes();
   const at = (structure: string, member: string): number => Number(types.offsetOf(structure, member));
   return {
     ...{ queue: at("request", "q"), flags: at("request", "cmd_flags"), sector: at("request", "__sector") },

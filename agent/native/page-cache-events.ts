@@ -7,7 +7,7 @@
  * so there may be false positives, but no event is missed.
  */
 
-import { close, readFileSync } from "node:fs";
+import { close } from "node:fs";
 
 import {
   add,
@@ -53,7 +53,7 @@ type Layout = Readonly<Record<"mapping" | "index" | "host" | "inode", number>>;
 let layout: Layout | undefined;
 
 function readLayout(): Layout {
-  const types = new KernelTypes(readFileSync("/sys/kernel/btf/vmlinux"));
+  using types = new KernelTypes();
   return {
     mapping: Number(types.offsetOf("folio", "mapping")),
     index: Number(types.offsetOf("folio", "index")),

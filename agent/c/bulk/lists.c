@@ -1,4 +1,4 @@
-/* Gives the agent the lists of ../kernel/listing.h. agent/native/listing.ts calls these. */
+/* Gives the agent the types and lists of ../kernel. btf.ts and listing.ts in agent/native call these. */
 #define _GNU_SOURCE
 #include <pthread.h>
 #include <stdlib.h>
@@ -8,6 +8,18 @@
 #include <unistd.h>
 
 #include "../kernel/listing.h"
+
+/* Returns the offset in bytes, or -1. */
+int godwit_offset_of(const char *structure, const char *member)
+{
+	struct bit_place place = { 0, 0 };
+	return btf_member(btf_plain(btf_id(BTF_KIND_STRUCT, structure)), member, strlen(member), &place) == NULL ? -1 : place.bit / 8;
+}
+
+void godwit_forget_types(void)
+{
+	forget_types();
+}
 
 /* Each of the paths ends with a null byte. Returns the descriptor of the program, or -1. */
 int godwit_load_listing(int listed, const char *text, int words)

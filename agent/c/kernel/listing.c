@@ -1,157 +1,11 @@
 #define _GNU_SOURCE
-#include <fcntl.h>
 #include <linux/bpf.h>
-#include <linux/btf.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "listing.h"
-
-/* --- types --- */
-
-/* The kernel's BTF type information. */
-static struct {
-	char *description;
-	size_t bytes;
-	const char *names;
-	const struct btf_type **by_id;
-	uint32_t count;
-} types;
-
-/* Newer kernels use more bits for a type's kind and vlen than the header's macros do. */
-static uint32_t kind_of(const struct btf_type *type)
-{
-	return type->info >> 24 & 0x7f;
-}
-
-static uint32_t parts_of(const struct btf_type *type)
-{
-	return type->info & 0xffffff;
-}
-
-/* Returns how many bytes follow the type, or -1 for a kind that is not known. */
-static long bytes_after(const struct btf_type *type)
-{
-	/* By kind: bytes for the type itself, and for each of its parts. */
-	static const uint8_t bytes[20][2] = { [1] = { 4, 0 },  [3] = { 12, 0 }, [4] = { 0, 12 },  [5] = { 0, 12 }, [6] = { 0, 8 },
-		                                  [13] = { 0, 8 }, [14] = { 4, 0 }, [15] = { 0, 12 }, [17] = { 4, 0 }, [19] = { 0, 12 } };
-	uint32_t kind = kind_of(type);
-	return kind < 20 ? bytes[kind][0] + (long)bytes[kind][1] * parts_of(type) : -1;
-}
-
-static void index_types(void)
-{
-	const struct btf_header *header = (const void *)types.description;
-	const char *at = types.description + header->hdr_len + header->type_off, *end = at + header->type_len;
-	types.names = types.description + header->hdr_len + header->str_off;
-	types.by_id = malloc((header->type_len / sizeof(struct btf_type) + 1) * sizeof(*types.by_id));
-	types.count = 1;
-	for (long after; types.by_id != NULL && at < end && (after = bytes_after((const void *)at)) >= 0;) {
-		types.by_id[types.count++] = (const void *)at;
-		at += sizeof(struct btf_type) + (size_t)after;
-	}
-}
-
-/* Linux 6.16 can map the description. Earlier kernels give out its megabytes a page at a time. */
-static char *map_or_read(int file, size_t bytes)
-{
-	char *content = mmap(NULL, bytes, PROT_READ, MAP_PRIVATE, file, 0);
-	if (content != MAP_FAILED)
-		return content;
-	content = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
-	if (content == MAP_FAILED)
-		return NULL;
-	size_t done = 0;
-	for (ssize_t more; (more = read(file, content + done, bytes - done)) > 0;)
-		done += (size_t)more;
-	if (done == bytes)
-		return content;
-	munmap(content, bytes);
-	return NULL;
-}
-
-static void read_types(void)
-{
-	struct stat found;
-	int file = open("/sys/kernel/btf/vmlinux", O_RDONLY | O_CLOEXEC);
-	if (file < 0)
-		return;
-	if (fstat(file, &found) == 0)
-		types.description = map_or_read(file, types.bytes = (size_t)found.st_size);
-	close(file);
-	if (types.description != NULL)
-		index_types();
-}
-
-void forget_types(void)
-{
-	free(types.by_id);
-	if (types.description != NULL)
-		munmap(types.description, types.bytes);
-	memset(&types, 0, sizeof(types));
-}
-
-/* Returns 0 if there is no such type. */
-static uint32_t id_of(uint32_t kind, const char *name)
-{
-	/* Caches the last four results, because the paths of one program use the same few types. */
-	static uint32_t recent[4], next;
-	for (uint32_t at = 0; at < 4 + types.count; at += 1) {
-		const uint32_t id = at < 4 ? recent[at] : at - 4;
-		if (id > 0 && id < types.count && kind_of(types.by_id[id]) == kind && strcmp(types.names + types.by_id[id]->name_off, name) == 0)
-			return at < 4 ? id : (recent[next++ % 4] = id);
-	}
-	return 0;
-}
-
-/* Skips typedefs and qualifiers, and resolves an array to its element type. Returns NULL for void. */
-static const struct btf_type *plain(uint32_t id)
-{
-	const struct btf_type *type = id > 0 && id < types.count ? types.by_id[id] : NULL;
-	switch (type == NULL ? BTF_KIND_UNKN : kind_of(type)) {
-	case BTF_KIND_ARRAY:
-		return plain(((const struct btf_array *)(type + 1))->type);
-	case BTF_KIND_TYPEDEF:
-	case BTF_KIND_VOLATILE:
-	case BTF_KIND_CONST:
-	case BTF_KIND_RESTRICT:
-	case BTF_KIND_TYPE_TAG:
-		return plain(type->type);
-	default:
-		return type;
-	}
-}
-
-/* A member's offset in its struct, in bits. Only a bit field has a width. */
-struct place {
-	int bit, width;
-};
-
-/* Returns a member's type, or NULL, and adds its offset to `place`. Also searches anonymous members. */
-static const struct btf_type *member_of(const struct btf_type *type, const char *name, size_t length, struct place *place)
-{
-	if (type == NULL || (kind_of(type) != BTF_KIND_STRUCT && kind_of(type) != BTF_KIND_UNION))
-		return NULL;
-	const struct btf_member *members = (const void *)(type + 1);
-	for (uint32_t i = 0; i < parts_of(type); i += 1) {
-		const char *own = types.names + members[i].name_off;
-		const struct btf_type *found = plain(members[i].type);
-		if (*own == 0)
-			found = member_of(found, name, length, place);
-		else if (strncmp(own, name, length) != 0 || own[length] != 0)
-			found = NULL;
-		if (found != NULL) {
-			place->bit += (int)BTF_MEMBER_BIT_OFFSET(members[i].offset);
-			place->width |= (int)BTF_MEMBER_BITFIELD_SIZE(members[i].offset);
-			return found;
-		}
-	}
-	return NULL;
-}
 
 /* --- the program --- */
 
@@ -198,9 +52,9 @@ static void add_read(struct program *program, int offset, int bytes, int word)
 	CALL(BPF_FUNC_probe_read_kernel);
 }
 
-static void add_last_read(struct program *program, struct place place, const struct btf_type *type, const char *rest, int word)
+static void add_last_read(struct program *program, struct bit_place place, const struct btf_type *type, const char *rest, int word)
 {
-	const int is_whole_word = *rest == '@' || kind_of(type) == BTF_KIND_PTR || type->size > 8;
+	const int is_whole_word = *rest == '@' || btf_kind(type) == BTF_KIND_PTR || type->size > 8;
 	const int bytes = place.width != 0 ? (place.bit % 8 + place.width + 7) / 8 : is_whole_word ? 8 : (int)type->size;
 	add_read(program, place.bit / 8 + (*rest == '@' ? atoi(rest + 1) : 0), bytes, word);
 	if (place.width == 0)
@@ -215,22 +69,22 @@ static void add_last_read(struct program *program, struct place place, const str
 static int add_path(struct program *program, const struct btf_type *type, const char *path, int word)
 {
 	COPY(3, OBJECT);
-	for (struct place place = { 0, 0 };; path += 1) {
+	for (struct bit_place place = { 0, 0 };; path += 1) {
 		const size_t length = strcspn(path, ".|:@");
-		if ((type = member_of(type, path, length, &place)) == NULL)
+		if ((type = btf_member(type, path, length, &place)) == NULL)
 			return 0;
 		path += length;
 		if (*path != '.' && *path != ':') {
 			add_last_read(program, place, type, path, word);
 			return 1;
 		}
-		if (kind_of(type) != BTF_KIND_PTR)
+		if (btf_kind(type) != BTF_KIND_PTR)
 			continue;
 		add_read(program, place.bit / 8, 8, word);
 		LOAD(3, STACK, word);
 		place.bit = 0;
 		const size_t cast = strcspn(path, ".");
-		type = plain(cast == 0 ? type->type : id_of(BTF_KIND_STRUCT, strndupa(path + 1, cast - 1)));
+		type = btf_plain(cast == 0 ? type->type : btf_id(BTF_KIND_STRUCT, strndupa(path + 1, cast - 1)));
 		path += cast;
 	}
 }
@@ -269,7 +123,7 @@ static int add_part(struct program *program, const struct btf_type *type, const 
 
 static int write_program(struct program *program, enum listed listed, const char *const *paths, int words)
 {
-	const struct btf_type *type = plain(id_of(BTF_KIND_STRUCT, of[listed].type));
+	const struct btf_type *type = btf_plain(btf_id(BTF_KIND_STRUCT, of[listed].type));
 	COPY(ARGUMENTS, 1);
 	LOAD(OBJECT, ARGUMENTS, of[listed].argument);
 	/* The iterator's last call has a NULL object. */
@@ -289,14 +143,12 @@ int load_listing(struct listing *listing, enum listed listed, const char *const 
 	struct program program = { .count = 0 };
 	union bpf_attr request;
 	*listing = (struct listing){ listed, -1, words };
-	if (types.description == NULL)
-		read_types();
 	if (!write_program(&program, listed, paths, (int)words))
 		return 0;
 	memset(&request, 0, sizeof(request));
 	request.prog_type = BPF_PROG_TYPE_TRACING;
 	request.expected_attach_type = BPF_TRACE_ITER;
-	request.attach_btf_id = id_of(BTF_KIND_FUNC, of[listed].iterator);
+	request.attach_btf_id = btf_id(BTF_KIND_FUNC, of[listed].iterator);
 	request.insns = (uintptr_t)program.steps;
 	request.insn_cnt = (uint32_t)program.count;
 	/* Only GPL-compatible programs may read kernel structs. This licence covers the BPF instructions above. */

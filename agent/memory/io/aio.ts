@@ -4,7 +4,7 @@
  * references that the kernel keeps for each context (`kioctx.reqs` in fs/aio.c).
  */
 
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { KernelTypes } from "../../native/btf.ts";
@@ -43,7 +43,7 @@ class AioContexts {
   readonly #idle: bigint;
 
   constructor() {
-    const types = new KernelTypes(readFileSync("/sys/kernel/btf/vmlinux"));
+    using types = new KernelTypes();
     const requests = types.offsetOf("kioctx", "reqs");
     this.#kernel = new KernelMemory(types);
     this.#at = {
