@@ -1,7 +1,9 @@
 /** Runs other programs and collects their output. */
 
-import { type ChildProcess, spawn, type StdioOptions } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
+import { addAbortListener } from "node:events";
 import { constants } from "node:os";
+import type { Readable } from "node:stream";
 
 import { GodwitError } from "../error.ts";
 
@@ -11,21 +13,22 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-export interface CommandOptions {
+export interface Patience {
   readonly signal?: AbortSignal | undefined;
   /** In milliseconds; 30,000 by default. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface CommandOptions extends Patience {
   /** Standard input, which is empty by default. */
   readonly input?: string | Uint8Array;
   /** Descriptor to use as standard input. */
   readonly inputDescriptor?: number;
-  /** Descriptors to use as standard output and error. Their output is not captured then. */
-  readonly outputDescriptors?: readonly [stdout: number, stderr: number];
   readonly environment?: Readonly<Record<string, string>>;
   readonly onSpawn?: (child: ChildProcess) => void;
 }
 
-const CAPTURE_BYTES = 1024 * 1024;
+const KEPT_CHARACTERS = 16 * 2 ** 20;
 
 /**
  * Returns the exit code of a child process as shells do: 128 plus the signal's number if a signal killed it.
@@ -33,55 +36,69 @@ const CAPTURE_BYTES = 1024 * 1024;
 export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): number =>
   code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
 
+/** Never rejects. */
+export function textOf(pipe: Readable): Promise<string> {
+  let text = "";
+  pipe.setEncoding("utf8").on("data", (piece: string) => text.length < KEPT_CHARACTERS && (text += piece));
+  return new Promise((resolve) => pipe.once("close", () => resolve(text)));
+}
+
+/** Waits for `end`, or kills the program and rejects. One that hangs in the kernel is reaped whenever it ends. */
+export async function inTime<T>(
+  what: string,
+  program: { kill(signal: "SIGKILL"): unknown },
+  end: Promise<T>,
+  { signal, timeoutMs = 30_000 }: Patience,
+): Promise<T> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  const giveUp = (error: GodwitError): void => {
+    program.kill("SIGKILL");
+    reject(error);
+  };
+  using _deadline = setTimeout(
+    () => giveUp(new GodwitError("deadline", `${what} did not end in time`)),
+    timeoutMs,
+  );
+  using _listener =
+    signal && addAbortListener(signal, () => giveUp(GodwitError.from(signal.reason, "cancelled")));
+  return await Promise.race([end, promise]);
+}
+
+export async function resultOf(
+  exited: Promise<number>,
+  output: Readable,
+  errors: Readable,
+): Promise<CommandResult> {
+  const [code, stdout, stderr] = await Promise.all([exited, textOf(output), textOf(errors)]);
+  return { code, stdout, stderr };
+}
+
 /** Runs a program, never through a shell, and resolves whatever its exit code is. */
 export async function runCommand(
   path: string,
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<CommandResult> {
-  const timeout = AbortSignal.timeout(options.timeoutMs ?? 30_000);
-  const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
-  const stdio: StdioOptions = [
-    options.inputDescriptor ?? (options.input === undefined ? "ignore" : "pipe"),
-    options.outputDescriptors?.[0] ?? "pipe",
-    options.outputDescriptors?.[1] ?? "pipe",
-  ];
+  const { environment, input, inputDescriptor, signal, timeoutMs } = options;
   const child = spawn(path, args, {
-    stdio,
+    stdio: [inputDescriptor ?? (input === undefined ? "ignore" : "pipe"), "pipe", "pipe"],
     signal,
     killSignal: "SIGKILL",
     cwd: "/",
-    ...(options.environment === undefined ? {} : { env: { ...process.env, ...options.environment } }),
+    env: environment && { ...process.env, ...environment },
+  });
+  const exited = new Promise<number>((resolve, reject) => {
+    child.on("error", (cause) => reject(GodwitError.from(cause)));
+    child.once("exit", (code, killedBy) => resolve(exitCodeOf(code, killedBy)));
   });
   options.onSpawn?.(child);
-  const collect = (stream: NodeJS.ReadableStream | null): { text: string } => {
-    const collected = { text: "" };
-    stream?.setEncoding("utf8");
-    stream?.on("data", (piece: string) => {
-      if (collected.text.length < CAPTURE_BYTES) collected.text += piece;
-    });
-    return collected;
-  };
-  const stdout = collect(child.stdout);
-  const stderr = collect(child.stderr);
-  if (options.input !== undefined) {
-    child.stdin?.on("error", () => undefined); // a program that exits early has not read all of its input
-    child.stdin?.end(options.input);
-  }
-  const code = await new Promise<number>((resolve, reject) => {
-    child.once("error", (cause) => {
-      if (timeout.aborted) {
-        reject(new GodwitError("deadline", `${path} ${args[0] ?? ""} did not end in time`, { cause }));
-      } else reject(GodwitError.from(cause));
-    });
-    // With given descriptors, do not wait for "close": a container that runc has started keeps the
-    // descriptors of its parent.
-    child.once(options.outputDescriptors === undefined ? "close" : "exit", (exit, killedBy) => {
-      if (exit === null && signal.aborted) return; // the "error" event reports this
-      resolve(exitCodeOf(exit, killedBy));
-    });
+  // A program that exits early has not read all of its input.
+  child.stdin?.on("error", () => undefined).end(input);
+  // If this process is out of descriptors, there are no pipes, and `exited` rejects.
+  if (!child.stdout || !child.stderr) return { code: await exited, stdout: "", stderr: "" };
+  return await inTime(`${path} ${args[0] ?? ""}`, child, resultOf(exited, child.stdout, child.stderr), {
+    timeoutMs,
   });
-  return { code, stdout: stdout.text, stderr: stderr.text };
 }
 
 /**
@@ -93,7 +110,11 @@ export async function mustRun(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<CommandResult> {
-  const result = await runCommand(path, args, options);
+  return succeeded(path, args, await runCommand(path, args, options));
+}
+
+/** Returns the result, or throws if it is a failure. */
+export function succeeded(path: string, args: readonly string[], result: CommandResult): CommandResult {
   if (result.code !== 0) throw failureOf(path, args, result.code, result.stderr.trim() || result.stdout);
   return result;
 }

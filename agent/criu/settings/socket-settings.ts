@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { textOf } from "../../../shared/programs/command.ts";
 import { Program } from "../../native/program.ts";
-import { textOf } from "../../native/run-tool.ts";
 import { DumpRefused } from "../dump-refused.ts";
 
 /** File that holds the options. It travels with the dump; agent/c/sockets/sockets.c describes its format. */

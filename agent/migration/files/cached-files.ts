@@ -1,10 +1,10 @@
 /** Tells the target of a move which parts of the container's files are cached here; see runtime/container/cache-warming.ts. */
 
+import { textOf } from "../../../shared/programs/command.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { addAbortListener } from "node:events";
 
 import { Program } from "../../native/program.ts";
-import { textOf } from "../../native/run-tool.ts";
 import { MAX_LIST_BYTES, WARM_PROGRAM, warmTreesOf } from "../../runtime/container/cache-warming.ts";
 import type { Copy } from "../source/copy-job.ts";
 

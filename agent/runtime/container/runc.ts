@@ -5,11 +5,10 @@ import { readFile, rm, rmdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { mustRun, runCommand } from "../../../shared/programs/command.ts";
+import { mustRun, runCommand, inTime } from "../../../shared/programs/command.ts";
 import { isAlive, processStat } from "../../../shared/linux/process.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { Program } from "../../native/program.ts";
-import { inTime } from "../../native/run-tool.ts";
 import { openPipe } from "../../native/sockets.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
 
