@@ -7,6 +7,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { mountPointsBelow } from "../../shared/linux/mountinfo.ts";
 import { tryDetachMount } from "../../shared/linux/process.ts";
 import { isShutDown } from "../../shared/linux/read-only.ts";
+import { inBackground } from "../../shared/programs/background.ts";
 import { runTool } from "./run-tool.ts";
 
 const isMissing = (folder: string): boolean =>
@@ -30,12 +31,16 @@ export async function unmountBelow(folder: string): Promise<void> {
  * Deletes a folder and everything in it, but never what is mounted there. All mounts below it are unmounted
  * first, and rm stays on one file system: a restore that was killed half-way can leave the host's root
  * mounted below.
+ * @param isUrgent false gives the removal a low priority, and hours for a tree of any size
  */
-export async function unmountAndRemove(folder: string): Promise<void> {
+export async function unmountAndRemove(folder: string, { isUrgent = true } = {}): Promise<void> {
   if (isMissing(folder)) return;
   await unmountBelow(folder);
+  const rm = ["rm", ["-rf", "--one-file-system", "--", folder]] as const;
   // Many are empty once they are unmounted, and need no program.
   await rmdir(folder).catch(() =>
-    runTool("rm", ["-rf", "--one-file-system", "--", folder], { timeoutMs: 300_000 }),
+    isUrgent
+      ? runTool(...rm, { timeoutMs: 300_000 })
+      : runTool(...inBackground(...rm), { timeoutMs: 6 * 3_600_000 }),
   );
 }

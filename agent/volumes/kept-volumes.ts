@@ -13,6 +13,7 @@ import { KeptCopy, KeptVolumeKind } from "../../proto/gen/godwit/v1/kept.ts";
 import type { VolumeFates } from "../../proto/gen/godwit/v1/volume.ts";
 import { roomIn } from "../native/disk-room.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
+import { ageOf, type Aging, NOTE_AGE_MS, secondsLeft } from "./kept-age.ts";
 import { SPARE_MS } from "./snapshot-names.ts";
 import { bytesIn, foldersIn, readNotes, renameFolder, writeNotes } from "./volume-folders.ts";
 import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
@@ -20,15 +21,11 @@ import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
 const REPLACED = ".replaced-";
 /** Below this fraction of free disk, copies of removed volumes, and those that another host has too, are deleted. */
 const SPARE_UNTIL_SHARE = 0.1;
-/** Interval at which the ages of copies are saved. After a crash, a copy may be kept for that much longer. */
-const NOTE_AGE_MS = 600_000;
 
-interface Copy {
+interface Copy extends Aging {
   readonly volumeId: string;
   readonly isSetAside: boolean;
   notes: VolumeNotes;
-  /** Since when it has had no orders, by performance.now(). */
-  readonly sinceMs: number;
 }
 
 interface Means {
@@ -41,7 +38,6 @@ interface Means {
 }
 
 const idOf = (name: string): string => name.replace(REPLACED, "-");
-const ageOf = ({ sinceMs }: Copy): number => performance.now() - sinceMs;
 
 function kindOf(name: string, notes: VolumeNotes): KeptVolumeKind {
   if (notes.isRemoved) return KeptVolumeKind.REMOVED;
@@ -109,13 +105,12 @@ export class KeptVolumes {
   list(): KeptCopy[] {
     return [...this.#copies].map(([name, copy]) => {
       const { notes, volumeId: id } = copy;
-      const leftOf = (ms: number): number => Math.max(0, Math.ceil((ms - ageOf(copy)) / 1_000));
       return KeptCopy.fromPartial({
         id: idOf(name),
         keptAtMs: notes.unlistedAtMs ?? 0,
         sizeBytes: bytesIn(this.#pathOf(name)),
-        leftSeconds: leftOf(this.keepMs),
-        volume: { ...notes, id, kind: kindOf(name, notes), spareLeftSeconds: leftOf(SPARE_MS) },
+        leftSeconds: secondsLeft(copy, this.keepMs),
+        volume: { ...notes, id, kind: kindOf(name, notes), spareLeftSeconds: secondsLeft(copy, SPARE_MS) },
       });
     });
   }

@@ -39,7 +39,7 @@ import { expectBootId, renewBootId } from "./boot-id.ts";
 import { type BoundFile, boundFilesOf } from "./bound-files.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { CacheWarming, warmTreesOf } from "./cache-warming.ts";
-import { throwAway } from "./trash.ts";
+import { throwAway } from "../trash.ts";
 import { spareMemoryBytes } from "./host-reserve.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {

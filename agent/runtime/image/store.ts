@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { renameSync } from "node:fs";
-import { chmod, mkdir, open, readFile, readdir, rename, stat, unlink } from "node:fs/promises";
+import { chmod, mkdir, readFile, readdir, rename, stat, unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 import type { NatsConnection } from "@nats-io/transport-node";
@@ -10,11 +10,12 @@ import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
-import { removeInBackground } from "../layer/remove-in-background.ts";
 import { downloadObject } from "./download.ts";
 import { SingleFlight } from "./single-flight.ts";
 import { unpackInBackground } from "./unpacker.ts";
 import { syncFolder } from "../../../shared/files/replace-file.ts";
+import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { removeLeftovers } from "../trash.ts";
 
 /** An image on this host, ready to be a container's root file system. */
 interface ImageRoot {
@@ -46,6 +47,8 @@ export interface ImageStore {
 const DIGEST = /^sha256:([0-9a-f]{64})$/;
 const HEX = /^[0-9a-f]{64}$/;
 const HALF_MADE = ".tmp-";
+const halfMade = (dir: string, hex: string): string =>
+  join(dir, `${HALF_MADE}${hex}-${randomBytes(4).toString("hex")}`);
 
 function hexOf(digest: string): string {
   const hex = DIGEST.exec(digest)?.[1];
@@ -95,23 +98,8 @@ class DiskImageStore implements ImageStore {
       await mkdir(dir, { recursive: true });
       // Images contain setuid programs, so only root may reach them.
       await chmod(dir, 0o700);
-      for (const name of await readdir(dir)) {
-        if (name.startsWith(HALF_MADE)) this.#discard(join(dir, name));
-      }
+      void removeLeftovers(dir, HALF_MADE, this.#logger);
     }
-  }
-
-  /**
-   * Removes a folder in the background: it may have hundreds of thousands of files, and the agent's start must not wait
-   * for them.
-   */
-  #discard(path: string): void {
-    removeInBackground(path).catch((error: unknown) =>
-      this.#logger.warn(
-        { err: error, path },
-        "could not remove an incomplete image layer; the agent's next start tries again",
-      ),
-    );
   }
 
   async has(digest: string): Promise<boolean> {
@@ -121,10 +109,8 @@ class DiskImageStore implements ImageStore {
 
   async list(): Promise<string[]> {
     const digests: string[] = [];
-    for (const hex of await this.#imageNames()) {
-      const layers = await this.#readImage(hex);
-      if (layers !== undefined && (await this.#allThere(layers))) digests.push(`sha256:${hex}`);
-    }
+    for (const hex of await this.#imageNames())
+      if (await this.has(`sha256:${hex}`)) digests.push(`sha256:${hex}`);
     return digests;
   }
 
@@ -168,9 +154,9 @@ class DiskImageStore implements ImageStore {
       if (inUse().some(({ layers }) => layers.some(({ diffId }) => diffId === `sha256:${hex}`))) continue;
       // Rename the folder before it is deleted. Otherwise a half-deleted layer would count as complete after
       // a crash.
-      const doomed = join(this.#layersDir, `${HALF_MADE}${hex}-${randomBytes(4).toString("hex")}`);
+      const doomed = halfMade(this.#layersDir, hex);
       renameSync(join(this.#layersDir, hex), doomed);
-      await removeInBackground(doomed);
+      await unmountAndRemove(doomed, { isUrgent: false });
       this.#logger.info({ layer: hex }, "removed an unused image layer");
     }
   }
@@ -197,7 +183,7 @@ class DiskImageStore implements ImageStore {
 
   async #unpack(layer: ImageLayer, hex: string, signal: AbortSignal): Promise<void> {
     const startedMs = performance.now();
-    const made = join(this.#layersDir, `${HALF_MADE}${hex}-${randomBytes(4).toString("hex")}`);
+    const made = halfMade(this.#layersDir, hex);
     const folder = join(made, "fs");
     await mkdir(made, { mode: 0o700 });
     await mkdir(folder);
@@ -223,7 +209,7 @@ class DiskImageStore implements ImageStore {
       const tookMs = Math.round(performance.now() - startedMs);
       this.#logger.info({ layer: hex, entries, bytes, tookMs }, "unpacked an image layer");
     } catch (error) {
-      await removeInBackground(made);
+      await unmountAndRemove(made, { isUrgent: false });
       throw GodwitError.from(error);
     }
   }
@@ -255,14 +241,8 @@ class DiskImageStore implements ImageStore {
   }
 
   async #writeImage(hex: string, layers: readonly string[]): Promise<void> {
-    const made = join(this.#imagesDir, `${HALF_MADE}${hex}-${randomBytes(4).toString("hex")}`);
-    const file = await open(made, "wx", 0o600);
-    try {
-      await file.writeFile(JSON.stringify({ layers }));
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    const made = halfMade(this.#imagesDir, hex);
+    await writeFile(made, JSON.stringify({ layers }), { flag: "wx", mode: 0o600, flush: true });
     await rename(made, join(this.#imagesDir, `${hex}.json`));
     await syncFolder(this.#imagesDir);
   }

@@ -9,15 +9,7 @@
  * of a disk quota. That is moved by one rename, so it is always complete and in one of the two places.
  */
 
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  statfsSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 
 import type { Logger } from "pino";
@@ -34,6 +26,9 @@ import { runCommand } from "../../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { DISK_FOLDER } from "../../disks/quota-disk.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
+import { readText } from "../../../shared/linux/proc.ts";
+import { roomIn } from "../../native/disk-room.ts";
+import { ageOf, type Aging, NOTE_AGE_MS, secondsLeft } from "../../volumes/kept-age.ts";
 
 const DESCRIPTION = "copy.json";
 /** Returns the folder with a container's files, in its data folder or in a kept copy. */
@@ -42,23 +37,14 @@ const filesIn = (folder: string): string =>
 /** File in a container's data folder that names the kept copy from which the container's files came. */
 const ORIGIN = "kept-copy";
 const LOOK_MS = 10_000;
-/** Interval at which the ages of copies are saved. After a crash, a copy may be kept for that much longer. */
-const NOTE_AGE_MS = 600_000;
 /** Share of the disk that is kept free, but no more than MAX_FREE_BYTES. */
 const FREE_SHARE = 0.1;
 const MAX_FREE_BYTES = 5 * 2 ** 30;
 const MEASURE_MS = 600_000;
 
-interface Kept {
+interface Kept extends Aging {
   readonly copy: KeptCopy;
-  /**
-   * When the copy was made, on the monotonic clock of performance.now(). Negative when that was before this agent
-   * started.
-   */
-  readonly sinceMs: number;
 }
-
-const ageOf = ({ sinceMs }: Kept): number => performance.now() - sinceMs;
 
 interface Description {
   readonly copy: unknown;
@@ -110,7 +96,7 @@ export class KeptStore implements AsyncDisposable {
     return [...this.#copies.values()]
       .map((kept) => ({
         ...kept.copy,
-        leftSeconds: this.isOn ? Math.max(0, Math.ceil((this.#keepMs - ageOf(kept)) / 1_000)) : 0,
+        leftSeconds: secondsLeft(kept, this.#keepMs),
       }))
       .toSorted((a, b) => a.keptAtMs - b.keptAtMs || (a.id < b.id ? -1 : 1));
   }
@@ -172,7 +158,7 @@ export class KeptStore implements AsyncDisposable {
     const origin = join(data, ORIGIN);
     const layer = filesIn(join(this.#folder, id));
     if (!hasEntries(layer)) {
-      if (readOr(origin) === id) return;
+      if (readText(origin) === id) return;
       throw new GodwitError("not-found", `this host no longer keeps the files ${id}; see 'godwit kept ls'`);
     }
     if (hasEntries(filesIn(data)))
@@ -309,11 +295,8 @@ export class KeptStore implements AsyncDisposable {
   }
 
   #disk(): { readonly freeBytes: number; readonly reserveBytes: number } {
-    const { bavail, blocks, bsize } = statfsSync(this.#folder);
-    return {
-      freeBytes: bavail * bsize,
-      reserveBytes: Math.min(MAX_FREE_BYTES, Math.floor(blocks * bsize * FREE_SHARE)),
-    };
+    const { freeBytes, sizeBytes } = roomIn(this.#folder);
+    return { freeBytes, reserveBytes: Math.min(MAX_FREE_BYTES, Math.floor(sizeBytes * FREE_SHARE)) };
   }
 }
 
@@ -323,13 +306,5 @@ function hasEntries(folder: string): boolean {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
     throw error;
-  }
-}
-
-function readOr(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
   }
 }

@@ -14,7 +14,7 @@ import { mountPointsBelow } from "../../../shared/linux/mountinfo.ts";
 import { FILES_PER_TURN, listFolder, statEntry } from "./scan.ts";
 
 /** @throws GodwitError `refused` when something is mounted at or below the path */
-export async function refuseMounted(path: Buffer): Promise<void> {
+async function refuseMounted(path: Buffer): Promise<void> {
   const folder = path.toString();
   const [mounted] = await mountPointsBelow(folder);
   if (mounted !== undefined)

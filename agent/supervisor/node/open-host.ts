@@ -10,7 +10,7 @@ import { CgroupTree } from "../../runtime/container/cgroup.ts";
 import { reserveForHost } from "../../runtime/container/host-reserve.ts";
 import { Runc } from "../../runtime/container/runc.ts";
 import { CostBook } from "../../migration/forecast/cost-book.ts";
-import { emptyTrash } from "../../runtime/container/trash.ts";
+import { emptyTrash } from "../../runtime/trash.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { PageCache } from "../../migration/page-cache/page-cache.ts";
 import { KeptStore } from "../../runtime/kept/kept-store.ts";

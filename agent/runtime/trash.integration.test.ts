@@ -2,8 +2,8 @@ import { mkdirSync, readdirSync } from "node:fs";
 
 import { expect, test, vi } from "vitest";
 
-import { mount, MountFlag } from "../../../shared/linux/process.ts";
-import { temporaryFolder } from "../layer/testing/tree.ts";
+import { mount, MountFlag } from "../../shared/linux/process.ts";
+import { temporaryFolder } from "./layer/testing/tree.ts";
 import { emptyTrash, throwAway } from "./trash.ts";
 
 test("a folder goes without what was mounted in it, and so does the trash of an earlier agent", async () => {
