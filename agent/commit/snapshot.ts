@@ -6,7 +6,7 @@ import type { Logger } from "pino";
 
 import { TreeCopy, type TreeSink } from "../migration/files/tree-copy.ts";
 import type { Errand } from "../model/errand.ts";
-import { whileRoom } from "../native/disk-room.ts";
+import { whileRoom } from "../../shared/files/disk-room.ts";
 import { applyDeletions, applyLayer } from "../runtime/layer/apply.ts";
 import { decodePaths } from "../runtime/layer/paths.ts";
 import { findWriters } from "../runtime/layer/writers.ts";

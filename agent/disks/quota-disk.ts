@@ -13,7 +13,7 @@ import type { Logger } from "pino";
 
 import type { FileSystem } from "../../proto/contract/volumes.ts";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
-import { roomIn } from "../native/disk-room.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import { isReadOnly, isShutDown } from "../../shared/linux/read-only.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";

@@ -17,7 +17,7 @@ import { copyContainer } from "../migration/source/copy.ts";
 import { untilAborted } from "../migration/until-aborted.ts";
 import type { ContainerRecord, RecordStatus, Sleep } from "../model/record.ts";
 import { toleranceOf, type VolumeUse } from "../model/volume-tolerance.ts";
-import { roomIn } from "../native/disk-room.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import { syncFileSystemAt } from "../native/files.ts";
 import { filled } from "../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../runtime/container/runtime.ts";

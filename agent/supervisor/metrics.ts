@@ -1,10 +1,9 @@
 /** Serves this host's metrics for Prometheus, even while the host cannot reach a scheduler. */
 
-import { statfsSync } from "node:fs";
-
 import { Registry } from "prom-client";
 
 import { diskGauges, gauge, metricsServer } from "../../shared/daemon/gauges.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import type { AgentContext } from "./agent-context.ts";
 import type { Node } from "./node/node.ts";
 import { hostPressure } from "./pressure.ts";
@@ -35,8 +34,8 @@ export function serveMetrics(host: AgentContext, node: Pick<Node, "containers">,
     for (const [resource, averages] of Object.entries({ cpu, memory, io }))
       if (averages !== undefined) pressure.set({ resource }, averages.avg10 / 100);
     const path = host.config.dataDir;
-    const { bavail, blocks, bsize } = statfsSync(path);
-    setDisk({ path, bytes: blocks * bsize, freeBytes: bavail * bsize });
+    const { freeBytes, sizeBytes } = roomIn(path);
+    setDisk({ path, bytes: sizeBytes, freeBytes });
   });
   // If the port is in use, the agent must still go on managing its containers.
   server.on("error", (error) => host.logger.error({ err: error }, `cannot serve metrics on ${listen}`));

@@ -1,7 +1,7 @@
 /** Converts a host's copy of a volume to another file system. */
 
 import type { FileSystem } from "../../proto/contract/volumes.ts";
-import { whileRoom } from "../native/disk-room.ts";
+import { whileRoom } from "../../shared/files/disk-room.ts";
 import type { QuotaDisk } from "../disks/quota-disk.ts";
 import { VolumeFiles } from "./volume-files.ts";
 

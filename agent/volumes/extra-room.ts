@@ -9,7 +9,7 @@
 import { statfsSync } from "node:fs";
 
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import { roomIn } from "../native/disk-room.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import type { QuotaDisk } from "../disks/quota-disk.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { isTight, ofKind } from "./snapshot-names.ts";

@@ -11,7 +11,7 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { KeptCopy, KeptVolumeKind } from "../../proto/gen/godwit/v1/kept.ts";
 import type { VolumeFates } from "../../proto/gen/godwit/v1/volume.ts";
-import { roomIn } from "../native/disk-room.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { ageOf, type Aging, NOTE_AGE_MS, secondsLeft } from "./kept-age.ts";
 import { SPARE_MS } from "./snapshot-names.ts";

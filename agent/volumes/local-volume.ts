@@ -7,7 +7,7 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import { type FileSystem, fileSystemOf } from "../../proto/contract/volumes.ts";
 import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
-import { isFull, roomIn } from "../native/disk-room.ts";
+import { isFull, roomIn } from "../../shared/files/disk-room.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "../disks/quota-disk.ts";

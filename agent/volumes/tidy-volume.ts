@@ -2,7 +2,7 @@
 
 import { attemptAll } from "../../shared/attempt-all.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import { isFull } from "../native/disk-room.ts";
+import { isFull } from "../../shared/files/disk-room.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { isTight, ofKind, outdatedMarks, replacedAmong } from "./snapshot-names.ts";
 

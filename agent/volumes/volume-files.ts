@@ -11,7 +11,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, statfsSync, 
 
 import { GodwitError } from "../../shared/error.ts";
 import type { Output } from "../../shared/programs/piped-command.ts";
-import { isFull } from "../native/disk-room.ts";
+import { isFull } from "../../shared/files/disk-room.ts";
 import { setModified } from "../native/files.ts";
 import { describe, isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 import { BtrfsTrees } from "./trees/btrfs-trees.ts";

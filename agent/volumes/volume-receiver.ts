@@ -9,7 +9,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { collect, joinedBodies } from "../stream/record-bodies.ts";
-import { whileRoom } from "../native/disk-room.ts";
+import { whileRoom } from "../../shared/files/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
 import { ImagePass } from "./image/format.ts";
 import { IncomingImage } from "./image/incoming-image.ts";

@@ -5,7 +5,7 @@ import { PassThrough } from "node:stream";
 
 import { GodwitError } from "../../shared/error.ts";
 import type { TarPiece } from "../../proto/gen/godwit/v1/volume.ts";
-import { roomIn, whileRoom } from "../native/disk-room.ts";
+import { roomIn, whileRoom } from "../../shared/files/disk-room.ts";
 import { outputOf, runWithInput } from "../../shared/programs/piped-command.ts";
 import type { LocalVolume } from "./local-volume.ts";
 import { SharedBlocks } from "./shared-blocks.ts";

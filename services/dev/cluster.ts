@@ -1,13 +1,13 @@
 /** A cluster that is up on this machine. Its processes can be paused, killed and started again. */
 
 import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process";
-import { statfsSync } from "node:fs";
 import { join } from "node:path";
 
 import type { CommandResult } from "../../shared/programs/command.ts";
 import { isAlive, signalExactly } from "../../shared/linux/process.ts";
 import { isListening } from "../../shared/net/socket-probe.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import { answers, listNodes, logStuckMs } from "./api.ts";
 import { devDown } from "./down.ts";
 import { lastWords } from "./launch.ts";
@@ -251,8 +251,8 @@ export class DevCluster implements AsyncDisposable {
       this.#plan.schedulers.map(({ socketPath }) => logStuckMs(`unix:${socketPath}`)),
     );
     if (Math.max(...stuck) < STUCK_MS) return;
-    const { bavail, bsize } = statfsSync(this.dataDir);
-    if (bavail * bsize < ROOM_BYTES)
+    const { freeBytes } = roomIn(this.dataDir);
+    if (freeBytes < ROOM_BYTES)
       throw new GodwitError(
         "refused",
         `nats-server cannot store anything because the disk with ${this.dataDir} is full: free some space, then run this again`,

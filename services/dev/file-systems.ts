@@ -3,8 +3,9 @@
  * never agree on, such as device numbers and the order of a folder's entries.
  */
 
-import { mkdirSync, rmSync, statfsSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 
+import { roomIn } from "../../shared/files/disk-room.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import type { ClusterPlan } from "./plan.ts";
 
@@ -14,8 +15,8 @@ const MEAN_FILE_BYTES = 16_384;
 
 /** The file systems last as long as they are mounted, so the cluster does not outlive a reboot of this machine. */
 export async function mountFileSystems({ dataDir, nodes }: ClusterPlan): Promise<void> {
-  const { bavail, bsize } = statfsSync(dataDir);
-  const size = `${Math.floor(Math.min(bavail * bsize, MAX_BYTES) / 2 ** 20)}M`;
+  const { freeBytes } = roomIn(dataDir);
+  const size = `${Math.floor(Math.min(freeBytes, MAX_BYTES) / 2 ** 20)}M`;
   for (const [index, { dir }] of nodes.entries()) {
     const file = `${dir}.ext4`;
     mkdirSync(dir, { recursive: true, mode: 0o700 });

@@ -7,7 +7,6 @@ import {
   globSync,
   mkdtempDisposableSync,
   openSync,
-  statfsSync,
   writeSync,
 } from "node:fs";
 import { basename, dirname } from "node:path";
@@ -30,6 +29,7 @@ import {
   type Verdict,
   warning,
 } from "../../proto/contract/verdict.ts";
+import { roomIn } from "../../shared/files/disk-room.ts";
 import { ask } from "./control-client.ts";
 import { DATA_DIR, FILES, isControlMachine, pairOf, readMembership } from "./files.ts";
 import { lineOf } from "./host.ts";
@@ -98,9 +98,9 @@ function syncTime(): Verdict {
 
 function freeSpace(): Verdict {
   const folder = dataFolder();
-  const { bavail, bsize } = statfsSync(folder);
-  const found = `${formatBytes(bavail * bsize)} in ${folder}`;
-  return bavail * bsize > LITTLE_BYTES
+  const { freeBytes } = roomIn(folder);
+  const found = `${formatBytes(freeBytes)} in ${folder}`;
+  return freeBytes > LITTLE_BYTES
     ? ok(found)
     : warning(found, "make room for images and the files of containers");
 }

@@ -115,11 +115,8 @@ export async function mustRun(
 
 /** Returns the result, or throws if it is a failure. */
 export function succeeded(path: string, args: readonly string[], result: CommandResult): CommandResult {
-  if (result.code !== 0) throw failureOf(path, args, result.code, result.stderr.trim() || result.stdout);
-  return result;
-}
-
-export function failureOf(path: string, args: readonly string[], code: number, output: string): GodwitError {
-  const said = output.trim().split("\n").slice(-3).join(" | ");
-  return new GodwitError("internal", `${path} ${args.slice(0, 3).join(" ")}: exit ${code}: ${said}`);
+  const { code, stderr, stdout } = result;
+  if (code === 0) return result;
+  const said = (stderr.trim() || stdout.trim()).split("\n").slice(-3).join(" | ");
+  throw new GodwitError("internal", `${path} ${args.slice(0, 3).join(" ")}: exit ${code}: ${said}`);
 }

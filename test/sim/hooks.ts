@@ -42,7 +42,7 @@ const REPLACED_FOR_VOLUMES: Readonly<Record<string, string>> = {
   "agent/volumes/image/outgoing-image.ts": here("volume-host"),
   "agent/volumes/image/incoming-image.ts": here("volume-host"),
   "agent/disks/quota-disk.ts": here("volume-host"),
-  "agent/native/disk-room.ts": here("volume-host"),
+  "shared/files/disk-room.ts": here("volume-host"),
   "shared/linux/mountinfo.ts": here("volume-host"),
   "agent/native/remove-tree.ts": here("volume-host"),
   "agent/volumes/volume-tar.ts": here("volume-tar"),

@@ -9,7 +9,7 @@ import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/
 import { GodwitError } from "../../../shared/error.ts";
 import { syncFolder } from "../../../shared/files/replace-file.ts";
 import type { Sleep } from "../../model/record.ts";
-import { whileRoom } from "../../native/disk-room.ts";
+import { whileRoom } from "../../../shared/files/disk-room.ts";
 import { diskError } from "../../runtime/layer/apply.ts";
 import type { PacketHold } from "../../runtime/network/packet-hold.ts";
 import { collect, joinedBodies } from "../../stream/record-bodies.ts";

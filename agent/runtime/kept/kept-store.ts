@@ -27,7 +27,7 @@ import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { DISK_FOLDER } from "../../disks/quota-disk.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 import { readText } from "../../../shared/linux/proc.ts";
-import { roomIn } from "../../native/disk-room.ts";
+import { roomIn } from "../../../shared/files/disk-room.ts";
 import { ageOf, type Aging, NOTE_AGE_MS, secondsLeft } from "../../volumes/kept-age.ts";
 
 const DESCRIPTION = "copy.json";

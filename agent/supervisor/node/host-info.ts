@@ -1,7 +1,7 @@
 /** Describes this node and measures its load, for the reports to the leader. */
 
 import { X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, statfsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { arch, cpus, freemem, loadavg, networkInterfaces, release, totalmem } from "node:os";
 
 import { interfaceFeature } from "../../../proto/contract/network.ts";
@@ -12,6 +12,7 @@ import { fencedStorageFeature, storageFeature } from "../../../proto/contract/vo
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
+import { roomIn } from "../../../shared/files/disk-room.ts";
 import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { memoryRoomBytes } from "../../runtime/container/host-reserve.ts";
@@ -46,7 +47,7 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
     features,
     prefersXfs: features.includes(Feature.xfsVolumes) || undefined,
     checkpointFault: host.criuFault,
-    diskBytes: config.diskBytes ?? diskBytes(config.dataDir),
+    diskBytes: config.diskBytes ?? roomIn(config.dataDir).sizeBytes,
     labels: sortedLabels(checkLabels(config.labels ?? {}).valid),
     ...(config.natsTls === undefined
       ? {}
@@ -137,21 +138,11 @@ export function measureLoad(host: AgentContext, cpuMillisUsed: number, pressure:
     load1: isPart ? cpuMillisUsed / 1_000 + waitingTasks : (loadavg()[0] ?? 0),
     // Unlike performance.now(), this clock is not reset when the agent restarts.
     measuredAtMs: Number(process.hrtime.bigint() / 1_000n) / 1_000,
-    diskBytesFree: freeDisk(host.config.dataDir),
+    diskBytesFree: roomIn(host.config.dataDir).freeBytes,
     ...host.kept.load,
     keptVolumes: host.volumes.kept.count,
     ...(pressure === undefined ? {} : { pressure }),
   };
-}
-
-/** Size of the file system with the containers' files. */
-function diskBytes(folder: string): number {
-  const { blocks, bsize } = statfsSync(folder);
-  return blocks * bsize;
-}
-function freeDisk(folder: string): number {
-  const { bavail, bsize } = statfsSync(folder);
-  return bavail * bsize;
 }
 
 /** Sorts the labels, so that a mere change of order in the file is not announced to the whole cluster. */

@@ -23,7 +23,7 @@ import {
   wakeCleaner,
 } from "../../native/btrfs.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
-import { isFull } from "../../native/disk-room.ts";
+import { isFull } from "../../../shared/files/disk-room.ts";
 import { syncFileSystemAt } from "../../native/files.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { readHead, sendSnapshot, SENDS_HOLES } from "./send-stream.ts";

@@ -1,6 +1,7 @@
 /** Describes what the agent of one source tree finds in a host's folders. */
 
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -73,7 +74,8 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
   const { containerPaths } = await from<Paths>("runtime/container/paths.ts");
   const { packLayer } = await from<Pack>("runtime/layer/pack.ts");
   const { applyLayer } = await from<Apply>("runtime/layer/apply.ts");
-  const { QuotaDisk } = await from<Quota>("disks/quota-disk.ts");
+  const disks = existsSync(join(tree, "agent/disks")) ? "disks" : "runtime/limits";
+  const { QuotaDisk } = await from<Quota>(`${disks}/quota-disk.ts`);
   const { openImageStore } = await from<Images>("runtime/image/mod.ts");
   const { readChain } = await from<Chain>("checkpoints/chain.ts");
   const { PageCache } = await from<Cache>("migration/page-cache/page-cache.ts");

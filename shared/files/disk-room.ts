@@ -1,8 +1,8 @@
-/** Keeps large copies from filling the disk that a host's containers need. */
+/** Measures the room on a disk, and keeps large copies from filling it. */
 
 import { statfsSync } from "node:fs";
 
-import { GodwitError } from "../../shared/error.ts";
+import { GodwitError } from "../error.ts";
 
 const RESERVE_BYTES = 256 * 2 ** 20;
 const FULL_BYTES = 16 * 2 ** 20;
