@@ -67,7 +67,7 @@ export function encodeOnBlock(
   last: PaxRecords = {},
 ): Buffer {
   const { bodyBytes, linkName, name, type } = header;
-  const { linkpath: _link, path: _path, size: _size, ...pax } = header.pax;
+  const pax = { ...header.pax };
   const block = Buffer.from(header.block).fill(0, FIELDS.prefix[0]);
   if (!putText(block, FIELDS.name, name)) pax["path"] = name;
   if (!putText(block, FIELDS.linkName, linkName)) pax["linkpath"] = linkName;

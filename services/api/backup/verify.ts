@@ -14,7 +14,7 @@ import { withImageOf } from "./restore.ts";
 const SCRATCH = /^verify-[0-9a-f]{12}$/;
 
 /** Describes a member without what depends on the run of tar, such as the name under which it files a sparse file. */
-function described({ block: _, pax, ...fields }: TarHeader): string {
+function described({ block: _block, pax, ...fields }: TarHeader): string {
   const attributes = Object.entries(pax).filter(([key]) => /^(SCHILY\.|mtime$)/.test(key));
   return JSON.stringify([fields, attributes.map(String).sort()]);
 }

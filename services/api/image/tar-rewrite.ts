@@ -7,7 +7,7 @@
 
 import { paddingOf } from "../../../shared/tar/block.ts";
 import type { TarHeader } from "../../../shared/tar/header.ts";
-import { SPARSE_MAP, SPARSE_SIZE } from "../../../shared/tar/pax.ts";
+import { SPARSE_MAP, SPARSE_SIZE, type PaxRecords } from "../../../shared/tar/pax.ts";
 import { ACL_ATTRIBUTES } from "../../../shared/tar/posix-acl.ts";
 import { joined, TarScanner } from "../../../shared/tar/read.ts";
 import { encodeSegments } from "../../../shared/tar/sparse.ts";
@@ -82,7 +82,7 @@ export async function* withGnuSparseFiles(
           "GNU.sparse.numblocks": String(numbers.length / 2),
           "GNU.sparse.map": numbers.join(),
         };
-        return encodeOnBlock({ ...header, pax: { ...runs, ...pax } });
+        return encodeAgain({ ...header, pax }, runs);
       }),
     );
   scanner.end();
@@ -101,10 +101,10 @@ function fateOf(member: TarHeader, { copies, onDevice, root }: TarChanges, devic
     return "leave out";
   }
   const copy = member.type === "link" ? copies?.get(pathOf(link)) : undefined;
-  if (copy !== undefined) return { header: hostedHeader({ ...copy.member, name }), copy };
+  if (copy !== undefined) return { header: encodeAgain({ ...copy.member, name }), copy };
   const isPlain = member.sparse === undefined && !Object.entries(member.pax).some(isNeedless);
   if (name === member.name && link === member.linkName && isPlain) return "keep";
-  return { header: hostedHeader({ ...member, name, linkName: link }) };
+  return { header: encodeAgain({ ...member, name, linkName: link }) };
 }
 
 /**
@@ -134,11 +134,14 @@ export const pathOf = (name: string): string =>
     .filter((part) => part !== "" && part !== ".")
     .join("/");
 
+/** The reader has applied these records to the header's fields. */
+const APPLIED = /^(path$|linkpath$|size$|GNU\.sparse\.)/;
+
 /** Encodes a header without its needless records, and with the runs of a sparse file in the form that hosts read. */
-function hostedHeader({ pax, sparse, ...header }: TarHeader): Buffer {
-  const kept = Object.entries(pax).filter((one) => !one[0].startsWith("GNU.sparse.") && !isNeedless(one));
+function encodeAgain({ pax, sparse, ...header }: TarHeader, first: PaxRecords = {}): Buffer {
+  const kept = Object.entries(pax).filter((one) => !APPLIED.test(one[0]) && !isNeedless(one));
   return encodeOnBlock(
-    { ...header, pax: Object.fromEntries(kept) },
+    { ...header, pax: { ...first, ...Object.fromEntries(kept) } },
     sparse && { [SPARSE_MAP]: encodeSegments(sparse.runs), [SPARSE_SIZE]: String(sparse.sizeBytes) },
   );
 }
