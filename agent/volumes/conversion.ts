@@ -1,8 +1,8 @@
 /** Converts a host's copy of a volume to another file system. */
 
 import type { FileSystem } from "../../proto/contract/volumes.ts";
-import { whileRoom } from "../native/disk-room.ts";
-import type { QuotaDisk } from "../runtime/limits/quota-disk.ts";
+import { whileRoom } from "../../shared/files/disk-room.ts";
+import type { QuotaDisk } from "../disks/quota-disk.ts";
 import { VolumeFiles } from "./volume-files.ts";
 
 interface Copy {

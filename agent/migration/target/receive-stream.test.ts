@@ -53,7 +53,7 @@ async function receive(order: readonly string[]): Promise<string[]> {
       record: { spec: ContainerSpec.create() },
       runtime: { id: "c1", paths } as ContainerRuntime,
       lazyPages: {} as LazyPages,
-      cached: undefined,
+      held: undefined,
       isPostcopy: false,
     },
     readRecords(ReadableStream.from(pieces)),

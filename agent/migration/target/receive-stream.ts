@@ -29,7 +29,7 @@ interface ReceiveOptions {
   readonly record: Pick<ContainerRecord, "spec">;
   readonly runtime: ContainerRuntime;
   readonly lazyPages: LazyPages;
-  readonly cached: HeldPages | undefined;
+  readonly held: HeldPages | undefined;
   readonly isPostcopy: boolean;
   readonly volumes?: VolumeReceiver;
   readonly segments?: IncomingSegments | undefined;
@@ -64,7 +64,7 @@ export interface Received {
 
 /** Writes the received records to the writable layer, the log and the dump folder. */
 export async function receiveStream(
-  { record, runtime, lazyPages, cached, isPostcopy, volumes, segments, saved }: ReceiveOptions,
+  { record, runtime, lazyPages, held, isPostcopy, volumes, segments, saved }: ReceiveOptions,
   records: AsyncIterable<StreamRecord>,
   signal: AbortSignal,
   events: ReceiveEvents = {},
@@ -80,7 +80,7 @@ export async function receiveStream(
   let isStill = false;
   using log = saved ? undefined : new LogImport(runtime.paths.log, record.spec.limits?.logBytes || undefined);
   using unsynced = new UnsyncedFiles(runtime.paths.upper);
-  using pages = new PageStore(runtime.paths.images, cached);
+  using pages = new PageStore(runtime.paths.images, held);
   const folders = new Map(treesOf(record.spec, runtime.paths).map(({ name, folder }) => [name, folder]));
   const folderOf = (name: string): string => {
     // It is too late for files: the folders are being mounted already.

@@ -53,7 +53,7 @@ export async function openReception(
     }),
   );
   const offer = loan && !isPostcopy ? undo.use(new Offer(host, order, loan.memory, signal)) : undefined;
-  const stores = { record, runtime, lazyPages, cached: loan?.memory, isPostcopy, volumes, segments };
+  const stores = { record, runtime, lazyPages, held: loan?.memory, isPostcopy, volumes, segments };
   let isRootMounted = false;
   const events: ReceiveEvents = {
     begun: () => progress.enter(MigrationPhase.RECEIVING),

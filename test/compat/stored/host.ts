@@ -1,6 +1,7 @@
 /** Describes what the agent of one source tree finds in a host's folders. */
 
 import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
 import { cp, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -66,14 +67,15 @@ export async function hostOf(tree: string, folder: string, state: Cluster["state
   type Chain = typeof import("../../../agent/checkpoints/chain.ts");
   type Identity = typeof import("../../../agent/stream/identity.ts");
   type Costs = typeof import("../../../agent/migration/forecast/cost-book.ts");
-  type Quota = typeof import("../../../agent/runtime/limits/quota-disk.ts");
+  type Quota = typeof import("../../../agent/disks/quota-disk.ts");
   const from = <T>(path: string): Promise<T> => importFrom<T>(tree, `agent/${path}`);
   const { readAgentConfig } = await from<Config>("config.ts");
   const { listContainers, readRecord } = await from<Records>("runtime/container/record-store.ts");
   const { containerPaths } = await from<Paths>("runtime/container/paths.ts");
   const { packLayer } = await from<Pack>("runtime/layer/pack.ts");
   const { applyLayer } = await from<Apply>("runtime/layer/apply.ts");
-  const { QuotaDisk } = await from<Quota>("runtime/limits/quota-disk.ts");
+  const disks = existsSync(join(tree, "agent/disks")) ? "disks" : "runtime/limits";
+  const { QuotaDisk } = await from<Quota>(`${disks}/quota-disk.ts`);
   const { openImageStore } = await from<Images>("runtime/image/mod.ts");
   const { readChain } = await from<Chain>("checkpoints/chain.ts");
   const { loadIdentity } = await from<Identity>("stream/identity.ts");

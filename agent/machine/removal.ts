@@ -1,0 +1,28 @@
+/** Removes the container network from a host that has left its cluster. */
+
+import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { removeZone, removeZoneOffline } from "../runtime/network/firewalld/zone.ts";
+import { forwardChains, isOfFirewalld } from "../runtime/network/forward-chains.ts";
+import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "../runtime/network/names.ts";
+import { HAIRPIN_TABLE } from "../runtime/network/overlay.ts";
+import { HOST_TABLE } from "../runtime/network/rules/host-table.ts";
+import { LINK_TABLE } from "../runtime/network/rules/link-table.ts";
+import { SHARE_TABLE } from "../runtime/network/rules/share-tables.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
+
+/** Deleting a table, rule or link fails if it does not exist; such failures are ignored. */
+export async function removeNetwork(): Promise<void> {
+  for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`, `ip ${SHARE_TABLE}`])
+    await runCommand("nft", [`delete table ${table}`]);
+  await runCommand("ip", ["-force", "-batch", "-"], {
+    input: [
+      ...[HAIRPIN_TABLE, PORTS.vxlan].flatMap((table) => [
+        `rule del priority ${table} table ${table}`,
+        `route flush table ${table}`,
+      ]),
+      ...[TUNNEL, WIREGUARD, HAIRPIN_OUT, BRIDGE].map((link) => `link del ${link}`),
+    ].join("\n"),
+  });
+  const { stdout } = await mustRun("nft", ["-j", "list", "chains"]);
+  await (forwardChains(stdout, HOST_TABLE).some(isOfFirewalld) ? removeZone() : removeZoneOffline());
+}
