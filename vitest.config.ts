@@ -44,7 +44,7 @@ export default defineConfig({
           name: "unit",
           include: [
             "{agent,scheduler,services,shared,proto,deploy}/**/*.test.ts",
-            "test/{churn/state/system-calls,ci/*,compose/*,faults/states,sim/*}.test.ts",
+            "test/{bench/manual/*,churn/state/system-calls,ci/*,compose/*,faults/states,sim/*}.test.ts",
           ],
           exclude: ["**/*.integration.test.ts", SIMULATION],
           ...SHARED,

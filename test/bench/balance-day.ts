@@ -1,6 +1,8 @@
 /**
  * Simulates a large cluster through a day and a night, with the real balancer, its defaults and the real state machine.
  * Prints how long tasks wait for a CPU: without balancing, with it, and at least. The figures do not depend on the machine.
+ * No placement can beat the lower bound, which gives all hosts the same load at every moment by splitting containers
+ * and moving them for free. The simulation has no disks, and its memory does not grow.
  *
  *   npm run bench -- balance-day [--hosts 1000] [--hours 6] [--seed 1]
  *
@@ -10,10 +12,9 @@
 
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { parseCount } from "../../services/text/quantity.ts";
 import { Day } from "./balance/day.ts";
+import { printTable, type Row } from "./table.ts";
 
 const { values } = parseArgs({
   options: {
@@ -25,24 +26,21 @@ const { values } = parseArgs({
 const dayMs = parseCount(values.hours, "number of hours", 1) * 3_600_000;
 const day = new Day(parseCount(values.hosts, "number of hosts", 2), dayMs, parseCount(values.seed, "seed"));
 
-const head = ["until", "CPU wanted", "waiting: no balancing", "balancer", "lower bound", "moves"];
-const table = new Table({ head, style: { head: [], border: [], compact: true } });
+const table: Row[] = [];
 const all = { wanted: 0, unbalanced: 0, balanced: 0, least: 0, moves: 0, capacity: 0 };
-const rowOf = (
-  what: string,
-  { balanced, capacity, least, moves, unbalanced, wanted }: typeof all,
-): string[] => [
-  what,
-  `${((100 * wanted) / capacity).toFixed(0)} %`,
-  ...[unbalanced, balanced, least].map((waited) => `${((100 * waited) / wanted).toFixed(2)} %`),
-  String(moves),
-];
+const rowOf = (what: string, { balanced, capacity, least, moves, unbalanced, wanted }: typeof all): Row => ({
+  until: what,
+  "CPUs wanted, %": (100 * wanted) / capacity,
+  "waiting without balancing, %": (100 * unbalanced) / wanted,
+  "with it, %": (100 * balanced) / wanted,
+  "lower bound, %": (100 * least) / wanted,
+  moves,
+});
 for (let hour = 6; hour <= 24; hour += 6) {
   const sums = day.pass(dayMs / 4);
   for (const key of Object.keys(all) as (keyof typeof all)[]) all[key] += sums[key];
   table.push(rowOf(`${hour}:00`, sums));
 }
 table.push(rowOf("all", all));
-console.log(
-  `${table.toString()}\nWaiting is in percent of the CPU time that containers want. ${day.verdict()}`,
-);
+printTable(table);
+console.log(`Waiting is in percent of the CPU time that containers want. ${day.verdict()}`);

@@ -8,11 +8,12 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { MAX_QUIET_MS, METHODS, runScenario, type Method, type Result } from "./balance/run.ts";
 import { CAPACITY, SCENARIOS } from "./balance/scenarios.ts";
+import { printedAtEnd } from "./table.ts";
+
+const TITLES = { auto: "balancer", evict: "evicting", none: "none" };
 
 const { values } = parseArgs({
   options: { scenarios: { type: "string" }, methods: { type: "string" }, json: { type: "string" } },
@@ -25,9 +26,16 @@ function chosen<T extends string>(flag: "methods" | "scenarios", known: readonly
   return process.exit(2);
 }
 
+function backAfter({ backSeconds, quietMs, seconds }: Result): string {
+  if (quietMs > MAX_QUIET_MS) return "machine was busy";
+  if (backSeconds === undefined) return `not in ${seconds} s`;
+  return backSeconds === 0 ? "never left" : `${backSeconds} s`;
+}
+
 const [names, methods] = [chosen("scenarios", Object.keys(SCENARIOS)), chosen("methods", METHODS)];
 console.log("Loads in the traces are in percent: CPU / its pressure / memory / waiting for the disk.");
 const rows: (Result & { readonly scenario: string; readonly method: Method })[] = [];
+using table = printedAtEnd();
 for (const [name, scenario] of Object.entries(SCENARIOS).filter(([one]) => names.includes(one))) {
   const { diskBytesPerSecond, hosts, what } = scenario;
   const disk = diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond };
@@ -40,50 +48,20 @@ for (const [name, scenario] of Object.entries(SCENARIOS).filter(([one]) => names
   });
   for (const method of methods) {
     console.log(`\n${name} (${what}), ${method}`);
-    rows.push({ scenario: name, method, ...(await runScenario(cluster, scenario, method, console.log)) });
+    const result = await runScenario(cluster, scenario, method, console.log);
+    table.push({
+      trouble: what,
+      method: TITLES[method],
+      "99 % before, ms": result.quietMs,
+      "in all, ms": result.overallMs,
+      "at the end, ms": result.lastMs,
+      "back after": backAfter(result),
+      moves: result.moves,
+      "on each host": result.placed.join(", "),
+      kills: result.kills,
+      "failed requests": result.failed,
+    });
+    rows.push({ scenario: name, method, ...result });
     if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(rows, null, 2)}\n`);
   }
 }
-
-const table = new Table({
-  head: [
-    "scenario",
-    "method",
-    "99 %, ms: quiet",
-    "in all",
-    "at the end",
-    "back after",
-    "moves",
-    "on each host",
-    "kills",
-    "failed requests",
-  ],
-  style: { head: [], border: [], compact: true },
-});
-for (const {
-  backSeconds,
-  failed,
-  kills,
-  lastMs,
-  method,
-  moves,
-  overallMs,
-  placed,
-  quietMs,
-  scenario,
-  seconds,
-} of rows) {
-  const back =
-    backSeconds === undefined ? `not in ${seconds} s` : backSeconds === 0 ? "never left" : `${backSeconds} s`;
-  table.push([
-    scenario,
-    method,
-    ...[quietMs, overallMs, lastMs].map((ms) => ms.toFixed(1)),
-    quietMs > MAX_QUIET_MS ? "machine was busy" : back,
-    moves,
-    placed.join(", "),
-    kills,
-    failed,
-  ]);
-}
-console.log(`\n${table.toString()}`);

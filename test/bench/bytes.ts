@@ -12,10 +12,9 @@ import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { constants, createZstdCompress } from "node:zlib";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, type MoveRow, REDIS_COMMAND, TestCluster, until } from "../e2e/cluster.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 const PAGE_BYTES = 4096;
 const LEVEL = 3;
@@ -93,14 +92,7 @@ function* ownPages(pid: number): Generator<Buffer> {
   }
 }
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
-const mib = (bytes: number): string => (bytes / MIB).toFixed(1);
-
-const table = new Table({
-  head: ["filled with", "pages MiB", "zero MiB", "zstd MiB", "sent MiB", "sent / zstd", "worst of all moves"],
-  colAligns: ["left", "right", "right", "right", "right", "right", "right"],
-  style: { head: [], border: [] },
-});
+using table = printedAtEnd();
 await using cluster = await TestCluster.start(2, AS_IN_PRODUCTION);
 for (const [name, content] of Object.entries(CONTENTS)) {
   const rows: { readonly memory: Memory; readonly sentBytes: number }[] = [];
@@ -117,16 +109,15 @@ for (const [name, content] of Object.entries(CONTENTS)) {
     await cluster.must("rm", "--force", "full");
   }
   const ratios = rows.map(({ memory, sentBytes }) => sentBytes / memory.zstdBytes);
-  const of = (figure: (row: (typeof rows)[number]) => number): string => mib(median(rows.map(figure)));
-  table.push([
-    name,
-    of(({ memory }) => memory.contentPages * PAGE_BYTES),
-    of(({ memory }) => memory.zeroPages * PAGE_BYTES),
-    of(({ memory }) => memory.zstdBytes),
-    of(({ sentBytes }) => sentBytes),
-    median(ratios).toFixed(2),
-    Math.max(...ratios).toFixed(2),
-  ]);
-  say(`${name}: ${median(ratios).toFixed(2)} times`);
+  const of = (figure: (row: (typeof rows)[number]) => number): number => median(rows.map(figure)) / MIB;
+  table.push({
+    "filled with": name,
+    "content, MiB": of(({ memory }) => memory.contentPages * PAGE_BYTES),
+    "zeros, MiB": of(({ memory }) => memory.zeroPages * PAGE_BYTES),
+    "zstd, MiB": of(({ memory }) => memory.zstdBytes),
+    "sent, MiB": of(({ sentBytes }) => sentBytes),
+    "times zstd": median(ratios),
+    "at worst": Math.max(...ratios),
+  });
+  console.log(`${name}: ${median(ratios).toFixed(2)} times`);
 }
-say(table.toString());

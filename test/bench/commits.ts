@@ -6,11 +6,10 @@
 import assert from "node:assert/strict";
 import { chownSync, mkdirSync } from "node:fs";
 
-import Table from "cli-table3";
-
 import { FILE_SYSTEMS } from "../../proto/contract/volumes.ts";
 import { type TestCluster, until } from "../e2e/cluster.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 const HOME = "/var/lib/postgresql";
 const POSTGRES_ID = 999;
@@ -50,9 +49,7 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
   const godwit = (line: string, ...rest: string[]): Promise<string> =>
     cluster.must(...line.split(" "), ...rest);
 
-  const table = new Table({
-    head: ["one client's commits a second", "folder", ...FILE_SYSTEMS.flatMap((name) => [name, "share"])],
-  });
+  using table = printedAtEnd();
   /** @param change brings a volume into the state */
   async function measure(state: string, change?: (volume: string) => Promise<unknown>): Promise<void> {
     process.stdout.write(`commits, ${state} …\n`);
@@ -61,11 +58,13 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
     for (let run = 0; run < RUNS; run += 1)
       for (const [name, found] of rates) found.push(await commitsPerSecond(cluster, name));
     const [folder = NaN, ...volumes] = [...rates.values()].map((found) => Math.round(median(found)));
-    table.push([
-      state,
-      folder,
-      ...volumes.flatMap((rate) => [rate, `${Math.round((100 * rate) / folder)} %`]),
-    ]);
+    for (const [at, rate] of volumes.entries())
+      table.push({
+        volume: `${FILE_SYSTEMS[at]}, ${state}`,
+        "commits a second": rate,
+        "in a folder": folder,
+        "share, %": (100 * rate) / folder,
+      });
   }
 
   await startCommitter(cluster, IN_FOLDER);
@@ -87,5 +86,4 @@ export async function measureCommits(cluster: TestCluster): Promise<void> {
 
   await godwit(`rm -f ${IN_FOLDER}`, ...ON_VOLUMES);
   await godwit("volume rm --now", ...ON_VOLUMES);
-  process.stdout.write(`${table.toString()}\n`);
 }

@@ -8,14 +8,13 @@
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, type MoveRow, PREFIX, TestCluster, until } from "../e2e/cluster.ts";
 import { PYTHON_IMAGE } from "../e2e/workload-program.ts";
 import type { HostAnswer } from "./bench-host.ts";
 import { type Engine, enginesOf, firstOutputMs, hostForEngines } from "./engines.ts";
 import { median } from "./statistics.ts";
 import { usedMebibytes } from "./memory-use.ts";
+import { printTable } from "./table.ts";
 
 const WORK = ["python3", "-c", readFileSync(`${import.meta.dirname}/overhead.py`, "utf8")];
 
@@ -112,11 +111,5 @@ for (const engine of engines) {
 await measureGuest(cluster);
 for (const engine of engines) await measureIdle(engine);
 
-const table = new Table({
-  head: ["", ...engines.map(({ name }) => name)],
-  style: { head: [], border: [], compact: true },
-});
-for (const [what, by] of Object.entries(figures))
-  table.push([what, ...engines.map(({ name }) => by[name] ?? "")]);
-process.stdout.write(`${table.toString()}\n`);
+printTable(Object.entries(figures).map(([measured, byEngine]) => ({ measured, ...byEngine })));
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(figures, undefined, 2)}\n`);

@@ -1,19 +1,20 @@
-/** The rows of `npm run bench -- migration --crowds`: containers with many processes, threads or connections. */
+/**
+ * npm run bench -- crowds [--only REGEXP] [--moves N] [--trace] [--verify]
+ *
+ * Moves containers with many processes, threads or connections, and prints what their clients feel.
+ */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-import { AS_IN_PRODUCTION, PREFIX, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { bootServer, startClients } from "../programs/debian-server.ts";
 import { enterHostArgv } from "./bench-host.ts";
 import { postgres, type Subject, underRedisLoad } from "./database-subjects.ts";
 import { LineProcess } from "./line-process.ts";
 import type { Request } from "./requests.ts";
-import { printRows, type RowOptions, type Rows } from "./rows.ts";
-
-const importImage = (cluster: TestCluster, name: string): Promise<string> =>
-  cluster.must("image", "import", name, `${PREFIX}/images/${name}.tar`);
+import { printRows, readRowOptions, type Rows } from "./rows.ts";
 
 export async function python(
   cluster: TestCluster,
@@ -28,7 +29,7 @@ export async function python(
 }
 
 async function crowdedPostgres(cluster: TestCluster, clients: number): Promise<Subject> {
-  await importImage(cluster, "postgres");
+  await cluster.importImages("postgres");
   await cluster.cli(["rm", "-f", "client"]);
   await cluster.must(..."run --node n3 --stop-signal KILL client postgres -- sleep 99999".split(" "));
   return await postgres(cluster, 128, { clients, idleClients: 100 - clients });
@@ -36,7 +37,7 @@ async function crowdedPostgres(cluster: TestCluster, clients: number): Promise<S
 
 /** Beside the server's own clients, one more asks PHP through nginx all the time. */
 async function debianServer(cluster: TestCluster): Promise<Subject> {
-  await importImage(cluster, "guest");
+  await cluster.importImages("guest");
   await bootServer(cluster, "db");
   await startClients(cluster, "db", "n3");
   const client = new LineProcess("the web client", [
@@ -60,19 +61,21 @@ async function debianServer(cluster: TestCluster): Promise<Subject> {
 
 export const crowdRows = (cluster: TestCluster): Rows => ({
   "100 idle forked Python processes": () => python(cluster, "processes", 100),
-  "the same with 1 MB of their own each": () => python(cluster, "processes", 100, 1),
+  "100 Python processes with 1 MB each": () => python(cluster, "processes", 100, 1),
   "1,000 threads": () => python(cluster, "threads", 1000),
   "2,500 connections with both ends inside": () => python(cluster, "pairs", 2500),
   "PostgreSQL with 100 connected clients, 8 at work": () => crowdedPostgres(cluster, 8),
-  "the same with all 100 at work": () => crowdedPostgres(cluster, 100),
+  "PostgreSQL with 100 clients, all at work": () => crowdedPostgres(cluster, 100),
   "a Debian server": () => debianServer(cluster),
 });
 
-export async function printCrowds(
-  options: Omit<RowOptions, "settleMs">,
-  verifyMoves: boolean,
-): Promise<void> {
-  await using cluster = await TestCluster.start(3, { ...AS_IN_PRODUCTION, rehearsals: false, verifyMoves });
-  await importImage(cluster, "python");
-  await printRows(cluster, crowdRows(cluster), { ...options, settleMs: 1_000 });
+if (import.meta.main) {
+  const options = readRowOptions(1_000);
+  await using cluster = await TestCluster.start(3, {
+    ...AS_IN_PRODUCTION,
+    rehearsals: false,
+    verifyMoves: options.verify,
+  });
+  await cluster.importImages("python");
+  await printRows(cluster, crowdRows(cluster), options);
 }

@@ -5,30 +5,19 @@
  * nothing about time, but fails if a request does. `--only` chooses the rows by their names.
  */
 
-import { parseArgs } from "node:util";
-
-import { AS_IN_PRODUCTION, REDIS_IMAGE, TestCluster } from "../e2e/cluster.ts";
+import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { measureCommits } from "./commits.ts";
 import { mariadb, postgres, redis } from "./database-subjects.ts";
-import { printRows, type Rows } from "./rows.ts";
+import { printRows, readRowOptions, type Rows } from "./rows.ts";
 import { printWholeMoves } from "./whole-move.ts";
 
-const { values } = parseArgs({
-  options: {
-    only: { type: "string", default: "" },
-    moves: { type: "string", default: "5" },
-    trace: { type: "boolean", default: false },
-    verify: { type: "boolean", default: false },
-  },
-});
-
+const options = readRowOptions(3_000);
 await using cluster = await TestCluster.start(3, {
   ...AS_IN_PRODUCTION,
   rehearsals: false,
-  verifyMoves: values.verify,
+  verifyMoves: options.verify,
 });
-for (const image of ["postgres", "mariadb"])
-  await cluster.must("image", "import", image, REDIS_IMAGE.replace("redis.tar", `${image}.tar`));
+await cluster.importImages("postgres", "mariadb");
 await cluster.must(..."run --node n3 --stop-signal KILL client postgres -- sleep 99999".split(" "));
 
 const ROWS: Rows = {
@@ -43,13 +32,7 @@ const ROWS: Rows = {
   "redis, 100,000 written files": () => redis(cluster, { files: 100_000 }),
 };
 
-const wanted = new RegExp(values.only);
-await printRows(cluster, ROWS, {
-  only: wanted,
-  moves: Number(values.moves),
-  settleMs: 3_000,
-  trace: values.trace,
-});
+await printRows(cluster, ROWS, options);
 // These two compare with baselines of their own, and do not verify.
-if (!values.verify && wanted.test("whole move")) await printWholeMoves(cluster);
-if (!values.verify && wanted.test("commits")) await measureCommits(cluster);
+if (!options.verify && options.only.test("whole move")) await printWholeMoves(cluster);
+if (!options.verify && options.only.test("commits")) await measureCommits(cluster);

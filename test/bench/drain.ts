@@ -10,6 +10,7 @@ import { parseArgs } from "node:util";
 import { AS_IN_PRODUCTION, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 
 import { median } from "./statistics.ts";
+import { printTable } from "./table.ts";
 
 const { values } = parseArgs({ options: { containers: { type: "string", default: "30" } } });
 const names = Array.from({ length: Number(values.containers) }, (_, at) => `redis-${at}`);
@@ -34,8 +35,8 @@ async function drain(node: string, atOnce: number) {
   const blackouts = moves.map(({ blackoutMs }) => blackoutMs);
   return {
     "at once": atOnce,
-    "total s": Math.round(totalMs / 100) / 10,
-    "forecast s": Math.round(expectedMs / 100) / 10,
+    "whole drain, s": totalMs / 1000,
+    "forecast, s": expectedMs / 1000,
     "sum of blackouts, ms": Math.round(blackouts.reduce((sum, one) => sum + one, 0)),
     "median, ms": Math.round(median(blackouts)),
     "longest, ms": Math.round(Math.max(...blackouts)),
@@ -44,4 +45,4 @@ async function drain(node: string, atOnce: number) {
 
 // This gathers all containers on n1, and is not counted.
 await drain("n2", 2);
-console.table([await drain("n1", 1), await drain("n2", 2), await drain("n1", 4)]);
+printTable([await drain("n1", 1), await drain("n2", 2), await drain("n1", 4)]);

@@ -1,5 +1,5 @@
 /**
- * npm run bench -- failover [--rounds N --machines n1,… --fs xfs]
+ * npm run bench -- failover [--rounds N --machines n1,… --fs btrfs]
  *
  * Lets the machine of a PostgreSQL with a replica fall silent under 200 commits a second, in a cluster with the defaults.
  * n1 to n3 are control machines, and n4 is only a host. Prints how long a client got no answer, which acknowledged commits
@@ -11,18 +11,16 @@ import { parseArgs } from "node:util";
 
 import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { awaitReplica, awaitWhole } from "../faults/silence.ts";
-import { type Outage, WatchedPostgres } from "../faults/watched-postgres.ts";
+import { WatchedPostgres } from "../faults/watched-postgres.ts";
+import { printedAtEnd, type Row } from "./table.ts";
 
 const { values } = parseArgs({
   options: {
     rounds: { type: "string", default: "5" },
     machines: { type: "string", default: "n1,n2,n3,n4" },
-    fs: { type: "string", default: "btrfs" },
+    fs: { type: "string", default: "xfs" },
   },
 });
-
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 await using cluster = await TestCluster.start(5, {
   ...AS_IN_PRODUCTION,
@@ -35,12 +33,14 @@ const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "
 const postgres = new WatchedPostgres((words) => cluster.must(...words));
 await postgres.start("n5", values.fs);
 
-async function lose(machine: string): Promise<Outage> {
+async function lose(machine: string): Promise<Row> {
   if ((await cluster.json<{ node: string }>("inspect", "db")).node !== machine)
     await godwit(`move db ${machine}`);
   await awaitReplica(cluster, "db");
   const status = await godwit("status");
   const leads = new RegExp(`^Leader +s${machine.slice(1)}`, "m").test(status);
+  const role = leads ? "the leader's machine" : machine === "n4" ? "only a host" : "a control machine";
+  console.log(`${machine}, ${role}, falls silent …`);
   await postgres.load();
   await cluster.dev.setSilent(machine, true);
   const cutAtMs = Date.now();
@@ -48,18 +48,16 @@ async function lose(machine: string): Promise<Outage> {
   await godwit("ps");
   const psMs = Date.now() - cutAtMs - 15_000;
   const { awayMs, lostMs } = await postgres.outageSince(cutAtMs);
-  say(
-    `${machine}${leads ? " (leader)" : ""}: away ${seconds(awayMs)}, lost ${seconds(lostMs)}, ps at 15 s took ${seconds(psMs)}`,
-  );
   await cluster.dev.setSilent(machine, false);
   await awaitWhole(cluster);
-  return { awayMs, lostMs };
+  return {
+    "what falls silent": `${machine}, ${role}`,
+    "until a client is served, s": awayMs / 1000,
+    "acknowledged commits lost, s": lostMs / 1000,
+    "`ps` after 15 s takes, s": psMs / 1000,
+  };
 }
 
-const results = [];
+using table = printedAtEnd();
 for (let round = 0; round < Number(values.rounds); round += 1)
-  for (const machine of values.machines.split(",")) results.push({ machine, ...(await lose(machine)) });
-for (const [machine, all] of Map.groupBy(results, (one) => one.machine)) {
-  const worst = (of: "awayMs" | "lostMs"): string => seconds(Math.max(...all.map((one) => one[of])));
-  say(`${machine}, the worst of ${all.length}: away ${worst("awayMs")}, lost ${worst("lostMs")}`);
-}
+  for (const machine of values.machines.split(",")) table.push(await lose(machine));

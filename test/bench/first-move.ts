@@ -9,11 +9,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, type MoveRow, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { agentMebibytes } from "./memory-use.ts";
 import { median } from "./statistics.ts";
+import { printTable } from "./table.ts";
 
 const MOVES = 10;
 /** An agent that has just started looks at its containers and reports them. */
@@ -44,13 +43,12 @@ for (let round = 0; round < Number(values.rounds); round += 1) {
   const memory = `${Math.round(beforeMiB)} MiB before, ${Math.round(await agentMebibytes(cluster))} after`;
   process.stdout.write(`  blackouts: ${blackouts.join(", ")} ms; an agent's memory: ${memory}\n`);
 }
-const table = new Table({
-  head: ["medians, ms", "first move", "tenth move"],
-  style: { compact: true, head: [], border: [] },
-});
-for (const name of first[0]?.keys() ?? [])
-  table.push([
-    name,
-    ...[first, tenth].map((moves) => median(moves.map((steps) => steps.get(name) ?? 0)).toFixed(1)),
-  ]);
-process.stdout.write(`${table.toString()}\n`);
+const medianMs = (moves: typeof first, step: string): number =>
+  median(moves.map((steps) => steps.get(step) ?? 0));
+printTable(
+  Array.from(first[0]?.keys() ?? [], (step) => ({
+    step,
+    "first move, ms": medianMs(first, step),
+    "tenth move, ms": medianMs(tenth, step),
+  })),
+);

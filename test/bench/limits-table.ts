@@ -2,12 +2,11 @@
 
 import { readFileSync } from "node:fs";
 
-import Table from "cli-table3";
-
 import type { ClusterUser } from "../e2e/cluster-user.ts";
 import { PYTHON_IMAGE } from "../e2e/workload-program.ts";
 import { VmCluster } from "../vm/cluster.ts";
 import { FAST_DISK, setDiskSpeed } from "../vm/installation.ts";
+import { printedAtEnd } from "./table.ts";
 
 const PROGRAM = ["python3", "-c", readFileSync(`${import.meta.dirname}/limits.py`, "utf8")];
 
@@ -39,7 +38,7 @@ const GROUPS: readonly (readonly Row[])[] = [
 ];
 const BUSY_DISK = 8 * 2 ** 20;
 
-export async function limitsTable(cluster: ClusterUser): Promise<string> {
+export async function printLimits(cluster: ClusterUser): Promise<void> {
   const machines = cluster instanceof VmCluster ? cluster.machines : [];
   // Swap and the sharing of a disk are settings of the whole machine, which only a virtual one has for itself.
   const swap = "umask 077; dd if=/dev/zero of=/swap bs=1M count=256 && mkswap /swap && swapon /swap";
@@ -62,21 +61,20 @@ export async function limitsTable(cluster: ClusterUser): Promise<string> {
       const said = await cluster.must("exec", name, "--", ...PROGRAM, what, address);
       process.stderr.write(`${name} on ${node}: ${what} ${said.trim()}\n`);
       if (what === "disk_share") await setSpeed(FAST_DISK);
-      figures.push(Number(Number(said).toPrecision(3)));
+      figures.push(Number(said));
     }
     return figures;
   }
 
-  const table = new Table({ head: ["asked", "measured", "without it", "with it", "after a move"] });
+  using table = printedAtEnd();
   for (const rows of GROUPS.map((group) => group.filter(isPossible))) {
     await run("limited", "n1", ...[...new Set(rows.map(([flags]) => flags))].join(" ").split(" "));
-    const columns = [await measure("free", rows), await measure("limited", rows)];
+    const [free, limited] = [await measure("free", rows), await measure("limited", rows)];
     await cluster.must("move", "limited", "n2");
-    columns.push(await measure("limited", rows));
-    for (const [at, [flags, , unit]] of rows.entries())
-      table.push([flags, unit, ...columns.map((column) => column[at])]);
+    const moved = await measure("limited", rows);
+    for (const [at, [asked, , measured]] of rows.entries())
+      table.push({ asked, measured, without: free[at], with: limited[at], "after a move": moved[at] });
     await cluster.must("rm", "-f", "limited");
   }
   await cluster.must("rm", "-f", "peer-n1", "peer-n2", "free");
-  return table.toString();
 }

@@ -14,11 +14,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
 import { credentials } from "@grpc/grpc-js";
-import Table from "cli-table3";
 
 import { GodwitClient } from "../../proto/gen/godwit/v1/api.ts";
 import { AS_IN_PRODUCTION, TestCluster } from "../e2e/cluster.ts";
 import { quantile } from "./statistics.ts";
+import { printedAtEnd, type Row } from "./table.ts";
 
 const NAME = "writer";
 const TICKS_PER_SECOND = 100;
@@ -86,7 +86,7 @@ async function resultOf(child: ChildProcess): Promise<Followed> {
   return JSON.parse(Buffer.concat(parts).toString()) as Followed;
 }
 
-async function measure(cluster: TestCluster, followers: number, seconds: number): Promise<string[]> {
+async function measure(cluster: TestCluster, followers: number, seconds: number): Promise<Row> {
   const pidOf = (name: string): number => cluster.dev.processes().find((one) => one.name === name)?.pid ?? 0;
   const pids = [await cluster.dev.node("n1").agentPid(), pidOf("nats"), pidOf("api")];
   const child = spawn(
@@ -101,16 +101,21 @@ async function measure(cluster: TestCluster, followers: number, seconds: number)
   const beganMs = performance.now();
   await delay(seconds * 1_000);
   const lastedSeconds = (performance.now() - beganMs) / 1_000;
-  const shares = pids.map((pid, at) => (cpuSeconds(pid) - (before[at] ?? 0)) / lastedSeconds);
+  const [agent, nats, api] = pids.map(
+    (pid, at) => (100 * (cpuSeconds(pid) - (before[at] ?? 0))) / lastedSeconds,
+  );
   child.stdin.end("end\n");
   const { behindMs, lagsMs, lines } = await result;
-  return [
-    String(followers),
-    (lines / followers / lastedSeconds).toFixed(0),
-    ...[0.5, 0.99].map((share) => quantile(lagsMs, share).toFixed(0)),
-    Math.max(...behindMs).toFixed(0),
-    ...shares.map((share) => `${(share * 100).toFixed(0)} %`),
-  ];
+  return {
+    followers,
+    "lines a second, each": lines / followers / lastedSeconds,
+    "median lag, ms": quantile(lagsMs, 0.5),
+    "99 %, ms": quantile(lagsMs, 0.99),
+    "worst at the end, ms": Math.max(...behindMs),
+    "agent's CPU, %": agent,
+    "nats-server's, %": nats,
+    "API's, %": api,
+  };
 }
 
 const { values } = parseArgs({
@@ -129,13 +134,9 @@ else {
   const batch = Math.ceil(Number(values.lines) / BATCHES_PER_SECOND);
   const program = `while :; do i=0; while [ $i -lt ${batch} ]; do echo ${text}; i=$((i+1)); done; sleep ${1 / BATCHES_PER_SECOND}; done`;
   await cluster.must("run", NAME, "redis", "--", "sh", "-c", program);
-  const table = new Table({
-    head: ["followers", "lines/s each", "lag ms", "99 %", "at the end, worst", "agent", "nats-server", "API"],
-    style: { head: [], border: [] },
-  });
+  using table = printedAtEnd();
   for (const followers of values.followers.split(",")) {
     table.push(await measure(cluster, Number(followers), Number(values.seconds)));
     console.log(`${followers} followers: done; load ${loadavg().map((one) => one.toFixed(1)).join(", ")}`); // prettier-ignore
   }
-  console.log(table.toString());
 }

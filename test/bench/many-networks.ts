@@ -1,5 +1,5 @@
 /**
- * Part of npm run bench -- networks, in a network namespace of its own.
+ * npm run bench -- many-networks, which runs it in a network namespace of its own.
  *
  * Grows a cluster to 5,000 containers in 50 networks, with the real state and directory but without agents. 200 of
  * them have real links and rules on one host. Times one more container there, and the resolver. Asserts nothing.
@@ -8,7 +8,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 
-import Table from "cli-table3";
 import dns from "dns-packet";
 
 import { mustRun } from "../../shared/programs/command.ts";
@@ -28,11 +27,11 @@ import { networkOf } from "../../scheduler/plan/desired.ts";
 import { Drive } from "../../scheduler/testing/drive.ts";
 import { silent } from "../../scheduler/testing/sample.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
+import { median, quantile } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 const [NETWORKS, CONTAINERS, EACH_LOCAL] = [50, 5_000, 25];
 const NODE = "10.95.224.1";
-const quantile = (all: number[], share: number): string =>
-  (all.toSorted((a, b) => a - b)[Math.floor(all.length * share)] ?? 0).toFixed(2);
 
 await mustRun("ip", ["link", "set", "lo", "up"]);
 await new OverlayNetwork("127.0.0.1").configure(networkOf(0), []);
@@ -69,9 +68,7 @@ async function answerTimes(): Promise<number[]> {
 }
 
 await mustRun("ip", ["address", "add", "10.80.0.2/32", "dev", "lo"]);
-const table = new Table({
-  head: ["containers", "of them here", "scheduler, ms", "host's rules, ms", "resolver, ms", "99 %"],
-});
+using table = printedAtEnd();
 let [scheduling, setting] = [[] as number[], [] as number[]];
 for (let number = 1; number <= CONTAINERS; number += 1) {
   const networking = Networking.create({
@@ -102,14 +99,13 @@ for (let number = 1; number <= CONTAINERS; number += 1) {
   if (isLocal) setting.push(performance.now() - beganMs);
   if (![500, 2_500, CONTAINERS].includes(number)) continue;
   const answers = await answerTimes();
-  table.push([
-    number,
-    links.size,
-    quantile(scheduling.slice(-500), 0.5),
-    quantile(setting.slice(-20), 0.5),
-    quantile(answers, 0.5),
-    quantile(answers, 0.99),
-  ]);
+  table.push({
+    containers: number,
+    "on this host": links.size,
+    "scheduler, ms": median(scheduling.slice(-500)),
+    "host's rules, ms": median(setting.slice(-20)),
+    "resolver, ms": median(answers),
+    "its 99 %, ms": quantile(answers, 0.99),
+  });
   [scheduling, setting] = [[], []];
 }
-process.stdout.write(`${table.toString()}\n`);

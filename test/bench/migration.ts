@@ -3,10 +3,9 @@
  *                               [--processes 1,40] [--threads 1,2000] [--connections 1,10000] [--files 10,100000]
  *                               [--pairs 2500] [--services 1,10] [--budget MS] [--only METHODS] [--modes MODES] [--json FILE]
  *                               [--verify]
- * npm run bench -- migration --crowds [--rows REGEXP] [--rounds N] [--trace] [--verify]
  *
  * Measures what a client notices while a redis of a given size moves between two hosts, with Godwit and with the
- * tools that one would use without it, in one run on one machine. The stall is the longest time that one request
+ * tools that one would use without it, in one run on one machine. The pause, or stall, is the longest time that one request
  * waited.
  *
  *   godwit    `godwit move` in mode auto and in mode checkpoint
@@ -17,11 +16,9 @@
  * same CRIU. The baselines have advantages: their files cross no network, both hosts already have the root file
  * system, the route to their container does not use VXLAN, and their network is set up beforehand.
  *
- *   --crowds    measures only Godwit, with the containers of crowds.ts, beside an empty redis; needs
- *               `deploy/images/build.sh postgres guest`
  *   --quick     sizes 4 and 64, rate 0 and 3 rounds, unless given
  *   --sizes     megabytes of keys
- *   --rates     megabytes a second that a second connection overwrites meanwhile
+ *   --rates     megabytes a second that a second connection overwrites meanwhile; size 0 has nothing to overwrite
  *   --processes, --threads, --connections, --pairs, --files
  *               measures a Python program in place of redis, with each of these numbers of one kind at a time;
  *               pairs are connections with both ends inside
@@ -36,8 +33,8 @@
  *   --modes     some of Godwit's: auto,checkpoint
  *   --json      file for the figures of each move (dist/bench-migration.json, which git ignores)
  *
- * Asserts nothing about time. Tools that are not installed are reported and left out. Exits with 1 only if Godwit
- * could not be measured; Ctrl-C takes everything down.
+ * Asserts nothing about time. Tools that are not installed are reported and left out. Exits with 1 if a series
+ * has failed; Ctrl-C takes everything down.
  */
 
 import { spawnSync } from "node:child_process";
@@ -52,14 +49,14 @@ import type { Baseline, BaselinePlace } from "./baseline.ts";
 import { measureBaseline, type BaselineHosts } from "./baseline-series.ts";
 import { BenchAddress } from "./bench-address.ts";
 import { BenchHost } from "./bench-host.ts";
-import { printCrowds } from "./crowds.ts";
 import { measureGodwit, MODES } from "./godwit-series.ts";
 import { loadArgv } from "./place.ts";
 import { PodmanBaseline } from "./podman-baseline.ts";
-import { budgetsOf, notesOf, renderSteps, renderTable, tailOf } from "./report.ts";
+import { budgetsOf, detailsOf, notesOf, stepsOf, summaryOf, tailOf } from "./report.ts";
 import { RuncBaseline } from "./runc-baseline.ts";
 import { KINDS, type Series, type SeriesPlan, titleOf } from "./series.ts";
 import { isGuest, limitMegabytes, workloadOf } from "./workload.ts";
+import { printTable } from "./table.ts";
 
 /** After an interrupted measurement, time for it to notice that its cluster is gone, and to end. */
 const UNWIND_TIMEOUT_MS = 15_000;
@@ -79,9 +76,6 @@ function readArguments() {
   const { values } = parseArgs({
     options: {
       quick: { type: "boolean", default: false },
-      crowds: { type: "boolean", default: false },
-      rows: { type: "string", default: "" },
-      trace: { type: "boolean", default: false },
       verify: { type: "boolean", default: false },
       sizes: { type: "string" },
       rates: { type: "string" },
@@ -112,10 +106,7 @@ function readArguments() {
   const [baselineRounds = 1] = numbers(values["baseline-rounds"] ?? `${rounds}`, "baseline-rounds", 1);
   return {
     verify: values.verify,
-    rows: values.crowds
-      ? { only: new RegExp(values.rows), moves: Number(values.rounds ?? 5), trace: values.trace }
-      : undefined,
-    sizes: numbers(values.sizes ?? (values.quick ? "4,64" : "4,128,566"), "sizes", 1),
+    sizes: numbers(values.sizes ?? (values.quick ? "4,64" : "4,128,566"), "sizes", 0),
     rates: numbers(values.rates ?? (values.quick ? "0" : "0,10"), "rates", 0),
     crowds: KINDS.flatMap((kind) =>
       values[kind] === undefined
@@ -148,7 +139,7 @@ type Arguments = ReturnType<typeof readArguments>;
 
 function plans({ sizes, rates, crowds, rounds, budgetMs }: Arguments): SeriesPlan[] {
   return sizes.flatMap((sizeMegabytes) =>
-    rates.flatMap((writeMegabytesPerSecond) =>
+    (sizeMegabytes === 0 ? [0] : rates).flatMap((writeMegabytesPerSecond) =>
       (crowds.length > 0 ? crowds : [undefined]).map((crowd) => ({
         ...{ sizeMegabytes, writeMegabytesPerSecond, crowd, rounds, budgetMs },
         warmups: 1,
@@ -277,10 +268,6 @@ function argumentsOrExit(): Arguments {
 }
 
 const options = argumentsOrExit();
-if (options.rows !== undefined) {
-  await printCrowds(options.rows, options.verify);
-  process.exit();
-}
 const all: Series[] = [];
 const startedAt = new Date();
 const controller = new AbortController();
@@ -305,11 +292,10 @@ if (all.length > 0) {
   const machine = { kernel: release(), cpus: cpus().length, cpuModel: cpu?.model, memoryBytes: totalmem() };
   const { sizes, rates, crowds, rounds } = options;
   const document = { startedAt, machine, sizes, rates, crowds, rounds, series: all };
-  say(renderTable(all));
-  say(
-    "Stall: the client's longest request, median and 99th percentile. Blackout, total, sent: as the mover tells it.",
-  );
-  say(renderSteps(all));
+  printTable(all.map(summaryOf));
+  printTable(all.map((series) => detailsOf(series, all)));
+  say("The pause is the client's longest request. The other figures are the mover's own.");
+  printTable(stepsOf(all));
   say("Steps of Godwit's blackouts in ms: the median, and in brackets the move with the longest stall.");
   for (const line of all.flatMap(tailOf)) say(line);
   for (const line of budgetsOf(all)) say(line);
@@ -318,8 +304,5 @@ if (all.length > 0) {
   writeFileSync(options.json, `${JSON.stringify(document, undefined, 2)}\n`);
   say(`Figures of each move: ${resolve(options.json)}`);
 }
-const isGodwitMissing = all.some(
-  ({ method, samples }) => method.startsWith("godwit") && samples.length === 0,
-);
-if (isGodwitMissing) process.exitCode = 1;
+if (all.some(({ note, samples }) => note !== "" || samples.length === 0)) process.exitCode = 1;
 process.exit();

@@ -9,12 +9,11 @@
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, type MoveRow, REDIS_COMMAND, TestCluster } from "../e2e/cluster.ts";
 import { answerTimes, HOGS, startHog, startNeighbourhood } from "../exhaustion/neighbourhood.ts";
 import { hasRoomForNeighbours, HOG_FLAGS, holdLoad, TABLES } from "../exhaustion/tables.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -30,18 +29,26 @@ await using cluster = await (values.ordinary
 const godwit = (line: string, ...rest: string[]): Promise<string> =>
   cluster.must(...line.split(" "), ...rest);
 const { underlayAddress: address } = cluster.dev.node("n1");
+using table = printedAtEnd();
 
-async function ordinary(): Promise<Table.Table> {
-  const table = new Table({ head: ["program", "limit", "outcome", "median, ms", "99 %, ms", "longest, ms"] });
+async function ordinary(): Promise<void> {
   for (const hog of HOGS) {
-    table.push([hog.what, hog.flags, await startHog(cluster, hog), ...(await answerTimes(cluster))]);
+    const outcome = await startHog(cluster, hog);
+    const [middle, high, longest] = await answerTimes(cluster);
+    table.push({
+      program: hog.what,
+      limit: hog.flags,
+      outcome,
+      "median, ms": middle,
+      "99 %, ms": high,
+      "longest, ms": longest,
+    });
     await godwit("rm -f hog");
   }
-  return table;
 }
 
 /** Returns the times of the neighbour's start, of its client, and of its pause, in ms. */
-async function neighbourTimes(): Promise<number[]> {
+async function neighbourTimes(): Promise<Record<string, number>> {
   const beganMs = performance.now();
   const flags = "--isolated --project calm --node n1 --stop-signal KILL --publish 6379:6379";
   await godwit(`run ${flags} neighbour redis --`, ...REDIS_COMMAND, "--appendonly", "yes");
@@ -52,10 +59,16 @@ async function neighbourTimes(): Promise<number[]> {
     runs.push(
       JSON.parse(await godwit("exec client --", ...TABLES, "client", "neighbour", address)) as number[],
     );
-  const percentiles = [0, 1, 2].map((at) => median(runs.map((run) => run[at] ?? NaN)));
+  const percentile = (at: number): number => median(runs.map((run) => run[at] ?? NaN));
   const { blackoutMs } = await cluster.json<MoveRow>("move", "neighbour", "n2");
   await godwit("rm -f neighbour");
-  return [startMs, ...percentiles, blackoutMs];
+  return {
+    "start, ms": startMs,
+    "resolve, 99 %, ms": percentile(0),
+    "connect, 99 %, ms": percentile(1),
+    "write, 99 %, ms": percentile(2),
+    "blackout, ms": blackoutMs,
+  };
 }
 
 /** Each volume takes a loop device. */
@@ -66,7 +79,7 @@ async function useUpVolumes(flags: string): Promise<string> {
   return "2 refused";
 }
 
-async function isolated(): Promise<Table.Table> {
+async function isolated(): Promise<void> {
   await cluster.importImages("python");
   await godwit(`network create lan --external eth0 --range ${ENTRY}-10.77.0.99`);
   await godwit(`network set --entry lan:${ENTRY}`);
@@ -74,9 +87,7 @@ async function isolated(): Promise<Table.Table> {
   // The first start and move unpack the image.
   await neighbourTimes();
   const quiet = await neighbourTimes();
-  const head = ["load", "got", "start, ms", "resolve, 99 %", "connect, 99 %", "write, 99 %", "pause, ms"];
-  const table = new Table({ head, style: { compact: true } });
-  table.push(["quiet", "", ...quiet.map((ms) => ms.toFixed(2))]);
+  table.push({ load: "quiet", outcome: "", ...quiet });
   const flags = `--project greedy --cpus 0.5 ${HOG_FLAGS}`;
   const hold = (load: string) => () => holdLoad(cluster, "hog", load, flags);
   const loads = new Map(PLAIN_LOADS.split(" ").map((load) => [load, hold(load)]))
@@ -87,19 +98,17 @@ async function isolated(): Promise<Table.Table> {
   for (const [name, begin] of loads) {
     if (positionals.length > 0 && !positionals.includes(name)) continue;
     if (name === "neighbours" && !hasRoomForNeighbours()) {
-      table.push([name, "skipped: gc_thresh3 is too low"]);
+      table.push({ load: name, outcome: "skipped: gc_thresh3 is too low" });
       continue;
     }
     const outcome = await begin();
-    const cells = (await neighbourTimes()).map(
-      (ms, at) => `${ms.toFixed(2)} (${(ms / (quiet[at] ?? NaN)).toFixed(1)}×)`,
+    const cells = Object.entries(await neighbourTimes()).map(
+      ([what, ms]) => [what, `${ms.toFixed(2)} (${(ms / (quiet[what] ?? NaN)).toFixed(1)}×)`] as const,
     );
-    table.push([name, outcome, ...cells]);
+    table.push({ load: name, outcome, ...Object.fromEntries(cells) });
     await godwit("rm -f hog");
   }
-  return table;
 }
 
-const table = await (values.ordinary ? ordinary() : isolated());
+await (values.ordinary ? ordinary() : isolated());
 assert.doesNotMatch(await godwit("events"), /node\.lost|node\.stood-still/);
-process.stdout.write(`${table.toString()}\n`);

@@ -1,5 +1,5 @@
 /**
- * npm run bench -- networks
+ * npm run bench -- networks [--rounds 5] [--moves 9]
  *
  * Measures TCP throughput and round trips of containers, beside plain links without any rules and beside podman. The
  * same programs run in each pair of network namespaces, and the pairs take turns. Then it measures the blackout of a
@@ -9,8 +9,7 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempDisposableSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-
-import Table from "cli-table3";
+import { parseArgs } from "node:util";
 
 import { mustRun } from "../../shared/programs/command.ts";
 import { RedisClient } from "../demo/client-process.ts";
@@ -20,8 +19,12 @@ import { BenchAddress } from "./bench-address.ts";
 import { BenchHost } from "./bench-host.ts";
 import { IMAGE, PodmanBaseline } from "./podman-baseline.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd, printTable } from "./table.ts";
 
-const ROUNDS = 5;
+const { values } = parseArgs({
+  options: { rounds: { type: "string", default: "5" }, moves: { type: "string", default: "9" } },
+});
+
 const PING_PONG = `import socket, sys, time
 if len(sys.argv) == 1:
     server = socket.create_server(("", 7001))
@@ -114,7 +117,7 @@ async function podmanWays(stack: AsyncDisposableStack): Promise<Way[]> {
   const [[from = ""], [to = "", address = ""]] = [await start("a"), await start("b")];
   return [
     ["one host: podman", from, to, address],
-    ["out: podman", from, pathOf("out"), Outside.ADDRESS],
+    ["outwards: podman", from, pathOf("out"), Outside.ADDRESS],
   ];
 }
 
@@ -128,14 +131,14 @@ const [a, near, far, onLan] = [
 await buildPlain();
 await using stack = new AsyncDisposableStack();
 const WAYS: Way[] = [
-  ["plain veth", pathOf("v1"), pathOf("v2"), "10.1.0.2"],
+  ["a veth pair alone", pathOf("v1"), pathOf("v2"), "10.1.0.2"],
   ["one host: plain bridge", pathOf("c1"), pathOf("c3"), "10.1.0.3"],
   ["one host: Godwit", a.path, near.path, near.address],
   ["two hosts: plain VXLAN", pathOf("c1"), pathOf("c2"), "10.1.0.2"],
   ["two hosts: Godwit", a.path, far.path, far.address],
-  ["out: plain bridge with NAT", pathOf("c1"), pathOf("out"), Outside.ADDRESS],
-  ["out: Godwit", a.path, pathOf("out"), Outside.ADDRESS],
-  ["out: Godwit, LAN address", onLan.path, pathOf("out"), Outside.ADDRESS],
+  ["outwards: plain bridge with NAT", pathOf("c1"), pathOf("out"), Outside.ADDRESS],
+  ["outwards: Godwit", a.path, pathOf("out"), Outside.ADDRESS],
+  ["outwards: Godwit, LAN address", onLan.path, pathOf("out"), Outside.ADDRESS],
   ...(await podmanWays(stack)),
 ];
 
@@ -151,8 +154,8 @@ for (const path of new Set(WAYS.map(([, , to]) => to)))
     );
 await delay(2_000);
 
-const figures = WAYS.map(() => ({ gigabits: [] as number[], microseconds: [] as number[] }));
-for (let round = 0; round < ROUNDS; round += 1)
+const figures = WAYS.map(([way]) => ({ way, gigabits: [] as number[], microseconds: [] as number[] }));
+for (let round = 0; round < Number(values.rounds); round += 1)
   for (const [at, [, from, , address]] of WAYS.entries()) {
     // Both ends share one CPU, so the figures show the work for each packet and not the waking of another CPU.
     const run = async (...argv: string[]): Promise<string> =>
@@ -163,32 +166,46 @@ for (let round = 0; round < ROUNDS; round += 1)
     figures[at]?.gigabits.push(end.sum_received.bits_per_second / 1e9);
     figures[at]?.microseconds.push(Number(await run("python3", "-c", PING_PONG, address)));
   }
-const middle = (all: number[] = []): string => median(all).toFixed(1);
-const table = new Table({ head: ["way", "Gbit/s", "round trip, µs"] });
-for (const [at, [name]] of WAYS.entries())
-  table.push([name, middle(figures[at]?.gigabits), middle(figures[at]?.microseconds)]);
-process.stdout.write(`${table.toString()}\n`);
+printTable(
+  figures
+    .toSorted((one, other) => one.way.localeCompare(other.way))
+    .map(({ gigabits, microseconds, way }) => ({
+      way,
+      "throughput, Gbit/s": median(gigabits),
+      "round trip, µs": median(microseconds),
+    })),
+);
 
-await cluster.must("network", "set", "--entry", "lan:10.77.0.150");
-const flags = ["--address", "lan:10.77.0.160", "--publish", "6379:6379"];
-await cluster.must("run", "--node", "n2", ...flags, "cache", "redis", "--", ...REDIS_COMMAND);
-const blackouts = new Table({ head: ["client of a redis that moves", "longest wait, ms"] });
-let moves = 0;
-for (const [name, from, address] of [
-  ["a container", a.path, (await cluster.container("cache")).address],
-  ["outside, to its LAN address", pathOf("out"), "10.77.0.160"],
-  ["outside, to the entry address", pathOf("out"), "10.77.0.150"],
-] as const) {
-  const program = `${import.meta.dirname}/../demo/redis-client.ts`;
-  await using client = new RedisClient(["nsenter", `--net=${from}`, process.execPath, program, address, "1"]);
-  await client.fill(5);
-  const waits: number[] = [];
-  while (waits.length < 2 * ROUNDS - 1) {
-    await client.mark();
-    await cluster.must("move", "cache", moves++ % 2 === 0 ? "n3" : "n2");
-    await delay(1_000);
-    waits.push((await client.mark()).longestMs);
+async function measureMoves(): Promise<void> {
+  await cluster.must("network", "set", "--entry", "lan:10.77.0.150");
+  const flags = ["--address", "lan:10.77.0.160", "--publish", "6379:6379"];
+  await cluster.must("run", "--node", "n2", ...flags, "cache", "redis", "--", ...REDIS_COMMAND);
+  using table = printedAtEnd();
+  let moves = 0;
+  for (const [name, from, address] of [
+    ["a container", a.path, (await cluster.container("cache")).address],
+    ["outside, to its LAN address", pathOf("out"), "10.77.0.160"],
+    ["outside, to the entry address", pathOf("out"), "10.77.0.150"],
+  ] as const) {
+    const program = `${import.meta.dirname}/../demo/redis-client.ts`;
+    await using client = new RedisClient([
+      "nsenter",
+      `--net=${from}`,
+      process.execPath,
+      program,
+      address,
+      "1",
+    ]);
+    await client.fill(5);
+    const waits: number[] = [];
+    while (waits.length < Number(values.moves)) {
+      await client.mark();
+      await cluster.must("move", "cache", moves++ % 2 === 0 ? "n3" : "n2");
+      await delay(1_000);
+      waits.push((await client.mark()).longestMs);
+    }
+    table.push({ "client of a redis that moves": name, "longest wait, ms": median(waits) });
   }
-  blackouts.push([name, middle(waits)]);
 }
-process.stdout.write(`${blackouts.toString()}\n`);
+
+if (Number(values.moves) > 0) await measureMoves();

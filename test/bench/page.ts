@@ -13,6 +13,8 @@ import { Worker } from "node:worker_threads";
 
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { LargeCluster } from "./large-cluster.ts";
+import { quantile } from "./statistics.ts";
+import { printTable } from "./table.ts";
 
 const ROUNDS = 5;
 const PLACE_EVERY_MS = 250;
@@ -30,8 +32,6 @@ const memoryMiB = (): number =>
   Math.round(
     Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.apiPid}/status`, "utf8"))?.[1]) / 1024,
   );
-const quantile = (all: readonly number[], share: number): string =>
-  `${all.toSorted((a, b) => a - b)[Math.floor(share * (all.length - 1))]?.toFixed(1)} ms`;
 
 let placed = 0;
 async function place(untilMs: number, times: number[]): Promise<void> {
@@ -63,14 +63,15 @@ for (let round = 0; round < ROUNDS; round += 1) {
   reads.push(...(answer[0] as number[]));
   memory.push(memoryMiB());
 }
-const row = (times: readonly number[]) => ({
+const row = (measured: string, times: readonly number[]) => ({
+  measured,
   count: times.length,
-  median: quantile(times, 0.5),
-  "99 %": quantile(times, 0.99),
+  "median, ms": quantile(times, 0.5),
+  "99 %, ms": quantile(times, 0.99),
 });
-console.table({
-  reads: row(reads),
-  "placements alone": row(alone),
-  "placements beside the clients": row(beside),
-});
+printTable([
+  row("reads", reads),
+  row("placements alone", alone),
+  row("placements beside the clients", beside),
+]);
 console.log(`memory of the API after each round: ${memory.join(", ")} MiB`);

@@ -1,33 +1,25 @@
-/** Formats the bench's series as a table. Pure. */
-
-import Table from "cli-table3";
+/** Formats the bench's series as rows and notes. Pure. */
 
 import { type MoveSample, type Series, titleOf } from "./series.ts";
 import { median, quantile } from "./statistics.ts";
+import type { Row } from "./table.ts";
 
 const TITLES = {
-  "godwit-auto": "godwit move",
-  "godwit-checkpoint": "godwit move --mode checkpoint",
-  runc: "runc checkpoint + restore",
-  podman: "podman checkpoint -e + restore -i",
+  "godwit-auto": "Godwit",
+  "godwit-checkpoint": "Godwit, --mode checkpoint",
+  runc: "runc",
+  podman: "podman",
 } as const;
 /** Phases in which the container must be frozen. Their sum is the shortest possible stall. */
-const FLOORS: Partial<
-  Record<Series["method"], { readonly title: string; readonly phases: readonly string[] }>
-> = {
+const FLOORS: Partial<Record<Series["method"], readonly string[]>> = {
   // A dump is sent while it is written, which can make it longer.
-  "godwit-checkpoint": {
-    title: "  its freeze + dump + restore",
-    phases: ["freezeMs", "dumpMs", "restoreMs"],
-  },
-  runc: { title: "  CRIU's own frozen + restore", phases: ["criuFrozenMs", "criuRestoreMs"] },
+  "godwit-checkpoint": ["freezeMs", "dumpMs", "restoreMs"],
+  runc: ["criuFrozenMs", "criuRestoreMs"],
 };
 const NAMED_STEPS = 3;
 
-const milliseconds = (values: readonly number[], share = 0.5): string =>
-  values.length === 0 ? "-" : quantile(values, share).toFixed(0);
-const mebibytes = (values: readonly number[]): string =>
-  values.length === 0 ? "-" : (median(values) / 1048576).toFixed(1);
+const milliseconds = (values: readonly number[]): string =>
+  values.length === 0 ? "-" : median(values).toFixed(0);
 
 function known(samples: readonly MoveSample[], pick: (sample: MoveSample) => number | undefined): number[] {
   return samples.map(pick).filter((value) => value !== undefined);
@@ -42,91 +34,57 @@ const slowestFirst = (samples: readonly MoveSample[]): MoveSample[] =>
 const stepMs = ({ steps }: MoveSample, name: string): number | undefined =>
   steps?.find((step) => step.name === name)?.ms;
 
-function sums(series: Series, phases: readonly string[]): number[] {
-  return known(series.samples, ({ phasesMs }) => {
-    const parts = phases.map((phase) => phasesMs[phase] ?? Number.NaN);
-    const sum = parts.reduce((total, part) => total + part, 0);
-    return Number.isNaN(sum) ? undefined : sum;
-  });
-}
+export const summaryOf = (series: Series): Row => ({
+  container: titleOf(series),
+  "moved by": TITLES[series.method],
+  moves: stalls(series).length,
+  "median pause, ms": Math.round(median(stalls(series))),
+  "worst, ms": Math.round(quantile(stalls(series), 1)),
+  "whole move, s": median(series.samples.map(({ totalMs }) => totalMs / 1000)),
+});
 
-/** Returns how many times as long the other method's stall is. */
-function ratio(own: readonly number[], other: readonly number[]): string {
-  return own.length === 0 || other.length === 0 ? "-" : `${(median(other) / median(own)).toFixed(1)}×`;
-}
-
-/** Returns the median error of the blackout forecast, whether it was too long or too short. */
-function forecastError(samples: readonly MoveSample[]): string {
-  const errors = known(samples, ({ blackoutMs, predictedBlackoutMs }) =>
-    blackoutMs === undefined || blackoutMs === 0 || predictedBlackoutMs === undefined
-      ? undefined
-      : Math.abs(predictedBlackoutMs - blackoutMs) / blackoutMs,
-  );
-  return errors.length === 0 ? "-" : `${(median(errors) * 100).toFixed(0)}%`;
-}
-
-export function renderTable(all: readonly Series[]): string {
-  const table = new Table({
-    head: [
-      ...["container", "method", "moves", "kept", "stall ms", "p99 ms"],
-      ...["blackout ms", "forecast off", "total ms", "memory MiB", "sent MiB", "podman/this", "runc/this"],
-    ],
-    colAligns: [
-      ...(["left", "left", "right", "right", "right", "right"] as const),
-      ...(["right", "right", "right", "right", "right", "right", "right"] as const),
-    ],
-    style: { head: [], border: [], compact: true },
-  });
-  for (const series of all) {
-    const { samples, method } = series;
-    const other = (name: Series["method"]): number[] =>
-      stalls(all.find((candidate) => candidate.method === name && titleOf(candidate) === titleOf(series)));
-    const own = stalls(series);
-    table.push([
-      ...[titleOf(series), TITLES[method], samples.length],
-      `${samples.filter(({ isIntact }) => isIntact).length}/${samples.length}`,
-      ...[milliseconds(own), milliseconds(own, 0.99)],
-      milliseconds(known(samples, (sample) => sample.blackoutMs)),
-      forecastError(samples),
-      milliseconds(samples.map(({ totalMs }) => totalMs)),
-      mebibytes(known(samples, (sample) => sample.memoryBytes)),
-      mebibytes(samples.map(({ sentBytes }) => sentBytes)),
-      ...[ratio(own, other("podman")), ratio(own, other("runc"))],
-    ]);
-    const floorOf = FLOORS[method];
-    const floor = floorOf === undefined ? [] : sums(series, floorOf.phases);
-    if (floorOf !== undefined && floor.length > 0) {
-      table.push([
-        ...[titleOf(series), floorOf.title, floor.length, ""],
-        ...[milliseconds(floor), milliseconds(floor, 0.99), "", "", "", "", "", "", ""],
-      ]);
-    }
-  }
-  return table.toString();
+export function detailsOf(series: Series, all: readonly Series[]): Row {
+  const middle = (pick: (sample: MoveSample) => number | undefined): number =>
+    median(known(series.samples, pick));
+  const timesAsLong = (method: Series["method"]): number =>
+    median(stalls(all.find((other) => other.method === method && titleOf(other) === titleOf(series)))) /
+    median(stalls(series));
+  return {
+    container: titleOf(series),
+    "moved by": TITLES[series.method],
+    "pause, 99 %, ms": quantile(stalls(series), 0.99),
+    "blackout, ms": middle(({ blackoutMs }) => blackoutMs),
+    "dump and restore, ms": middle(({ phasesMs }) =>
+      FLOORS[series.method]?.reduce((sum, phase) => sum + (phasesMs[phase] ?? NaN), 0),
+    ),
+    "forecast off, %": middle(({ blackoutMs, predictedBlackoutMs }) =>
+      blackoutMs && predictedBlackoutMs ? 100 * Math.abs(predictedBlackoutMs / blackoutMs - 1) : undefined,
+    ),
+    "memory, MiB": middle(({ memoryBytes }) => memoryBytes) / 2 ** 20,
+    "sent, MiB": middle(({ sentBytes }) => sentBytes) / 2 ** 20,
+    "runc's pause, times": timesAsLong("runc"),
+    "podman's": timesAsLong("podman"),
+  };
 }
 
 /** Returns a row for each step of the blackout, and a column for each of Godwit's series. */
-export function renderSteps(all: readonly Series[]): string {
+export function stepsOf(all: readonly Series[]): Row[] {
   const traced = all.filter(({ samples }) => samples.some(({ steps }) => steps !== undefined));
-  const table = new Table({
-    head: [
-      "host",
-      "step",
-      ...traced.map((series) => `${titleOf(series).replaceAll(", ", "\n")}\n${series.method}`),
-    ],
-    colAligns: ["left", "left", ...traced.map(() => "right" as const)],
-    style: { head: [], border: [], compact: true },
-  });
-  const cells = (pick: (sample: MoveSample) => number | undefined): string[] =>
-    traced.map(({ samples }) => {
-      const worst = slowestFirst(samples).slice(0, 1);
-      return `${milliseconds(known(samples, pick))} (${milliseconds(known(worst, pick))})`;
-    });
+  const cells = (pick: (sample: MoveSample) => number | undefined): Row =>
+    Object.fromEntries(
+      traced.map((series) => {
+        const [usual, worst] = [series.samples, slowestFirst(series.samples).slice(0, 1)].map((samples) =>
+          milliseconds(known(samples, pick)),
+        );
+        return [`${titleOf(series)}, ${series.method}`, `${usual} (${worst})`];
+      }),
+    );
   const steps = traced.flatMap(({ samples }) => samples.flatMap((sample) => sample.steps ?? []));
-  for (const [name, side] of new Map(steps.map((step) => [step.name, step.side])))
-    table.push([side, name, ...cells((sample) => stepMs(sample, name))]);
-  table.push(["client", "longest request", ...cells(({ stallMs }) => stallMs)]);
-  return table.toString();
+  const hosts = new Map(steps.map(({ name, side }) => [name, side]));
+  return [
+    ...Array.from(hosts, ([step, host]) => ({ host, step, ...cells((sample) => stepMs(sample, step)) })),
+    { host: "client", step: "longest request", ...cells(({ stallMs }) => stallMs) },
+  ];
 }
 
 /** Describes the slowest hundredth of a series' moves, each by the steps that exceeded their medians the most. */

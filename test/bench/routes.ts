@@ -8,8 +8,6 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 
-import Table from "cli-table3";
-
 import { INGRESS_NAME } from "../../proto/contract/ingress.ts";
 import { createEntry } from "../../services/dev/api.ts";
 import { ENTRY_ADDRESS } from "../../services/dev/plan.ts";
@@ -18,6 +16,7 @@ import { AS_IN_PRODUCTION, TestCluster, until } from "../e2e/cluster.ts";
 import { imagePath } from "../e2e/image-path.ts";
 import { Outside } from "../e2e/peers.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 const [SECONDS = 2, ROUNDS = 11] = process.argv.slice(2).map(Number);
 const PLAIN = "10.77.0.201";
@@ -93,15 +92,14 @@ const ways = [
 ].map((way) => ({ ...way, rates: [] as number[] }));
 for (const way of ways) await until(way.title, () => rateOf(way, 1), 30_000);
 
-const table = new Table({
-  head: ["way", "requests/s", "of the plain host"],
-  style: { head: [], border: [], compact: true },
-});
-
+using table = printedAtEnd();
 for (let round = 0; round < ROUNDS; round += 1)
   for (const way of ways) way.rates.push(await rateOf(way, SECONDS));
 for (const { rates, title } of ways) {
   const share = median(rates.map((rate, round) => rate / (ways[0]?.rates[round] ?? NaN)));
-  table.push([title, median(rates).toFixed(0), `${(100 * share).toFixed(0)} %`]);
+  table.push({
+    way: title,
+    "requests a second": median(rates),
+    "of the plain host, %": Math.round(100 * share),
+  });
 }
-process.stdout.write(`${table.toString()}\n`);

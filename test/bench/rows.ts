@@ -1,27 +1,38 @@
 /** Moves one subject after the other under load, and prints the medians of what their clients feel, beside an empty redis. */
 
 import { setTimeout as delay } from "node:timers/promises";
-
-import Table from "cli-table3";
+import { parseArgs } from "node:util";
 
 import type { MoveRow, TestCluster } from "../e2e/cluster.ts";
 import { redis, type Subject } from "./database-subjects.ts";
 import { type Felt, feltIn } from "./requests.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 /** Each starts the container `db` on n1. */
 export type Rows = Readonly<Record<string, () => Promise<Subject>>>;
 
-export interface RowOptions {
+interface RowOptions {
   /** Chooses the rows by their names. */
   readonly only: RegExp;
   readonly moves: number;
   /** How long the load runs before and after each move. */
   readonly settleMs: number;
   readonly trace: boolean;
+  readonly verify: boolean;
 }
 
-const UNIT = "redis, empty";
+export function readRowOptions(settleMs: number): RowOptions {
+  const { values } = parseArgs({
+    options: {
+      only: { type: "string", default: "" },
+      moves: { type: "string", default: "5" },
+      trace: { type: "boolean", default: false },
+      verify: { type: "boolean", default: false },
+    },
+  });
+  return { ...values, only: new RegExp(values.only), moves: Number(values.moves), settleMs };
+}
 
 type Move = MoveRow & { readonly predicted: { readonly blackoutMs: number } | null };
 
@@ -71,46 +82,32 @@ async function printTrace(cluster: TestCluster, moves: readonly Move[]): Promise
 }
 
 export async function printRows(cluster: TestCluster, rows: Rows, options: RowOptions): Promise<void> {
-  const table = new Table({
-    head: [
-      "",
-      "client's wait, ms",
-      "in U",
-      "forecast, ms",
-      "memory, MiB",
-      "whole move, s",
-      "request during\nthe copy, times",
-      "full speed\nafter, ms",
-    ],
-  });
-  // An agent's first moves are slow, which would make U longer and all other rows look better.
+  using table = printedAtEnd();
+  // An agent's first moves are slow, which would count against the first row alone.
   await cluster.must(..."run --node n1 --stop-signal KILL warming redis -- sleep 99999".split(" "));
   for (const node of ["n2", "n1", "n2", "n1"]) await cluster.must("move", "warming", node);
   await cluster.must("rm", "-f", "warming");
-  let unitMs = 0;
-  for (const [name, start] of Object.entries({ [UNIT]: () => redis(cluster, {}), ...rows })) {
-    if (name !== UNIT && !options.only.test(name)) continue;
+  for (const [name, start] of Object.entries({ "redis, empty": () => redis(cluster, {}), ...rows })) {
+    if (!options.only.test(name)) continue;
     process.stdout.write(`${name} …\n`);
     {
       await using subject = await start();
       const moves = await measure(cluster, subject, options);
       const middle = (of: (move: (typeof moves)[number]) => number): number => median(moves.map(of));
-      const waitMs = middle((move) => move.waitMs);
-      unitMs ||= waitMs;
-      table.push([
-        name,
-        Math.round(waitMs),
-        (waitMs / unitMs).toFixed(1),
-        Math.round(middle(({ predicted }) => predicted?.blackoutMs ?? NaN)),
-        Math.round(middle(({ memoryBytes }) => memoryBytes / 2 ** 20)),
-        middle(({ totalMs }) => totalMs / 1000).toFixed(1),
-        middle(({ slowdown }) => slowdown).toFixed(1),
-        Math.round(middle(({ recoveryMs }) => recoveryMs)),
-      ]);
+      table.push({
+        container: name,
+        "memory, MiB": middle(({ memoryBytes }) => memoryBytes / 2 ** 20),
+        "pause, ms": middle(({ waitMs }) => waitMs),
+        "worst, ms": Math.max(...moves.map(({ waitMs }) => waitMs)),
+        "forecast, ms": middle(({ predicted }) => predicted?.blackoutMs ?? NaN),
+        "whole move, s": middle(({ totalMs }) => totalMs / 1000),
+        "the first, s": (moves[0]?.totalMs ?? NaN) / 1000,
+        "slowdown, times": middle(({ slowdown }) => slowdown),
+        "recovery, s": middle(({ recoveryMs }) => recoveryMs / 1000),
+      });
       if (options.trace) await printTrace(cluster, moves);
     }
     await cluster.must("rm", "-f", "db");
     await cluster.cli(["volume", "rm", "--now", "db"]);
   }
-  process.stdout.write(`${table.toString()}\n`);
 }

@@ -66,6 +66,11 @@ export const seen = (window: LoadWindow): Pick<MoveSample, "stallMs" | "isIntact
 });
 
 export const titleOf = ({ crowd, sizeMegabytes, writeMegabytesPerSecond: rate }: SeriesPlan): string =>
-  [`${sizeMegabytes} MB`, rate > 0 && `${rate} MB/s of writes`, crowd && `${crowd.kind}: ${crowd.count}`]
+  [
+    !crowd && "redis",
+    sizeMegabytes === 0 ? "empty" : `${sizeMegabytes} MB`,
+    rate > 0 && `${rate} MB/s of writes`,
+    crowd && `${crowd.kind}: ${crowd.count}`,
+  ]
     .filter(Boolean)
     .join(", ");

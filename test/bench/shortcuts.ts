@@ -16,6 +16,7 @@ import { Random } from "../soak/random.ts";
 import { crowdRows, python } from "./crowds.ts";
 import { redis, type Subject } from "./database-subjects.ts";
 import { median } from "./statistics.ts";
+import { printTable, type Row } from "./table.ts";
 
 const { values } = parseArgs({
   options: {
@@ -50,13 +51,17 @@ async function blackoutWithout(names: readonly Shortcut[]): Promise<number> {
   return (await cluster.json<MoveRow>("move", "db", to, "--blackout-budget", "1m")).blackoutMs;
 }
 
+const verdicts: Row[] = [];
 function judge(name: Shortcut, gainMs: number, errorMs: number, usualMs: number): void {
   const earns = gainMs >= 0.03 * usualMs && gainMs > 2 * errorMs;
   if (earns) unproven.delete(name);
-  const [gain, error] = [gainMs, errorMs].map((ms) => ((100 * ms) / usualMs).toFixed(1));
-  say(
-    `  ${name.padEnd(16)}${gain?.padStart(7)} ± ${error} % of ${Math.round(usualMs)} ms${earns ? "  earns its place" : ""}`,
-  );
+  verdicts.push({
+    shortcut: name,
+    "gain, %": (100 * gainMs) / usualMs,
+    "standard error, %": (100 * errorMs) / usualMs,
+    "usual time, ms": usualMs,
+    "earns its place": earns ? "yes" : "",
+  });
 }
 
 async function measureAlone(name: Shortcut, measure: (off: Shortcut[]) => Promise<number>): Promise<void> {
@@ -114,6 +119,7 @@ for (const [name, start, alwaysOff = []] of rows.filter(([one]) => new RegExp(va
     for (let warming = 0; warming < 2; warming += 1) await blackoutWithout(alwaysOff);
     for (const kind of CROWDS[name] ?? []) await measureAlone(kind, blackoutWithout);
     await measureTogether(alwaysOff);
+    printTable(verdicts.splice(0));
   }
   await cluster.must("rm", "-f", "db");
   await cluster.cli(["volume", "rm", "--now", "db"]);
@@ -128,4 +134,5 @@ await measureAlone("late-segments", async (off) => {
   await cluster.must("wake", "sharer");
   return performance.now() - beganMs;
 });
+printTable(verdicts);
 say(`Not shown to gain 3 %: ${[...unproven].join(", ") || "none"}`);

@@ -2,7 +2,7 @@
  * npm run bench -- sleep [--short] [--sizes 0,1024] [--postgres 128,1024] [--rounds 9] [--sleepers 500] [--json FILE]
  *
  * Measures how long the first request to a sleeping redis or PostgreSQL waits, on a connection that was open all the time.
- * The unit U is the pause of an empty redis's move in the same run. With --sleepers, it also puts that many empty redis
+ * For comparison, it measures the pause of an empty redis's move. With --sleepers, it also puts that many empty redis
  * servers to sleep on one host. --short takes smaller ones and three rounds. Asserts nothing about time.
  */
 
@@ -17,7 +17,6 @@ import {
   AS_IN_PRODUCTION,
   type ContainerRow,
   REDIS_COMMAND,
-  REDIS_IMAGE,
   redisClientArgv,
   TestCluster,
   until,
@@ -26,6 +25,7 @@ import { loggedOf, QuietRedis, sleepFolderOf } from "../e2e/sleepers.ts";
 import { postgres } from "./database-subjects.ts";
 import { agentMebibytes, usedMebibytes } from "./memory-use.ts";
 import { median } from "./statistics.ts";
+import { printTable } from "./table.ts";
 
 const { values } = parseArgs({
   options: {
@@ -80,7 +80,6 @@ function dropFromPageCache(container: ContainerRow): void {
     execFileSync("dd", [`if=${folder}/${name}`, "iflag=nocache", "count=0", "status=none"]);
 }
 
-const round = (value: number, digits = 0): number => Number(value.toFixed(digits));
 const unitMs = await measureUnit();
 const wakes: Record<string, Record<string, number>> = {};
 const steps: Record<string, Record<string, number>> = {};
@@ -89,9 +88,8 @@ const steps: Record<string, Record<string, number>> = {};
 function note(label: string, answersMs: readonly number[], containers: readonly ContainerRow[]): void {
   const ms = median(answersMs);
   wakes[label] = {
-    "first answer, ms": round(ms),
-    U: round(ms / unitMs, 2),
-    "longest, ms": round(Math.max(...answersMs)),
+    "first answer, ms": ms,
+    "longest, ms": Math.max(...answersMs),
   };
   const traces = containers
     .flatMap((one) => loggedOf<{ steps: { name: string; ms: number }[] }>(cluster, one, "woke"))
@@ -100,7 +98,7 @@ function note(label: string, answersMs: readonly number[], containers: readonly 
     traces.flatMap((trace) => trace.steps),
     (step) => step.name,
   ))
-    (steps[name] ??= {})[label] = round(median(all.map((step) => step.ms)), 1);
+    (steps[name] ??= {})[label] = median(all.map((step) => step.ms));
 }
 
 /** @param request makes one on a connection that is open already, and returns how many ms it has waited */
@@ -132,9 +130,9 @@ async function measureWakes(
       -rounds,
     );
     Object.assign(wakes[label] ?? {}, {
-      "all memory, s": round(median(cycles.map(({ filledMs }) => filledMs)) / 1000, 1),
-      "falling asleep, s": round(median(sleeps.map(({ tookMs }) => tookMs)) / 1000, 1),
-      "files, MB": round(median(sleeps.map(({ diskBytes }) => diskBytes)) / 2 ** 20),
+      "all memory in place, s": median(cycles.map(({ filledMs }) => filledMs)) / 1000,
+      "falling asleep, s": median(sleeps.map(({ tookMs }) => tookMs)) / 1000,
+      "files, MiB": median(sleeps.map(({ diskBytes }) => diskBytes)) / 2 ** 20,
     });
   }
 }
@@ -218,9 +216,9 @@ async function measureMany(): Promise<Record<string, number>> {
   const figures = {
     sleepers,
     "room for": memoryBytes / 2 ** 20 / SLEEPER_MB,
-    "run and put to sleep, s each": round(tookMs / 1000 / sleepers, 2),
-    "memory of the machine, MiB each": round(((await usedMebibytes()) - before) / sleepers, 2),
-    "of that in the agent": round(((await agentMebibytes(cluster)) - agentBefore) / sleepers, 2),
+    "run and put to sleep, s each": tookMs / 1000 / sleepers,
+    "memory of the machine, MiB each": ((await usedMebibytes()) - before) / sleepers,
+    "of that in the agent": ((await agentMebibytes(cluster)) - agentBefore) / sleepers,
   };
   const [answersMs, woken]: [number[], ContainerRow[]] = [[], []];
   for (const name of names.slice(0, rounds)) {
@@ -237,15 +235,13 @@ async function measureMany(): Promise<Record<string, number>> {
 }
 
 for (const megabytes of sizes) await measureRedis(megabytes);
-if (buffers.length > 0)
-  await cluster.must("image", "import", "postgres", REDIS_IMAGE.replace("redis.tar", "postgres.tar"));
+if (buffers.length > 0) await cluster.importImages("postgres");
 for (const megabytes of buffers) await measurePostgres(megabytes);
 const many = sleepers > 0 ? await measureMany() : undefined;
 
-console.log(`U, the pause of an empty redis's move: ${round(unitMs)} ms. Medians of ${rounds}:`);
-console.table(wakes);
-console.log("The steps of a wake, in ms:");
-console.table(steps);
-if (many !== undefined) console.table([many]);
+console.log(`A move pauses an empty redis for ${Math.round(unitMs)} ms. Medians of ${rounds}:`);
+printTable(Object.entries(wakes).map(([sleeper, figures]) => ({ sleeper, ...figures })));
+printTable(Object.entries(steps).map(([step, times]) => ({ "step of a wake, ms": step, ...times })));
+if (many !== undefined) printTable([many]);
 if (values.json !== undefined)
   writeFileSync(values.json, `${JSON.stringify({ unitMs, wakes, steps, many }, null, 2)}\n`);

@@ -8,7 +8,8 @@ export function quantile(values: readonly number[], share: number): number {
   const low = sorted[Math.floor(at)];
   const high = sorted[Math.ceil(at)];
   if (low === undefined || high === undefined) return Number.NaN;
-  return low + (high - low) * (at - Math.floor(at));
+  // Interpolating between two infinite values would give NaN.
+  return low === high ? low : low + (high - low) * (at - Math.floor(at));
 }
 
 export const median = (values: readonly number[]): number => quantile(values, 0.5);

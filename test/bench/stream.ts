@@ -13,8 +13,6 @@ import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 
-import Table from "cli-table3";
-
 import type { StreamEnds } from "../../agent/stream/handshake.ts";
 import { BulkThreads } from "../../agent/native/bulk-threads.ts";
 import { openReceiver } from "../../agent/stream/receiver.ts";
@@ -23,6 +21,7 @@ import { pairOfEnds } from "../../agent/stream/testing/ends.ts";
 import { TestHost } from "../../agent/stream/testing/host.ts";
 import { median } from "./statistics.ts";
 import { NatsServer } from "../support/nats-server.ts";
+import { printedAtEnd } from "./table.ts";
 
 const MIB = 1024 * 1024;
 const BUFFER_BYTES = 4 * MIB;
@@ -105,11 +104,7 @@ async function main(): Promise<void> {
       threads: { type: "string", default: "0,1,3" },
     },
   });
-  const table = new Table({
-    head: ["content", "threads", "MB/s", "sent / content", "MB/s for the sender's core"],
-    colAligns: ["left", "right", "right", "right", "right"],
-    style: { head: [], border: [] },
-  });
+  using table = printedAtEnd();
   await using server = await NatsServer.start();
   const { port } = server;
   const megabytes = Number(values.megabytes);
@@ -125,10 +120,16 @@ async function main(): Promise<void> {
         rows.push(await measure({ port, name, buffers, megabytes, threads }));
     for (const { rows, threads } of kinds) {
       const of = (column: number): number => median(rows.map((row) => row[column] ?? 0));
-      table.push([name, threads, of(0).toFixed(0), of(1).toFixed(3), of(2).toFixed(0)]);
+      table.push({
+        content: name,
+        threads,
+        "speed, MB/s": of(0),
+        "sent, %": 100 * of(1),
+        "sender's core, MB/s": of(2),
+      });
     }
   }
-  process.stdout.write(`${availableParallelism()} cores\n${table.toString()}\n`);
+  process.stdout.write(`${availableParallelism()} cores\n`);
 }
 
 await (isMainThread ? main() : receive(workerData as ReceiverData));

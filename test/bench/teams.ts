@@ -17,6 +17,7 @@ import { connect, type Godwit } from "../../services/client/mod.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
 import { AS_IN_PRODUCTION, TestCluster, until } from "../e2e/cluster.ts";
 import { median, quantile } from "./statistics.ts";
+import { printTable, type Row } from "./table.ts";
 
 const PAUSE_MS = 250;
 const LISTINGS = 5;
@@ -79,11 +80,12 @@ async function probe(forSeconds: number): Promise<{ listed: number[]; run: numbe
   return { listed, run };
 }
 
-const summary = (times: readonly number[]) => ({
+const summary = (measured: string, times: readonly number[]): Row => ({
+  measured,
   count: times.length,
-  "median ms": Math.round(median(times)),
-  "95 % ms": Math.round(quantile(times, 0.95)),
-  "worst ms": Math.round(Math.max(...times)),
+  "median, ms": Math.round(median(times)),
+  "95 %, ms": Math.round(quantile(times, 0.95)),
+  "worst, ms": Math.round(Math.max(...times)),
 });
 
 async function reportKept(when: string): Promise<void> {
@@ -108,12 +110,12 @@ clients.defer(() => flood.kill("SIGKILL"));
 const beside = await probe(seconds);
 flood.stdin.end();
 console.log(`the loud project's calls in ${seconds} s:`, await json(flood.stdout));
-console.table({
-  "event listed, alone": summary(alone.listed),
-  "event listed, beside the flood": summary(beside.listed),
-  "run, alone": summary(alone.run),
-  "run, beside the flood": summary(beside.run),
-});
+printTable([
+  summary("event listed, alone", alone.listed),
+  summary("event listed, beside the flood", beside.listed),
+  summary("run, alone", alone.run),
+  summary("run, beside the flood", beside.run),
+]);
 const slowdown = (median(beside.run) / median(alone.run)).toFixed(2);
 console.log(`run takes ${slowdown} times as long; load ${loadavg()[0]?.toFixed(1)}`);
 await reportKept("after the flood");
@@ -136,10 +138,9 @@ async function listing(line: string, token?: string) {
   for (let run = 0; run < LISTINGS; run += 1) runs.push(await timed(line.split(" "), token));
   const { stdout = "" } = runs.at(-1) ?? {};
   const lines = stdout.split("\n").length - 1;
-  return [
-    `${line}${token === undefined ? "" : " (the quiet project)"}`,
-    { lines, ...summary(runs.map(({ ms }) => ms)) },
-  ] as const;
+  const title = `${line}${token === undefined ? "" : " (the quiet project)"}`;
+  const times = runs.map(({ ms }) => ms);
+  return { ...summary(title, times), lines };
 }
 
 if (records > 0) {
@@ -152,6 +153,6 @@ if (records > 0) {
     ...["audit", "audit -o json", "audit --since 1m", "audit --who token:quiet"],
   ])
     rows.push(await listing(line));
-  console.table(Object.fromEntries(rows));
+  printTable(rows);
   await reportKept(`after ${records} more calls`);
 }

@@ -9,9 +9,8 @@ import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, type MoveRow, REDIS_IMAGE, TestCluster, until } from "../e2e/cluster.ts";
+import { printedAtEnd } from "./table.ts";
 
 const { values } = parseArgs({ options: { "data-gb": { type: "string", default: "2" } } });
 const HOME = "/var/lib/postgresql";
@@ -51,19 +50,19 @@ async function checkBalances(): Promise<void> {
   assert.equal(new Set(sums.split("|")).size, 1, `the balances differ: ${sums}`);
 }
 
-const table = new Table({ head: ["PostgreSQL", "move", "blackout, ms", "files sent, MiB", "total, s"] });
+using table = printedAtEnd();
 async function moveUnderLoad(what: string, route: readonly string[]): Promise<void> {
   const load = client("pgbench -n -c 4 -R 100 -T 390");
   for (const to of route) {
     await delay(5_000);
     const { blackoutMs, filesystemBytes, from, totalMs } = await cluster.json<MoveRow>("move", "db", to);
-    table.push([
-      what,
-      `${from} → ${to}`,
-      Math.round(blackoutMs),
-      (filesystemBytes / 2 ** 20).toFixed(1),
-      (totalMs / 1000).toFixed(1),
-    ]);
+    table.push({
+      PostgreSQL: what,
+      move: `${from} → ${to}`,
+      "blackout, ms": blackoutMs,
+      "files sent, MiB": filesystemBytes / 2 ** 20,
+      "whole move, s": totalMs / 1000,
+    });
   }
   // This signal ends pgbench's own time limit.
   await godwit("exec client -- killall -ALRM pgbench");
@@ -77,4 +76,3 @@ await godwit("rm -f db");
 await start(`--volume db:${HOME}:size=20g `);
 await cluster.sh("db", BALLAST);
 await moveUnderLoad("with 20 GB", ["n2", "n1", "n2"]);
-process.stdout.write(`${table.toString()}\n`);

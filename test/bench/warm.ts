@@ -11,6 +11,7 @@ import { parseArgs } from "node:util";
 import { AS_IN_PRODUCTION, type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
 import { cacheOnly } from "../../agent/runtime/container/testing/cached-pages.ts";
 import { median } from "./statistics.ts";
+import { printTable } from "./table.ts";
 
 const { values } = parseArgs({
   options: {
@@ -80,5 +81,5 @@ await measure("move back", "n1");
 await dropFromCache();
 await measure("cold baseline", "n2");
 console.log(`Before the moves: ${before} queries a second. In the ${values.seconds} s after each:`);
-console.table(rows);
+printTable(Object.entries(rows).map(([move, figures]) => ({ move, ...figures })));
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify({ before, rows }, null, 2)}\n`);

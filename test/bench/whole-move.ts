@@ -4,13 +4,12 @@ import assert from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-import Table from "cli-table3";
-
 import type { MoveRow, TestCluster } from "../e2e/cluster.ts";
 import { LineProcess } from "./line-process.ts";
 import { LoadClient } from "./load-client.ts";
 import { loadArgv } from "./place.ts";
 import { median } from "./statistics.ts";
+import { printedAtEnd } from "./table.ts";
 
 const MEGABYTES = 1024;
 /** Each measurement begins this long after the last, when that one's memory has been filled in or freed. */
@@ -66,14 +65,13 @@ export async function printWholeMoves(cluster: TestCluster, times = 3): Promise<
     found.set(way, rows);
   }
   const plainMs = median([...found.values()].flat().map(([ms = NaN]) => ms));
-  const table = new Table({ head: ["redis, 1 GB", "whole move, s", "against the TCP copy"] });
+  using table = printedAtEnd();
   const add = (name: string, ms: number): void =>
-    void table.push([name, (ms / 1000).toFixed(2), (ms / plainMs).toFixed(2)]);
+    void table.push({ "redis, 1 GB": name, "whole move, s": ms / 1000, "times the TCP copy": ms / plainMs });
   add("plain TCP copy into fresh memory", plainMs);
   for (const [way, rows] of found) {
     const name = way === "nats" ? "over NATS" : "direct";
     add(`${name}, there`, median(rows.map(([, ms = NaN]) => ms)));
     add(`${name}, back`, median(rows.map(([, , ms = NaN]) => ms)));
   }
-  process.stdout.write(`${table.toString()}\n`);
 }

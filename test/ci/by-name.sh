@@ -19,6 +19,7 @@ command_of() { awk -v name="$1" '/^[a-z]/ && $1 == name {getline; print $0, "\"$
 
 deploy/setup.sh || exit
 [ "$name" = all ] || exec bash -c "$(command_of "$name")" "$name" "${@:3}"
+mapfile -t names < <(awk '/^[a-z]/ && !/not part of all/ {print $1}' "$list")
 failed=()
 for name in "${names[@]}"; do
   echo "=== $name"

@@ -1,7 +1,6 @@
 /** Shows a live move and a drain of a redis of 100 MB under load, and what a client noticed of them. */
 
-import Table from "cli-table3";
-
+import { printTable } from "../bench/table.ts";
 import { RedisClient } from "./client-process.ts";
 import { godwit, hostArgv, image, json, repo, say } from "./command.ts";
 import type { Window } from "./redis-client.ts";
@@ -19,9 +18,6 @@ interface MoveResult {
   readonly blackoutMs: number;
   readonly error?: string;
 }
-
-const mebibytes = (bytes: number): string => `${(bytes / 1048576).toFixed(1)} MiB`;
-const milliseconds = (value: number): string => `${value.toFixed(0)} ms`;
 
 function isUnharmed(window: Window): boolean {
   return window.connections === 1 && window.wrong === 0 && window.lost === 0 && window.requests > 0;
@@ -62,38 +58,20 @@ export async function showMoves(): Promise<boolean> {
   if (last !== undefined) rows.push({ what: "drain", move: last, window });
   const wrongKeys = await client.wrongKeys();
 
-  const table = new Table({
-    head: [
-      "",
-      "from → to",
-      "mode",
-      "blackout (client)",
-      "total",
-      "memory",
-      "sent",
-      "requests",
-      "connection",
-      "wrong",
-      "lost",
-    ],
-    style: { head: [], border: [] },
-  });
-  for (const { what, move: result, window: seen } of rows) {
-    table.push([
-      what,
-      `${result.from} → ${result.to}`,
-      result.mode,
-      milliseconds(seen.longestMs),
-      milliseconds(result.totalMs),
-      mebibytes(result.memoryBytes),
-      mebibytes(result.sentBytes),
-      seen.requests,
-      seen.connections === 1 && seen.lost === 0 ? "kept" : "LOST",
-      seen.wrong,
-      seen.lost,
-    ]);
-  }
-  say(table.toString());
+  printTable(
+    rows.map(({ what, move: result, window: seen }) => ({
+      "": `${what} ${result.from} → ${result.to}`,
+      mode: result.mode,
+      "client's pause, ms": Math.round(seen.longestMs),
+      "total, s": result.totalMs / 1000,
+      "memory, MiB": result.memoryBytes / 2 ** 20,
+      "sent, MiB": result.sentBytes / 2 ** 20,
+      requests: seen.requests,
+      connection: seen.connections === 1 && seen.lost === 0 ? "kept" : "LOST",
+      wrong: seen.wrong,
+      lost: seen.lost,
+    })),
+  );
   say(
     `Keys that differ from what was stored: ${wrongKeys}. Drained: ${drain.moved.length} moved, ${drain.failed.length} failed, ${drain.remaining.length} remaining.`,
   );

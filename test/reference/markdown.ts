@@ -1,4 +1,4 @@
-/** Writes the parts of Markdown that the reference pages use. */
+/** Writes the parts of Markdown that generated pages use. */
 
 export const code = (text: string): string => `\`${text}\``;
 
@@ -10,3 +10,16 @@ export const table = (headings: readonly string[], rows: readonly (readonly stri
   [headings, headings.map(() => "---"), ...rows]
     .map((cells) => `| ${cells.map((cell) => prose(cell).replaceAll("|", "\\|")).join(" | ")} |`)
     .join("\n");
+
+function splitAt(page: string, name: string): [before: string, part: string, after: string] {
+  const begin = `<!-- ${name} -->`;
+  const [from, to] = [page.indexOf(begin), page.indexOf(`<!-- /${name} -->`)];
+  if (from < 0 || to < from) throw new Error(`the page lacks the markers ${begin} and <!-- /${name} -->`);
+  return [page.slice(0, from + begin.length), page.slice(from + begin.length, to), page.slice(to)];
+}
+
+/** Returns the generated part of a page that stands between `<!-- NAME -->` and `<!-- /NAME -->`. */
+export const partOf = (page: string, name: string): string => splitAt(page, name)[1].trim();
+
+export const withPart = (page: string, name: string, part: string): string =>
+  splitAt(page, name).with(1, part).join("\n\n");

@@ -1,8 +1,7 @@
 /** Results of the scheduler's benchmark, and their table. */
 
-import Table from "cli-table3";
-
 import type { Disk } from "./disk.ts";
+import type { Row } from "../table.ts";
 
 /** Delays during a period of time, in milliseconds. */
 export interface Stall {
@@ -47,51 +46,32 @@ export interface Figures extends Others, Disk {
   readonly reportsCpuShare: number;
 }
 
-const digits = (value: number, places = 0): string => (Number.isFinite(value) ? value.toFixed(places) : "-");
+const MEASURED: Readonly<Record<string, (one: Figures) => number>> = {
+  containers: (one) => one.containers,
+  "durable placements a second": (one) => one.placementsPerSecond,
+  "CPU time for each, µs": (one) => one.cpuUsEach,
+  "memory for each, bytes": (one) => one.bytesPerContainer,
+  "a `run` at full load: median, ms": (one) => one.runMedianMs,
+  "a `run` at full load: 99 %, ms": (one) => one.run99Ms,
+  "a `run` at 1,000 a second: median, ms": (one) => one.pacedMedianMs,
+  "a `run` at 1,000 a second: 99 %, ms": (one) => one.paced99Ms,
+  "a sync of the idle disk: median, ms": (one) => one.syncMedianMs,
+  "a sync of the idle disk: 99 %, ms": (one) => one.sync99Ms,
+  "planning a drain of one node, ms": (one) => one.drainPlanMs,
+  "a round of balancing, ms": (one) => one.balancingRoundMs,
+  "taking the nodes' reports, cores": (one) => one.reportsCpuShare,
+  "a start from the log, s": (one) => one.loadMs / 1000,
+  "a start from a log snapshot, s": (one) => one.snapshotLoadMs / 1000,
+  "a new leader after a stop, s": (one) => one.takeOverMs / 1000,
+  "a new leader after a kill, s": (one) => one.failOverMs / 1000,
+  "making a log snapshot, s": (one) => one.snapshotMs / 1000,
+  "longest append meanwhile, ms": (one) => one.during.appendMaxMs,
+  "longest append otherwise, ms": (one) => one.without.appendMaxMs,
+};
 
-export function renderTable(figures: readonly Figures[]): string {
-  const table = new Table({
-    head: [
-      "nodes",
-      "containers",
-      "placements/s",
-      "µs CPU each",
-      "run ms (99 %)",
-      "at a rate ms (99 %)",
-      "disk ms (99 %, max)",
-      "bytes/container",
-      "drain plan ms",
-      "round ms",
-      "reports, cores",
-      "load s: log, snapshot",
-      "take over ms",
-      "fail-over ms",
-      "snapshot s",
-      "append max ms (without)",
-      "loop stall ms (without)",
-    ],
-    style: { head: [], border: [] },
-    colAligns: Array.from({ length: 17 }, () => "right" as const),
-  });
-  for (const one of figures)
-    table.push([
-      one.nodes,
-      one.containers,
-      digits(one.placementsPerSecond),
-      digits(one.cpuUsEach),
-      `${digits(one.runMedianMs, 1)} (${digits(one.run99Ms, 1)})`,
-      `${digits(one.pacedMedianMs, 1)} (${digits(one.paced99Ms, 1)})`,
-      `${digits(one.syncMedianMs, 1)} (${digits(one.sync99Ms, 1)}, ${digits(one.syncMaxMs)})`,
-      digits(one.bytesPerContainer),
-      digits(one.drainPlanMs, 1),
-      digits(one.balancingRoundMs, 1),
-      digits(one.reportsCpuShare, 2),
-      `${digits(one.loadMs / 1000, 1)}, ${digits(one.snapshotLoadMs / 1000, 1)}`,
-      digits(one.takeOverMs),
-      digits(one.failOverMs),
-      digits(one.snapshotMs / 1000, 1),
-      `${digits(one.during.appendMaxMs)} (${digits(one.without.appendMaxMs)})`,
-      `${digits(one.during.loopMaxMs)} (${digits(one.without.loopMaxMs)})`,
-    ]);
-  return table.toString();
-}
+/** Each cluster has a column. The remaining figures are only in the JSON. */
+export const rowsOf = (figures: readonly Figures[]): Row[] =>
+  Object.entries(MEASURED).map(([measured, pick]) => ({
+    measured,
+    ...Object.fromEntries(figures.map((one) => [`${one.nodes} nodes`, pick(one)])),
+  }));

@@ -2,26 +2,11 @@
  * npm run bench -- scheduler [--nodes 100,1000,5000] [--containers PER_NODE] [--report-every MS] [--json FILE]
  *
  * Measures what one scheduler can do: the real scheduler and a real nats-server that syncs every append
- * (`sync_interval: always`), with simulated nodes in a separate process, all on this machine. For each number of
- * nodes:
+ * (`sync_interval: always`), with simulated nodes in a separate process, all on this machine.
  *
- *   placements/s   containers created, placed and in the log on disk, per second, from none to all of them
- *   µs CPU each    CPU time of the scheduler's process for each of them, which a busy machine changes less
- *   run ms         time from the request to the placement of single creations during that load: median and 99th
- *                  percentile. As many creations as possible are under way then, so each waits for those before it
- *   at a rate ms   the same with PACED creations a second, requested whether or not earlier ones have been answered
- *   disk ms        time to write and sync one entry on the disk below the log, before there is any load and without
- *                  Godwit: median, 99th percentile and longest; no creation can be faster
- *   KB/container   memory of the scheduler after a garbage collection, less what it used without containers
- *   load s         time from the start of a second scheduler, in a separate process, until it has everything in
- *                  memory: from the log alone, and (a third one) from a snapshot
- *   take over ms   time from the end of the first scheduler until the second one leads
- *   stall ms       longest append, and longest block of the event loop, while the second one made a snapshot; in
- *                  parentheses: without a snapshot
- *   fail-over ms   time from killing the second one until the third one leads
- *   drain plan ms  time to plan a drain of 200 containers
- *   round ms       time for the balancer to consider all nodes once
- *   reports %      CPU time of the scheduler per second while it only receives reports
+ * At full load, as many creations as possible are under way, so each waits for those before it. At a fixed rate, they
+ * are requested whether or not earlier ones have been answered. Memory is measured after a garbage collection, less
+ * what the scheduler used without containers. A start lasts until another scheduler has the whole state in memory.
  *
  * Asserts nothing about time.
  */
@@ -43,8 +28,9 @@ import { NatsServer } from "../../support/nats-server.ts";
 import { sampleImage, sampleSpec, silent } from "../../../scheduler/testing/sample.ts";
 import { quantile } from "../statistics.ts";
 import { measureDisk } from "./disk.ts";
-import { renderTable, type Figures, type Others } from "./figures.ts";
+import { rowsOf, type Figures, type Others } from "./figures.ts";
 import { SecondScheduler } from "./second-scheduler.ts";
+import { printTable } from "../table.ts";
 
 const NODES_MAIN = fileURLToPath(new URL("simulated-nodes.ts", import.meta.url));
 const LEASE_MS = 60_000;
@@ -307,7 +293,7 @@ for (const nodes of values.nodes.split(",").map(Number)) {
   // Print each result at once: larger clusters take long, and may not finish.
   say(`  ${JSON.stringify(one)}`);
 }
-say(renderTable(figures));
+printTable(rowsOf(figures));
 mkdirSync(dirname(values.json), { recursive: true });
 writeFileSync(values.json, `${JSON.stringify({ figures }, undefined, 2)}\n`);
 say(`JSON: ${values.json}`);

@@ -7,12 +7,11 @@
 
 import { parseArgs } from "node:util";
 
-import Table from "cli-table3";
-
 import { AS_IN_PRODUCTION, TestCluster } from "../../e2e/cluster.ts";
 import { median } from "../statistics.ts";
-import { type Figure, ROWS } from "./rows.ts";
+import { type Figure, ROWS, UNIT } from "./rows.ts";
 import { Stage } from "./stage.ts";
+import { printedAtEnd } from "../table.ts";
 
 const { values } = parseArgs({
   options: {
@@ -25,26 +24,26 @@ const { values } = parseArgs({
 
 await using cluster = await TestCluster.start(3, { ...AS_IN_PRODUCTION, verifyMoves: values.verify });
 const stage = new Stage(cluster, values.trace);
-const table = new Table({
-  head: ["", "", "Godwit", "baseline", "times"],
-  style: { head: [], border: [], compact: true },
-});
+using table = printedAtEnd();
 for (const [name, row] of Object.entries(ROWS)) {
   if (!new RegExp(values.only).test(name)) continue;
   console.log(`${name} …`);
   const figures: Figure[] = [];
   for await (const figure of row(stage, Number(values.times))) {
-    console.log(`  ${figure[0]}: ${Math.round(figure[1])}, ${Math.round(figure[2])}`);
+    const [what, ours, against, base] = figure;
+    console.log(`  ${what}: ${Math.round(ours)}; ${against}: ${Math.round(base)}`);
     figures.push(figure);
   }
-  for (const [what, all] of Map.groupBy(figures, ([what]) => what)) {
-    const medians = [median(all.map(([, ours]) => ours)), median(all.map(([, , base]) => base))];
-    table.push([
-      name,
-      what,
-      ...medians.map(Math.round),
-      median(all.map(([, ours, base]) => ours / base)).toFixed(2),
-    ]);
+  for (const all of Map.groupBy(figures, ([what, , against]) => `${what} ${against}`).values()) {
+    const [measured, , against] = all[0] ?? [];
+    table.push({
+      case: name,
+      measured,
+      Godwit: median(all.map(([, ours]) => ours)),
+      against,
+      // The manual has one figure for this pause, in the table of moves.
+      baseline: against === UNIT ? undefined : median(all.map(([, , , base]) => base)),
+      times: median(all.map(([, ours, , base]) => ours / base)),
+    });
   }
 }
-console.log(table.toString());

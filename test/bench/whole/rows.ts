@@ -14,9 +14,10 @@ import { median } from "../statistics.ts";
 import { copyMs } from "../whole-move.ts";
 import { type Move, type Stage, timed } from "./stage.ts";
 
-export type Figure = readonly [what: string, godwit: number, baseline: number];
+export type Figure = readonly [what: string, godwit: number, against: string, baseline: number];
 type Row = (stage: Stage, times: number) => AsyncGenerator<Figure>;
 
+export const UNIT = "an empty redis's pause";
 const DRAINED = 30;
 const VOLUME = "--volume db:/data:size=20g ";
 /** Makes COUNT files of BYTES random bytes in FOLDER, a hundred in each folder. */
@@ -44,8 +45,8 @@ while (began := time.time()) < end:
 print(longest * 1000)`;
 
 const forecasts = ({ blackoutMs, predicted, totalMs }: Move): Figure[] => [
-  ["ms, forecast", totalMs, predicted.totalMs],
-  ["ms of blackout, forecast", blackoutMs, predicted.blackoutMs],
+  ["whole move, ms", totalMs, "its forecast", predicted.totalMs],
+  ["blackout, ms", blackoutMs, "its forecast", predicted.blackoutMs],
 ];
 
 const files = (flags: string, count: number, bytes: number): Row =>
@@ -60,7 +61,7 @@ const files = (flags: string, count: number, bytes: number): Row =>
       const copy = `cd plain; mkdir ${at}; tar -C from -c . | tar -C ${at} -x; sync -f .`;
       const tarMs = await timed(() => stage.shell(copy));
       const move = await stage.move();
-      yield* [["ms, tar", move.totalMs, tarMs] as const, ...forecasts(move)];
+      yield* [["whole move, ms", move.totalMs, "tar and a sync", tarMs] as const, ...forecasts(move)];
       await stage.clear();
     }
     await stage.shell("rm -r --one-file-system plain");
@@ -75,14 +76,15 @@ const memory: Row = async function* (stage, times) {
     assert.equal(move.way, "nats");
     await stage.settle();
     yield* [
-      ["ms, TCP", move.totalMs, await copyMs(stage.cluster, move.memoryBytes)] as const,
+      ["whole move, ms", move.totalMs, "a TCP copy", await copyMs(stage.cluster, move.memoryBytes)] as const,
       ...forecasts(move),
     ];
     await stage.settle();
     const write = `dd if=/dev/zero of=plain bs=1M count=${Math.round(move.memoryBytes / 2 ** 20)} conv=fsync`;
     yield [
-      "ms to fall asleep, dd",
+      "falling asleep, ms",
       await timed(() => stage.godwit("sleep db")),
+      "dd and a sync",
       await timed(() => stage.shell(write)),
     ];
     await stage.shell("rm plain");
@@ -106,7 +108,7 @@ const busyPostgres: Row = async function* (stage, times) {
         await delay(3_000);
         const move = await stage.move();
         figures.push(
-          ["ms, TCP", move.totalMs, (move.memoryBytes + fileBytes) * msPerByte],
+          ["whole move, ms", move.totalMs, "a TCP copy", (move.memoryBytes + fileBytes) * msPerByte],
           ...forecasts(move),
         );
       });
@@ -124,12 +126,15 @@ const rewriter: Row = async function* (stage, times) {
     await stage.godwit("run --node n1 --stop-signal KILL db python -- python3 -c", REWRITE);
     await delay(4_000);
     const move = await stage.move();
-    yield* [["MB sent, memory", move.sentBytes / 1e6, move.memoryBytes / 1e6] as const, ...forecasts(move)];
+    yield* [
+      ["sent, MB", move.sentBytes / 1e6, "its memory", move.memoryBytes / 1e6] as const,
+      ...forecasts(move),
+    ];
     await stage.clear();
   }
 };
 
-/** Returns U: how long the client of an empty redis waits in a move. */
+/** Returns how long the client of an empty redis waits in a move. */
 async function unitMs(stage: Stage): Promise<number> {
   const waits: number[] = [];
   {
@@ -153,10 +158,10 @@ const drain: Row = async function* (stage, times) {
     await stage.settle();
     const draining = stage.cluster.json<{ expectedMs: number }>("node", "drain", "n1");
     const drainMs = await timed(() => draining);
-    yield ["ms for each, U", drainMs / DRAINED, pauseMs];
-    yield ["ms, forecast", drainMs, (await draining).expectedMs];
+    yield ["time for each, ms", drainMs / DRAINED, UNIT, pauseMs];
+    yield ["whole drain, ms", drainMs, "its forecast", (await draining).expectedMs];
     const moves = await stage.cluster.json<Move[]>("migrations", "--limit", `${DRAINED}`);
-    yield ["ms of blackout, U", median(moves.map(({ blackoutMs }) => blackoutMs)), pauseMs];
+    yield ["blackout, ms", median(moves.map(({ blackoutMs }) => blackoutMs)), UNIT, pauseMs];
     await stage.trace(moves[DRAINED / 2]);
     await stage.godwit("rm -f", ...names);
     await stage.godwit("node uncordon n1");
@@ -170,7 +175,7 @@ const manyFiles: Row = async function* (stage, times) {
   await stage.godwit("exec db -- python3 -c", MAKE_FILES, "/data", "100000", "100");
   await stage.settle();
   for (let at = 0; at < times; at += 1)
-    yield ["ms of blackout, U", (await stage.move(at % 2 === 0 ? "n2" : "n1")).blackoutMs, pauseMs];
+    yield ["blackout, ms", (await stage.move(at % 2 === 0 ? "n2" : "n1")).blackoutMs, UNIT, pauseMs];
   const longestWriteMs = async (): Promise<number> =>
     Number(await stage.godwit("exec db -- python3 -c", LONGEST_WRITE));
   await stage.settle();
@@ -179,7 +184,7 @@ const manyFiles: Row = async function* (stage, times) {
   await until("the replica", async () => / [0-2]s old/.test(await stage.godwit("volume ls")), 300_000);
   await stage.settle();
   for (let at = 0; at < times; at += 1)
-    yield ["longest write in ms with a replica, without", await longestWriteMs(), aloneMs];
+    yield ["longest write with a replica, ms", await longestWriteMs(), "without one", aloneMs];
   await stage.clear();
 };
 
@@ -195,8 +200,8 @@ const commits: Row = async function* (stage, times) {
     const rates = { db: 0, folder: 0, disk: 0 };
     for (const name of ["db", "folder", "disk", "folder", "disk", "db", "disk", "db", "folder"] as const)
       rates[name] += (await commitsPerSecond(cluster, name)) / 3;
-    yield ["on a volume, in a folder", rates.db, rates.folder];
-    yield ["with --disk, in a folder", rates.disk, rates.folder];
+    yield ["on a volume", rates.db, "in a folder", rates.folder];
+    yield ["with --disk", rates.disk, "in a folder", rates.folder];
   }
   await stage.godwit("rm -f folder disk");
   await stage.clear();
@@ -210,7 +215,7 @@ const start: Row = async function* ({ cluster }, times) {
   // The first start unpacks the image.
   for (const engine of [godwit, podman]) await firstOutputMs(engine);
   for (let at = 0; at < times; at += 1)
-    yield ["ms, podman", await firstOutputMs(godwit), await firstOutputMs(podman)];
+    yield ["time, ms", await firstOutputMs(godwit), "podman", await firstOutputMs(podman)];
 };
 
 export const ROWS: Readonly<Record<string, Row>> = {
