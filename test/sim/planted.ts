@@ -21,12 +21,12 @@ import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 import { PLANTED_IN_EVERYTHING } from "./everything/planted-bugs.ts";
+import { partOf, withPart } from "../reference/markdown.ts";
 
 const SEEDS = 10_000;
 /** Largest number of seeds to run for a bug. Only seeds in which it can show are counted. */
 const TRIED = 2_000;
-const BEGIN = "<!-- planted bugs: written by npm run test:long -- sim-planted -->";
-const END = "<!-- end of planted bugs -->";
+const PART = "written by npm run test:long -- sim-planted";
 
 const { values } = parseArgs({
   options: { threads: { type: "string", default: "2" }, only: { type: "string" } },
@@ -98,10 +98,7 @@ const rowOf = ({ bug, seed, violation }: Found): string =>
 
 /** Returns the text with new rows for the bugs that were just tested; the other rows stay. */
 const withRows = (text: string, rows: ReadonlyMap<string, string>): string => {
-  const begin = text.indexOf(BEGIN);
-  const end = text.indexOf(END);
-  if (begin < 0 || end < begin) throw new Error("the README has no place for the planted bugs");
-  const before = text.slice(begin, end).split("\n");
+  const before = partOf(text, PART).split("\n");
   const table = [
     "| bug | what is wrong | found by seed | as |",
     "| --- | --- | ---: | --- |",
@@ -109,7 +106,7 @@ const withRows = (text: string, rows: ReadonlyMap<string, string>): string => {
       ({ name }) => rows.get(name) ?? before.find((line) => line.startsWith(`| ${name} |`)) ?? [],
     ),
   ].join("\n");
-  return `${text.slice(0, begin)}${BEGIN}\n\n${table}\n\n${text.slice(end)}`;
+  return withPart(text, PART, table);
 };
 
 const readme = new URL("./README.md", import.meta.url);

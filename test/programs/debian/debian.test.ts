@@ -12,10 +12,11 @@ import { type MoveRow, TestCluster, until } from "../../e2e/cluster.ts";
 import { workload } from "../workload.ts";
 import { type Program, PROGRAMS } from "./catalogue.ts";
 import { buildShaped, SHAPES } from "./popular-images.ts";
+import { partOf, withPart } from "../../reference/markdown.ts";
 
 const ROUTE = ["n2", "n3", "n1"];
 const PAGE = fileURLToPath(new URL("../../../docs/what-moves.md", import.meta.url));
-const TABLE = /(<!-- programs: [^\n]*-->\n)[^]*?(\n<!-- end of programs -->)/;
+const PART = "written by npm run test:long -- programs";
 const CLIENT = readFileSync(new URL("client.py", import.meta.url), "utf8");
 
 interface ClientState {
@@ -127,14 +128,11 @@ async function start({
 function writeTable(): void {
   const text = readFileSync(PAGE, "utf8");
   // Programs that this run has left out stay where they are.
-  const [, movedBefore = ""] = /^\| --- \| --- \|\n\| (.*?) \|/m.exec(TABLE.exec(text)?.[0] ?? "") ?? [];
+  const [, movedBefore = ""] = /^\| --- \| --- \|\n\| (.*?) \|/m.exec(partOf(text, PART)) ?? [];
   const result = (name: string): string =>
     rows.get(name) ?? (`, ${movedBefore}, `.includes(`, ${name}, `) ? "yes" : "no");
   const by = (answer: string): string =>
     PROGRAMS.flatMap(({ name }) => (result(name) === answer ? name : [])).join(", ") || "none";
   const table = `| moved three times under load, nothing lost | not |\n| --- | --- |\n| ${by("yes")} | ${by("no")} |`;
-  writeFileSync(
-    PAGE,
-    text.replace(TABLE, (_whole, begin: string, end: string) => `${begin}\n${table}\n${end}`),
-  );
+  writeFileSync(PAGE, withPart(text, PART, table));
 }
