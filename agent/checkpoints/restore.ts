@@ -32,7 +32,7 @@ export async function restoreFromCheckpoint(
   using lazyPages = new LazyPages(runtime.paths.images);
   using segments = segmentsOf(inputs, () => place);
   const taken = await receiveStream(
-    { record, runtime, lazyPages, cached: undefined, isPostcopy: false, segments },
+    { record, runtime, lazyPages, held: undefined, isPostcopy: false, segments },
     readChain(files),
     signal,
   );

@@ -177,7 +177,7 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
     const spaces = decodeSlotIndex(await collect(contentOf(files.index), MAX_INDEX_BYTES));
     return await receiveStream(
       {
-        ...{ record, runtime, lazyPages, cached: undefined, isPostcopy: false },
+        ...{ record, runtime, lazyPages, held: undefined, isPostcopy: false },
         saved: (later) => {
           segments = allowedOf(lateSegmentsIn(images, spaces), inputs);
           return listSavedPages(images, { file: files.pages, spaces, segments }, later, signal);
