@@ -63,3 +63,7 @@ export function joinErrors(errors: readonly unknown[], usualCode?: ErrorCode): G
 
 /** Returns the message of anything that was thrown. */
 export const messageOf = (error: unknown): string => GodwitError.from(error).message;
+
+/** Returns the error for a user's text that does not have the `wanted` form. */
+export const malformed = (what: string, text: string, wanted: string): GodwitError =>
+  new GodwitError("invalid", `invalid ${what} ${JSON.stringify(text)}; use ${wanted}`);

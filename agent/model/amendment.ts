@@ -1,54 +1,27 @@
 /** Changes of a container's spec that need no restart. No I/O. */
 
 import { type ContainerSpec, Networking, Resources } from "../../proto/gen/godwit/v1/spec.ts";
+import { SETTING_NAMES, SETTINGS } from "../../proto/settings/all.ts";
+import { LIMIT_KINDS, LIMIT_NAMES, type LimitKind, LIMITS } from "../../proto/settings/declared/limits.ts";
+import { sameValue } from "../../shared/same-value.ts";
 
-/** The fields that can change while the container runs: the agent reads each of them only when it needs it. */
-const later = (spec: ContainerSpec) => ({
-  name: spec.name,
-  hostname: spec.hostname,
-  restart: spec.restart,
-  backoff: spec.backoff,
-  migration: spec.migration,
-  blackoutBudgetMs: spec.blackoutBudgetMs,
-  labels: spec.labels,
-  stopGraceSeconds: spec.stopGraceSeconds,
-  stopSignal: spec.stopSignal,
-  sleepAfterSeconds: spec.sleepAfterSeconds,
-  // The agent only stores the routes, with the files that it keeps.
-  routing: spec.routing,
-});
+/** The agent only puts these settings into its record, from where it reads them later. */
+const LATER = SETTING_NAMES.filter((name) => ["stores", "reads"].includes(SETTINGS[name].change.host ?? ""));
 
-/** The limits that the agent changes in the kernel. Those of one kind are set together. */
-const LIMITS = {
-  memory: ["memoryBytes", "swapBytes"],
-  pids: ["pids"],
-  cpus: ["cpuMillis"],
-  cpuWeight: ["cpuWeight"],
-  cpuset: ["cpuset"],
-  ioRates: ["ioReadRate", "ioWriteRate", "readIops", "writeIops"],
-  ioWeight: ["ioWeight"],
-  netRate: ["netRate"],
-  disk: ["diskBytes", "diskEnforced"],
-} as const satisfies Record<string, readonly (keyof Resources)[]>;
-export type LimitKind = keyof typeof LIMITS;
-export const LIMIT_KINDS = Object.keys(LIMITS) as readonly LimitKind[];
+const picked = <M>(message: M, names: readonly (keyof M)[]) =>
+  Object.fromEntries(names.map((name) => [name, message[name]])) as Partial<M>;
 
 /** A part of a spec that a host applies, or fails to, whatever becomes of the other parts. */
 export type Amendment = LimitKind | "rules" | "later";
 
 const NO_LIMITS = Resources.create();
 
-const laterText = (spec: ContainerSpec): string => {
-  const { labels, ...rest } = later(spec);
-  return JSON.stringify([rest, Object.entries(labels).toSorted(([a], [b]) => (a < b ? -1 : 1))]);
-};
-
 const rulesText = ({ networking, ports }: ContainerSpec): string =>
   JSON.stringify([ports, networking && Networking.toJSON(networking)]);
 
 /** Returns the spec with one part of the wanted one. */
 export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, part: Amendment): ContainerSpec {
-  if (part === "later") return { ...spec, ...later(wanted) };
+  if (part === "later") return { ...spec, ...picked(wanted, LATER) };
   if (part === "rules") {
     const { allow = [], noOutbound = false } = wanted.networking ?? {};
     return {
@@ -57,18 +30,20 @@ export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, part: Amen
       networking: spec.networking && { ...spec.networking, allow, noOutbound },
     };
   }
-  const changed = Object.fromEntries(LIMITS[part].map((field) => [field, wanted.limits?.[field]]));
+  const names = LIMIT_NAMES.filter((name) => LIMITS[name].kind === part);
+  const changed = picked(wanted.limits ?? NO_LIMITS, names);
   return { ...spec, limits: Resources.fromPartial({ ...spec.limits, ...changed }) };
 }
 
-/** Returns the parts in which the specs differ. The disk is last, because it can take long. */
+/** Returns the parts in which the specs differ. */
 export function amendmentsOf(spec: ContainerSpec, wanted: ContainerSpec): Amendment[] {
   if (spec === wanted) return [];
   const [before, after] = [spec.limits ?? NO_LIMITS, wanted.limits ?? NO_LIMITS];
+  const changed = LIMIT_NAMES.filter((name) => before[name] !== after[name]);
   return [
-    ...(laterText(spec) === laterText(wanted) ? [] : ["later" as const]),
+    ...(LATER.every((name) => sameValue(spec[name], wanted[name])) ? [] : ["later" as const]),
     ...(rulesText(spec) === rulesText(amendedIn(spec, wanted, "rules")) ? [] : ["rules" as const]),
-    ...LIMIT_KINDS.filter((kind) => LIMITS[kind].some((field) => before[field] !== after[field])),
+    ...LIMIT_KINDS.filter((kind) => changed.some((name) => LIMITS[name].kind === kind)),
   ];
 }
 

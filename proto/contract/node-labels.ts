@@ -38,3 +38,12 @@ export const checkLabels = (labels: {
     faults.push(`${all.length} labels are too many: a node can have ${MAX_NODE_LABELS}`);
   return { valid: Object.fromEntries(valid), faults };
 };
+
+/**
+ * Constraint keys that no label can have. They match only what an operator has set, never a host's own
+ * configuration.
+ */
+export const ZONE = "node:zone";
+export const OPERATOR = "operator:";
+export const isConstraintKey = (text: string): boolean =>
+  text === ZONE || isLabelKey(text.startsWith(OPERATOR) ? text.slice(OPERATOR.length) : text);

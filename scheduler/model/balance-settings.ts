@@ -1,7 +1,7 @@
 /** The balancer's settings: defaults, allowed ranges, and partial changes. */
 
 import { BalancePolicy, BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
-import { quoted } from "./invalid.ts";
+import { quoted } from "../../proto/settings/invalid.ts";
 import { parseWindow } from "./maintenance-window.ts";
 import { isPowerSetting, powerFault } from "./power-settings.ts";
 

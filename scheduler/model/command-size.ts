@@ -1,6 +1,6 @@
 /** Limits the size of a command, so that it fits into a log entry. */
 
-import { invalid } from "./invalid.ts";
+import { invalid } from "../../proto/settings/invalid.ts";
 import { formatBytes } from "./quantity.ts";
 
 const MAX_COMMAND_BYTES = 512 * 1024;

@@ -5,7 +5,7 @@ import { MAX_JOB_NAME, MAX_KEPT_RUNS, MAX_RETRIES } from "../../proto/contract/j
 import { conditionWord } from "../../proto/contract/order.ts";
 import type { Dependency, JobSpec } from "../../proto/gen/godwit/v1/job.ts";
 import { ContainerSpec, PreemptionPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { invalid, quoted } from "./invalid.ts";
+import { invalid, quoted } from "../../proto/settings/invalid.ts";
 import { checkSpec } from "./spec-check.ts";
 
 const MAX_DEPENDENCIES = 64;

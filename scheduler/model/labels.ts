@@ -1,27 +1,16 @@
 /** Labels of containers and nodes, and the node attributes that constraints may refer to. Pure functions. */
 
-import { type BUILTIN_ATTRIBUTES, isLabelKey } from "../../proto/contract/node-labels.ts";
+import { type BUILTIN_ATTRIBUTES, OPERATOR, ZONE } from "../../proto/contract/node-labels.ts";
 import type { Node } from "../../proto/gen/godwit/v1/log.ts";
-import type { Constraint, LabelMatch } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Constraint } from "../../proto/gen/godwit/v1/spec.ts";
 
 /** Returns a label as "key=value", the form that is used as a key of maps and in messages. */
 export const labelText = (key: string, value: string): string => `${key}=${value}`;
-export const matchText = ({ key, value }: LabelMatch): string => labelText(key, value);
-export const constraintText = ({ key, value, unequal }: Constraint): string =>
-  `${key}${unequal ? "!=" : "="}${value}`;
 
 /** Names that OCI gives to architectures, by the names that Node.js gives them. */
 const OCI_ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386", ppc64: "ppc64le" };
 export const ociArchitecture = (arch: string): string => OCI_ARCHITECTURES[arch] ?? arch;
 
-/**
- * Constraint keys that no label can have. They match only what an operator has set, never a host's own
- * configuration.
- */
-export const ZONE = "node:zone";
-const OPERATOR = "operator:";
-export const isConstraintKey = (text: string): boolean =>
-  text === ZONE || isLabelKey(text.startsWith(OPERATOR) ? text.slice(OPERATOR.length) : text);
 /**
  * Whether only operators can set what the constraint refers to. Earlier versions do not know such
  * constraints.

@@ -1,17 +1,6 @@
 /** Formats quantities and lists for messages. */
 
-const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"] as const;
-
-/** Formats a size with at most one decimal: "512 MiB", "1.5 GiB". */
-export const formatBytes = (bytes: number): string => {
-  let value = bytes;
-  let unit = 0;
-  while (Math.abs(value) >= 1024 && unit < UNITS.length - 1) {
-    value /= 1024;
-    unit += 1;
-  }
-  return `${Number(value.toFixed(1))} ${UNITS[unit] ?? "B"}`;
-};
+export { formatFineBytes as formatBytes } from "../../shared/text/quantity.ts";
 
 /** Formats thousandths of a CPU: 500 becomes "0.5 cpus". */
 export const formatCpus = (millis: number): string => `${millis / 1000} cpus`;

@@ -7,7 +7,7 @@ import { checkLabels } from "../../proto/contract/node-labels.ts";
 import { STREAM_KEY_BYTES } from "../../proto/contract/stream-key.ts";
 import type { Report } from "../../proto/gen/godwit/v1/agent.ts";
 import type { NodeInfo, Standstill } from "../../proto/gen/godwit/v1/log.ts";
-import { quoted } from "./invalid.ts";
+import { quoted } from "../../proto/settings/invalid.ts";
 
 export const MAX_TEXT = 256;
 const MAX_CPU_MILLIS = 16_384_000;

@@ -11,9 +11,9 @@ import {
   type Routing,
   Sandbox,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import { invalid, quoted } from "./invalid.ts";
-import { checkUnconfined } from "./sandbox-check.ts";
-import { checkSubpath, isWithin } from "./volume-check.ts";
+import { invalid, quoted } from "../../proto/settings/invalid.ts";
+import { checkUnconfined } from "../../proto/settings/check/sandbox.ts";
+import { checkSubpath, isWithin } from "../../proto/settings/check/volumes.ts";
 
 const INIT = "/sbin/init";
 const INITS = /^(\/usr)?(\/sbin\/(init|openrc-init|runit-init)|\/lib\/systemd\/systemd)$/;

@@ -5,9 +5,10 @@ import { isOwnVolume, isVolume } from "../../proto/contract/volumes.ts";
 import { OnFailure, ServiceSpec, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { budgetOf } from "./service-policy.ts";
-import { invalid, quoted } from "./invalid.ts";
+import { invalid, quoted } from "../../proto/settings/invalid.ts";
 import { checkDependencies } from "./job-check.ts";
-import { checkLabelKey, checkSpec } from "./spec-check.ts";
+import { checkSpec } from "./spec-check.ts";
+import { checkLabelKey } from "../../proto/settings/declared/names.ts";
 
 const MAX_REPLICAS = 10_000;
 const MAX_SPREAD_RULES = 8;

@@ -7,6 +7,9 @@ import {
   type UpdatePolicy,
 } from "../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { SETTINGS } from "../../proto/settings/all.ts";
+import { type ReplicaChange, FIXED, type Settings } from "../../proto/settings/setting.ts";
+import { sameValue } from "../../shared/same-value.ts";
 
 const TIMEOUT_MS = 300_000;
 /** Without a `monitor`, one new container must stay up for this long. The others then count as soon as they are up. */
@@ -43,16 +46,6 @@ export const budgetOf = ({ disruption, replicas }: Pick<ServiceSpec, "disruption
   }
 };
 
-/** Whether two messages of plain fields have equal values, regardless of the order of their keys. */
-export const sameValue = (a: unknown, b: unknown): boolean => {
-  if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Array.isArray(a) !== Array.isArray(b)) return false;
-  const left = Object.entries(a).filter(([, value]) => value !== undefined);
-  const right = new Map(Object.entries(b).filter(([, value]) => value !== undefined));
-  return left.length === right.size && left.every(([key, value]) => sameValue(value, right.get(key)));
-};
-
 /** Returns the names of the top-level fields in which two templates differ. */
 export const changedFields = (before: object, after: object): string[] => {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
@@ -60,37 +53,11 @@ export const changedFields = (before: object, after: object): string[] => {
   return [...keys].filter((key) => !sameValue(field(before, key), field(after, key))).sort();
 };
 
-/**
- * Fields that a running container takes over without a restart, and whose change cannot break it. A health
- * check is not among them because a new one could fail.
- */
-const IN_PLACE: ReadonlySet<string> = new Set([
-  "restart",
-  "backoff",
-  "migration",
-  "blackoutBudgetMs",
-  "verifyMoves",
-  "sleepAfterSeconds",
-  "labels",
-  "routing",
-  "stopGraceSeconds",
-  "stopSignal",
-  "priority",
-  "preemption",
-]);
-/** Fields that belong to the container and not to the template. */
-const OWN: ReadonlySet<string> = new Set(["name", "node"]);
-
-export type TemplateChange = "none" | "in-place" | "rolling";
-
 /** Returns how a container made from `before` can be turned into one of `after`. */
-export const templateChange = (before: ContainerSpec, after: ContainerSpec): TemplateChange => {
-  const changed = changedFields(before, after).filter((key) => !OWN.has(key));
-  if (changed.length === 0) return "none";
-  const mounts = ({ volumes }: ContainerSpec) =>
-    volumes.map((mount) => ({ ...mount, sizeBytes: 0, copies: 0, fileSystem: "" }));
-  // These settings belong to the volume, and change beneath its container.
-  const isInPlace = (key: string): boolean =>
-    IN_PLACE.has(key) || (key === "volumes" && sameValue(mounts(before), mounts(after)));
-  return changed.every(isInPlace) ? "in-place" : "rolling";
+export const templateChange = (before: ContainerSpec, after: ContainerSpec): ReplicaChange => {
+  const ways = changedFields(before, after).map((name) => {
+    const { replicas } = Object.hasOwn(SETTINGS, name) ? SETTINGS[name as keyof Settings].change : FIXED;
+    return typeof replicas === "string" ? replicas : replicas(before, after);
+  });
+  return ways.includes("rolling") ? "rolling" : ways.includes("in-place") ? "in-place" : "none";
 };

@@ -1,108 +1,44 @@
-/** Says which settings of a container can be changed, and which of them need a restart. Pure functions. */
+/** Compares two specifications of a container, by how each setting is declared to change. Pure functions. */
 
-import { shortName } from "../../proto/contract/full-names.ts";
-import { isIsolated, withIsolation } from "../../proto/contract/isolation.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { sameValue } from "./service-policy.ts";
+import { SETTING_NAMES, SETTINGS } from "../../proto/settings/all.ts";
+import { inOrder } from "../../proto/settings/order.ts";
+import type { Change } from "../../proto/settings/setting.ts";
+import { sameValue } from "../../shared/same-value.ts";
 
-/** "live" settings take effect while the container runs, "restart" ones at its next start. */
-type Change = "live" | "restart" | "never";
-/** Parts of a setting that change in another way than the rest of it. */
-type Part = "openFiles" | "logBytes" | "diskEnforced" | "networks" | "isolated";
+interface Compared extends Pick<Change, "effect" | "host"> {
+  readonly name: string;
+  readonly isSame: (before: ContainerSpec, after: ContainerSpec) => boolean;
+}
 
-/** The agent takes over the live ones that concern it: see agent/model/amendment.ts. */
-const CHANGES: Readonly<Record<keyof ContainerSpec | Part, Change>> = {
-  name: "live",
-  limits: "live",
-  labels: "live",
-  ports: "live",
-  routing: "live",
-  networking: "live",
-  restart: "live",
-  backoff: "live",
-  migration: "live",
-  blackoutBudgetMs: "live",
-  verifyMoves: "live",
-  sleepAfterSeconds: "live",
-  stopGraceSeconds: "live",
-  stopSignal: "live",
-  priority: "live",
-  preemption: "live",
-  failover: "live",
-  failoverSaid: "live",
-  checkpointEverySeconds: "live",
-  backupEverySeconds: "live",
-  backupKeep: "live",
-  command: "restart",
-  env: "restart",
-  workingDir: "restart",
-  user: "restart",
-  health: "restart",
-  keepUnhealthy: "restart",
-  networks: "restart",
-  isolated: "restart",
-  openFiles: "restart",
-  logBytes: "restart",
-  // The files are copied into a file system of their own.
-  diskEnforced: "restart",
-  // The container's files and checkpoints depend on these.
-  image: "never",
-  imageDigest: "never",
-  hostname: "never",
-  sandbox: "never",
-  noCures: "never",
-  autoRemove: "never",
-  keepEntrypoint: "never",
-  noHealthcheck: "never",
-  publishExposed: "never",
-  // Its place was chosen by these.
-  node: "never",
-  volumes: "never",
-  secrets: "never",
-  project: "never",
-  constraints: "never",
-  affinity: "never",
-  antiAffinity: "never",
-  strategy: "never",
-};
-type Setting = keyof typeof CHANGES;
+const sameIn =
+  (valueOf: (spec: ContainerSpec) => unknown): Compared["isSame"] =>
+  (before, after) =>
+    sameValue(valueOf(before), valueOf(after));
 
-const valueOf = (spec: ContainerSpec, setting: Setting): unknown => {
-  if (setting === "openFiles" || setting === "logBytes" || setting === "diskEnforced")
-    return spec.limits?.[setting];
-  if (setting === "isolated") return isIsolated(spec);
-  if (setting === "networks") return spec.networking && [spec.networking.networks, spec.networking.lan];
-  return setting === "hostname" ? spec.hostname || shortName(spec.name) : spec[setting];
-};
+const settings = SETTING_NAMES.map((name) => ({
+  name,
+  isSame: sameIn((spec) => spec[name]),
+  ...SETTINGS[name].change,
+}));
+const parts = settings
+  .flatMap(({ restartParts = {} }) => Object.entries(restartParts))
+  .map(([name, valueOf]): Compared => ({ name, effect: "restart", isSame: sameIn(valueOf) }));
+const COMPARED = inOrder<Compared>("changes", [...settings, ...parts], ({ name }) => name);
 
-const isSame = (before: ContainerSpec, after: ContainerSpec, setting: Setting): boolean =>
-  setting === "sandbox" && isIsolated(before) !== isIsolated(after)
-    ? sameValue(withIsolation(before.sandbox, isIsolated(after)), {
-        ...after.sandbox,
-        isolated: isIsolated(after) || undefined,
-      })
-    : sameValue(valueOf(before, setting), valueOf(after, setting));
+const changes = (before: ContainerSpec, after: ContainerSpec): Compared[] =>
+  COMPARED.filter(({ isSame }) => !isSame(before, after));
 
 /** Returns the names of the settings that differ: those of one kind, or all. */
-export const changedSettings = (before: ContainerSpec, after: ContainerSpec, kind?: Change): string[] =>
-  (Object.keys(CHANGES) as Setting[]).filter(
-    (setting) => (kind === undefined || CHANGES[setting] === kind) && !isSame(before, after, setting),
-  );
-
-/** The host puts these into effect by itself. The other live settings work as soon as the log has them. */
-const OF_HOST: readonly string[] = [
-  "limits",
-  "ports",
-  "networking",
-  "restart",
-  "backoff",
-  "sleepAfterSeconds",
-  "stopGraceSeconds",
-  "stopSignal",
-] satisfies Setting[];
+export const changedSettings = (
+  before: ContainerSpec,
+  after: ContainerSpec,
+  kind?: Change["effect"],
+): string[] =>
+  changes(before, after).flatMap(({ effect, name }) => (kind === undefined || effect === kind ? name : []));
 
 /** Whether an update is done only when the host says so. One that changes nothing may repeat one that has failed. */
 export function concernsHost(before: ContainerSpec, after: ContainerSpec): boolean {
-  const changed = changedSettings(before, after);
-  return changed.length === 0 || changed.some((setting) => OF_HOST.includes(setting));
+  const changed = changes(before, after);
+  return changed.length === 0 || changed.some(({ host }) => host === "reads" || host === "sets");
 }

@@ -1,9 +1,10 @@
 /** Sorts a service's containers by what the present revision means for them. */
 
 import type { Container, Service } from "../../proto/gen/godwit/v1/log.ts";
-import { templateChange, type TemplateChange } from "../model/service-policy.ts";
+import { templateChange } from "../model/service-policy.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { asMadeOfTemplate } from "../state/restored-replicas.ts";
+import type { ReplicaChange } from "../../proto/settings/setting.ts";
 
 export interface Members {
   /** Number of all containers, including those that are being removed. */
@@ -38,7 +39,7 @@ export const membersOf = ({ index, state }: Cluster, name: string, service: Serv
   const leaving: Container[] = [];
   const template = service.spec?.template;
   /** Containers of one revision all differ from the template in the same way, so each revision is compared once. */
-  const changes = new Map<number, TemplateChange>();
+  const changes = new Map<number, ReplicaChange>();
   for (const container of all) {
     if (container.removing) leaving.push(container);
     else if (container.retiring) retiring.push(container);

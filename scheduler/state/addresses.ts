@@ -6,7 +6,7 @@ import { DEFAULT_NETWORK, privateMacOf, SERVICE_CIDR } from "../../proto/contrac
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Addresses, LanAddress, Network } from "../../proto/gen/godwit/v1/network.ts";
 import type { ContainerSpec, Membership } from "../../proto/gen/godwit/v1/spec.ts";
-import { isLan } from "../model/network-check.ts";
+import { isLan } from "../../proto/settings/check/networks.ts";
 import type { Cluster } from "./cluster.ts";
 import { reject, type Outcome } from "./rejection.ts";
 

@@ -4,6 +4,7 @@
  */
 
 import { ContainerSpec, type DefaultLimits } from "../../proto/gen/godwit/v1/spec.ts";
+import { SETTING_NAMES } from "../../proto/settings/all.ts";
 
 interface Template {
   /** The specification without a name; its maps are sorted by key. */
@@ -22,7 +23,9 @@ const frozen = <T>(value: T): T => {
   return Object.freeze(value);
 };
 
-export class CompactSpec implements ContainerSpec {
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- The static block defines the getters.
+export interface CompactSpec extends Readonly<ContainerSpec> {}
+export class CompactSpec {
   readonly name: string;
   readonly #template: Template;
 
@@ -39,134 +42,13 @@ export class CompactSpec implements ContainerSpec {
     return this.#template.spec;
   }
 
-  get image(): ContainerSpec["image"] {
-    return this.#template.spec.image;
-  }
-  get imageDigest(): ContainerSpec["imageDigest"] {
-    return this.#template.spec.imageDigest;
-  }
-  get command(): ContainerSpec["command"] {
-    return this.#template.spec.command;
-  }
-  get env(): ContainerSpec["env"] {
-    return this.#template.spec.env;
-  }
-  get workingDir(): ContainerSpec["workingDir"] {
-    return this.#template.spec.workingDir;
-  }
-  get user(): ContainerSpec["user"] {
-    return this.#template.spec.user;
-  }
-  get limits(): ContainerSpec["limits"] {
-    return this.#template.spec.limits;
-  }
-  get restart(): ContainerSpec["restart"] {
-    return this.#template.spec.restart;
-  }
-  get migration(): ContainerSpec["migration"] {
-    return this.#template.spec.migration;
-  }
-  get blackoutBudgetMs(): ContainerSpec["blackoutBudgetMs"] {
-    return this.#template.spec.blackoutBudgetMs;
-  }
-  get verifyMoves(): ContainerSpec["verifyMoves"] {
-    return this.#template.spec.verifyMoves;
-  }
-  get sleepAfterSeconds(): ContainerSpec["sleepAfterSeconds"] {
-    return this.#template.spec.sleepAfterSeconds;
-  }
-  get routing(): ContainerSpec["routing"] {
-    return this.#template.spec.routing;
-  }
-  get labels(): ContainerSpec["labels"] {
-    return this.#template.spec.labels;
-  }
-  get node(): ContainerSpec["node"] {
-    return this.#template.spec.node;
-  }
-  get stopGraceSeconds(): ContainerSpec["stopGraceSeconds"] {
-    return this.#template.spec.stopGraceSeconds;
-  }
-  get keepUnhealthy(): ContainerSpec["keepUnhealthy"] {
-    return this.#template.spec.keepUnhealthy;
-  }
-  get noCures(): ContainerSpec["noCures"] {
-    return this.#template.spec.noCures;
-  }
-  get stopSignal(): ContainerSpec["stopSignal"] {
-    return this.#template.spec.stopSignal;
-  }
-  get hostname(): ContainerSpec["hostname"] {
-    return this.#template.spec.hostname;
-  }
-  get sandbox(): ContainerSpec["sandbox"] {
-    return this.#template.spec.sandbox;
-  }
-  get noHealthcheck(): ContainerSpec["noHealthcheck"] {
-    return this.#template.spec.noHealthcheck;
-  }
-  get publishExposed(): ContainerSpec["publishExposed"] {
-    return this.#template.spec.publishExposed;
-  }
-  get keepEntrypoint(): ContainerSpec["keepEntrypoint"] {
-    return this.#template.spec.keepEntrypoint;
-  }
-  get volumes(): ContainerSpec["volumes"] {
-    return this.#template.spec.volumes;
-  }
-  get secrets(): ContainerSpec["secrets"] {
-    return this.#template.spec.secrets;
-  }
-  get networking(): ContainerSpec["networking"] {
-    return this.#template.spec.networking;
-  }
-  get backupEverySeconds(): ContainerSpec["backupEverySeconds"] {
-    return this.#template.spec.backupEverySeconds;
-  }
-  get backupKeep(): ContainerSpec["backupKeep"] {
-    return this.#template.spec.backupKeep;
-  }
-  get constraints(): ContainerSpec["constraints"] {
-    return this.#template.spec.constraints;
-  }
-  get affinity(): ContainerSpec["affinity"] {
-    return this.#template.spec.affinity;
-  }
-  get antiAffinity(): ContainerSpec["antiAffinity"] {
-    return this.#template.spec.antiAffinity;
-  }
-  get ports(): ContainerSpec["ports"] {
-    return this.#template.spec.ports;
-  }
-  get strategy(): ContainerSpec["strategy"] {
-    return this.#template.spec.strategy;
-  }
-  get project(): ContainerSpec["project"] {
-    return this.#template.spec.project;
-  }
-  get priority(): ContainerSpec["priority"] {
-    return this.#template.spec.priority;
-  }
-  get preemption(): ContainerSpec["preemption"] {
-    return this.#template.spec.preemption;
-  }
-  get health(): ContainerSpec["health"] {
-    return this.#template.spec.health;
-  }
-  get backoff(): ContainerSpec["backoff"] {
-    return this.#template.spec.backoff;
-  }
-  get failover(): ContainerSpec["failover"] {
-    return this.#template.spec.failover;
-  }
-  get checkpointEverySeconds(): ContainerSpec["checkpointEverySeconds"] {
-    return this.#template.spec.checkpointEverySeconds;
-  }
-  get autoRemove(): ContainerSpec["autoRemove"] {
-    return this.#template.spec.autoRemove;
-  }
-  get failoverSaid(): ContainerSpec["failoverSaid"] {
-    return this.#template.spec.failoverSaid;
+  static {
+    for (const setting of SETTING_NAMES.filter((one) => one !== "name")) {
+      // Closures would share one inline cache in V8, which makes each read several times slower.
+      // oxlint-disable-next-line typescript/no-implied-eval
+      const get = new Function(`return this.template.${setting}`) as () => unknown;
+      Object.defineProperty(this.prototype, setting, { get });
+    }
   }
 }
 

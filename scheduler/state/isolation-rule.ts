@@ -11,12 +11,12 @@ import { hasRootVolume } from "../../proto/contract/volumes.ts";
 import type { Container, Project, State } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import { someOf } from "../model/quantity.ts";
-import { checkSandbox } from "../model/sandbox-check.ts";
 import { type Cluster, nameOf } from "./cluster.ts";
 import { defaultFileSystem } from "./default-file-system.ts";
 import { imageOf } from "./image-of.ts";
 import { projectOf } from "./placement-index.ts";
 import { type Outcome, outcomeOf, reject } from "./rejection.ts";
+import { checkSandbox } from "../../proto/settings/declared/sandbox.ts";
 
 type Rule = Omit<Project, "domains">;
 type Projects = { readonly projects: Readonly<Record<string, Rule>> };

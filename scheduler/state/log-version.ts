@@ -4,22 +4,22 @@
  */
 
 import { GodwitError } from "../../shared/error.ts";
-import { isLoopbackPort, isNewerPort } from "../../proto/contract/network.ts";
-import { RATES } from "../../proto/contract/rates.ts";
-import { Feature, hasNewerSettings, hasRelay } from "../../proto/contract/sandbox.ts";
-import { hasNewerMounts, hasRootVolume, hasSharedVolume } from "../../proto/contract/volumes.ts";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import {
   type BalanceForecast,
-  type ContainerSpec,
+  ContainerSpec,
   type Image,
   Networking,
   Platform,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import { constraintText, needsOperatorLabel } from "../model/labels.ts";
-import { needsBoundFiles } from "../model/secret-check.ts";
+import { needsOperatorLabel } from "../model/labels.ts";
+import { needsBoundFiles } from "../../proto/settings/check/secrets.ts";
 import type { Cluster } from "./cluster.ts";
 import { defaultFileSystem } from "./default-file-system.ts";
+import { SETTINGS } from "../../proto/settings/all.ts";
+import { constraintText } from "../../proto/settings/parse/placement.ts";
+import { releasesOf } from "../../proto/settings/table.ts";
 
 /**
  * The version of the log that the schedulers of each release announce. Those of 0.1 announce 0. A command or field is
@@ -83,56 +83,15 @@ export const withSecretFiles = (
   return { ...spec, secrets: spec.secrets.map((mount) => ({ ...mount, bound: isBound || undefined })) };
 };
 
-const NEWER_LIMITS = [
-  ...RATES.map(({ of }) => of),
-  "cpuWeight",
-  "cpuset",
-  "swapBytes",
-  "diskEnforced",
-  "ioWeight",
-] as const;
-
 /**
  * Refuses settings that earlier schedulers would drop, and constraints that they misread: they would look
  * for a label of that name, which no node has.
  */
-export const checkKnownToAll = (
-  { constraints = [], hostname = "", limits, sandbox, volumes = [], ...rest }: Partial<ContainerSpec>,
-  logVersion: number,
-): void => {
-  const isOfV0_2 =
-    hostname !== "" ||
-    volumes.length > 0 ||
-    sandbox !== undefined ||
-    rest.networking !== undefined ||
-    rest.ports?.some(isNewerPort) ||
-    rest.name?.includes(".") ||
-    rest.secrets?.[0] !== undefined ||
-    rest.backupEverySeconds ||
-    rest.backupKeep ||
-    NEWER_LIMITS.some((name) => limits?.[name] !== undefined);
-  if (isOfV0_2) checkUpgraded(logVersion, SINCE.v0_2);
-  const isOfV0_3 =
-    hasRootVolume({ volumes }) ||
-    hasRelay(sandbox) ||
-    rest.autoRemove !== undefined ||
-    sandbox?.seccompUnconfined !== undefined ||
-    volumes.some(({ fileSystem, shared, subpath }) => (fileSystem ?? shared ?? subpath) !== undefined) ||
-    rest.keepUnhealthy !== undefined ||
-    rest.sleepAfterSeconds !== undefined ||
-    rest.networking?.aliases[0] !== undefined ||
-    rest.ports?.some(isLoopbackPort) ||
-    rest.verifyMoves !== undefined;
-  if (isOfV0_3) checkUpgraded(logVersion, SINCE.v0_3);
-  const isOfV0_4 =
-    hasNewerMounts({ ...rest, sandbox, volumes }) ||
-    (sandbox && hasNewerSettings(sandbox)) ||
-    sandbox?.isolated !== undefined ||
-    limits?.diskOnXfs !== undefined ||
-    rest.routing !== undefined ||
-    (rest.sleepAfterSeconds !== undefined && hasSharedVolume({ volumes }));
-  if (isOfV0_4) checkUpgraded(logVersion, SINCE.v0_4);
-  const unknown = logVersion < SINCE.v0_2 ? constraints.find(needsOperatorLabel) : undefined;
+export const checkKnownToAll = (given: Partial<ContainerSpec>, logVersion: number): void => {
+  const spec = ContainerSpec.create(given);
+  for (const release of releasesOf(SETTINGS, spec, ContainerSpec.create()))
+    if (release !== "v0_1") checkUpgraded(logVersion, SINCE[release]);
+  const unknown = logVersion < SINCE.v0_2 ? spec.constraints.find(needsOperatorLabel) : undefined;
   if (unknown !== undefined)
     throw new GodwitError(
       "unavailable",

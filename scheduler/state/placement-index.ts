@@ -9,7 +9,8 @@ import { RATES, type Rates } from "../../proto/contract/rates.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { labelText, matchText } from "../model/labels.ts";
+import { labelText } from "../model/labels.ts";
+import { matchText } from "../../proto/settings/parse/placement.ts";
 
 /** Number of containers on each node that have a label, or whose anti-affinity names it. */
 export type LabelCounts = ReadonlyMap<string, number>;

@@ -6,12 +6,12 @@
 import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { DesiredState, type WithheldPort } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
-import { portsOverlap, portText } from "../model/placement-check.ts";
+import { portsOverlap, portText } from "../../proto/settings/check/placement.ts";
 import { someOf } from "../model/quantity.ts";
-import { sameValue } from "../model/service-policy.ts";
 import { type Cluster, nameOf } from "./cluster.ts";
 import { claimKey, claimsOf, hostSide, type PortClaim, type Publisher } from "./port-claims.ts";
 import { type Outcome, reject } from "./rejection.ts";
+import { sameValue } from "../../shared/same-value.ts";
 
 /** Whether some connection could be meant for either port. */
 const collide = (a: PublishedPort, b: PublishedPort): boolean =>

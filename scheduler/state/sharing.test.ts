@@ -14,7 +14,7 @@ import {
   VolumeMount,
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
-import { checkVolumeMounts } from "../model/volume-check.ts";
+import { checkVolumeMounts } from "../../proto/settings/check/volumes.ts";
 import { command } from "../plan/command.ts";
 import { desiredAllocation } from "../plan/desired.ts";
 import { PlannedDisruptions } from "../plan/disruption.ts";

@@ -6,7 +6,7 @@ import { hasSharedVolume, isVolume, placesIfApart, volumeNameOf } from "../../pr
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { isWithin } from "../model/volume-check.ts";
+import { isWithin } from "../../proto/settings/check/volumes.ts";
 import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";

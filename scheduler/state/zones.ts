@@ -6,10 +6,10 @@
 
 import { isName } from "../../proto/contract/ids.ts";
 import type { Container, NodeZoneSet } from "../../proto/gen/godwit/v1/log.ts";
-import { quoted } from "../model/invalid.ts";
-import { ZONE } from "../model/labels.ts";
+import { quoted } from "../../proto/settings/invalid.ts";
 import type { Cluster } from "./cluster.ts";
 import { noSuchNode, reject, type Outcome } from "./rejection.ts";
+import { ZONE } from "../../proto/contract/node-labels.ts";
 
 /** The part of a cluster that says which zones there are. */
 interface Zoned {

@@ -13,7 +13,7 @@ import {
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { GRPC, isCallFailure, isUnreachable } from "../client/call-failure.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import { mayPull, missingImages } from "./pull.ts";
 
 export async function askForPlan(

@@ -4,7 +4,7 @@ import { readdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { GodwitError } from "../../shared/error.ts";
 import { MAX_MANIFEST_BYTES } from "../manifest/service.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import { inputName, readText } from "../local/read-input.ts";
 import { readCompose } from "./compose/read.ts";
 import { composeFilesAmong } from "./compose/usual-files.ts";

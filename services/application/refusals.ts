@@ -12,7 +12,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { serviceFields } from "../manifest/document.ts";
 import { jobFields } from "../manifest/job.ts";
 import type { KeyPath, MapReader } from "../manifest/reader.ts";
-import type { Fields, Plain } from "../settings/plain.ts";
+import type { Fields, Plain } from "../../proto/settings/plain.ts";
 
 /** The search ends after this many faults of one service or job. */
 const MAX_REFUSALS = 16;

@@ -8,7 +8,7 @@ import type { ClientReadableStream } from "@grpc/grpc-js";
 import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { startProgress } from "../local/progress.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import { remark, say } from "./say.ts";
 import { connectApi, waitInterruptibly } from "./session.ts";
 

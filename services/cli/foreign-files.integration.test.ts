@@ -8,8 +8,8 @@ import { expect, test } from "vitest";
 
 import { requestOf } from "../application/plan.ts";
 import { readApplication } from "../application/read.ts";
-import { addPort } from "../settings/placement-flags.ts";
-import { parseBytes, parseCpuMillis, parseDurationMs } from "../text/quantity.ts";
+import { parsePort } from "../../proto/settings/parse/placement.ts";
+import { parseBytes, parseCpuMillis, parseDurationMs } from "../../shared/text/quantity.ts";
 import { runCommand } from "./testing/run-command.ts";
 import { readManifest } from "../manifest/service.ts";
 
@@ -25,7 +25,7 @@ test("quantities are read as people type them", () => {
   for (const text of ["5", "s", "5 m s", "1 month"])
     expect(() => parseDurationMs(text)).toThrow("invalid duration");
   expect([parseCpuMillis(".5"), parseBytes(".5 G")]).toEqual([500, 2 ** 29]);
-  expect(addPort("80:80/TCP", [])).toEqual([{ hostPort: 80, containerPort: 80, protocol: "tcp" }]);
+  expect(parsePort("80:80/TCP")).toEqual({ hostPort: 80, containerPort: 80, protocol: "tcp" });
 });
 
 test("merge keys work in settings and in labels, and a mapping's own key wins", () => {

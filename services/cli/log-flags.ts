@@ -1,7 +1,7 @@
 /** The flags of all commands that print logs. */
 
 import { Option } from "commander";
-import { parseCount, parseSinceMs } from "../text/quantity.ts";
+import { parseCount, parseSinceMs } from "../../shared/text/quantity.ts";
 
 export interface LogFlags {
   readonly follow: boolean;

@@ -5,7 +5,7 @@ import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { parseGrant } from "../../proto/contract/rights.ts";
 import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
-import { parseCount, parseDurationMs, parseSinceMs } from "../text/quantity.ts";
+import { parseCount, parseDurationMs, parseSinceMs } from "../../shared/text/quantity.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 const DAY_SECONDS = 86_400;

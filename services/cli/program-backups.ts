@@ -1,7 +1,7 @@
 /** Flags of the `snapshot` and `backup` verbs. */
 
 import type { Command } from "commander";
-import { parseSeconds } from "../text/quantity.ts";
+import { parseSeconds } from "../../shared/text/quantity.ts";
 import { addDefinitionsVerbs } from "./program-definitions.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";

@@ -1,10 +1,10 @@
 /** Flags of `balance` and `stats`. */
 
 import type { Command } from "commander";
-import { GodwitError } from "../../shared/error.ts";
+import { GodwitError, malformed } from "../../shared/error.ts";
 import { BalancePolicy, type BalanceSettings } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseCount, parseDurationMs } from "../text/quantity.ts";
+import { parseCount, parseDurationMs } from "../../shared/text/quantity.ts";
 import { apiOption, detachOption, outputOption } from "./shared-flags.ts";
 import type { BalanceAction } from "./verb/balance.ts";
 
@@ -42,12 +42,9 @@ interface BalanceFlags {
   readonly wakeAt?: number;
 }
 
-const wrong = (what: string, text: string, wanted: string): GodwitError =>
-  new GodwitError("invalid", `invalid ${what} ${JSON.stringify(text)}; use ${wanted}`);
-
 const parsePolicy = (text: string): BalancePolicy => {
   const policy = Object.hasOwn(POLICIES, text) ? POLICIES[text] : undefined;
-  if (policy === undefined) throw wrong("balancing policy", text, "off, recommend or auto");
+  if (policy === undefined) throw malformed("balancing policy", text, "off, recommend or auto");
   return policy;
 };
 
@@ -56,20 +53,20 @@ const parseShare =
   (what: string) =>
   (text: string): number => {
     const match = /^([0-9]+(?:\.[0-9]+)?)%?$/.exec(text.trim());
-    if (match === null) throw wrong(what, text, "a percentage such as 15");
+    if (match === null) throw malformed(what, text, "a percentage such as 15");
     return Number(match[1]) / 100;
   };
 export const parsePoints = parseShare("threshold");
 const parseLoad = parseShare("load");
 
 const parseFactor = (text: string): number => {
-  if (!/^[0-9]+(\.[0-9]+)?$/.test(text.trim())) throw wrong("factor", text, "a number such as 2 or 1.5");
+  if (!/^[0-9]+(\.[0-9]+)?$/.test(text.trim())) throw malformed("factor", text, "a number such as 2 or 1.5");
   return Number(text);
 };
 
 const parseAction = (text: string): BalanceAction => {
   const action = ACTIONS.find((known) => known === text);
-  if (action === undefined) throw wrong("action", text, "status, plan, run or set");
+  if (action === undefined) throw malformed("action", text, "status, plan, run or set");
   return action;
 };
 
@@ -82,7 +79,7 @@ export const parseUntilMs = (text: string, nowMs: number): number => {
       /([zZ]|[+-][0-9]{2}:?[0-9]{2})$/.test(text) || !text.includes("T") ? text : `${text}Z`,
     );
     if (Number.isNaN(ms))
-      throw wrong("time", text, "2026-01-31T12:00:00Z, a duration from now such as 2h, or none");
+      throw malformed("time", text, "2026-01-31T12:00:00Z, a duration from now such as 2h, or none");
     return ms;
   }
   return nowMs + parseDurationMs(text);

@@ -2,9 +2,9 @@
 
 import type { Command } from "commander";
 import { shortName } from "../../proto/contract/full-names.ts";
-import { changedSpec, changeOptions } from "../settings/changes.ts";
-import type { GivenFlags } from "../settings/field.ts";
 import { apiOption } from "./shared-flags.ts";
+import type { GivenFlags } from "../../proto/settings/flag.ts";
+import { changedSpec, changeOptions } from "../settings/options.ts";
 
 export function addChangeVerbs(program: Command): void {
   const verb = program

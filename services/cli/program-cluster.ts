@@ -5,7 +5,7 @@ import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { addMaintenanceVerbs } from "./program-maintenance.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
-import { parseCount, parseDurationMs, parseKey, parseSinceMs } from "../text/quantity.ts";
+import { parseCount, parseDurationMs, parseKey, parseSinceMs } from "../../shared/text/quantity.ts";
 
 interface Common {
   readonly api?: string;

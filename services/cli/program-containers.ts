@@ -3,11 +3,11 @@
 import { Option, type Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import { addVariable } from "../settings/assignment.ts";
+import { addVariable } from "../../proto/settings/parse/assignment.ts";
 import { logOptions } from "./log-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { addEndVerbs, addRunVerb } from "./program-run.ts";
-import { parseDurationMs, parseRate } from "../text/quantity.ts";
+import { parseDurationMs, parseRate } from "../../shared/text/quantity.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 import { parseMode } from "../text/words.ts";
 

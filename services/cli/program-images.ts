@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import type { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { Build, BuildSecret } from "../application/model.ts";
-import { addAssignment, addVariable } from "../settings/assignment.ts";
+import { addAssignment, addVariable } from "../../proto/settings/parse/assignment.ts";
 import type { OutputFormat } from "./output.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { logOptions } from "./log-flags.ts";
-import { parseCount } from "../text/quantity.ts";
+import { parseCount } from "../../shared/text/quantity.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 const runOption = (byDefault: string): Option =>

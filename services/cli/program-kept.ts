@@ -1,7 +1,7 @@
 /** Flags of the `kept` verbs, for files of containers and volumes that were replaced or removed. */
 
 import type { Command } from "commander";
-import { parseDurationMs } from "../text/quantity.ts";
+import { parseDurationMs } from "../../shared/text/quantity.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 export function addKeptVerbs(program: Command): void {

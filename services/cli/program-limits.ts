@@ -7,9 +7,9 @@ import {
   parseOpenFiles,
   parseProcesses,
   type MemoryDefault,
-} from "../settings/limit-flags.ts";
+} from "../../proto/settings/parse/limits.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseBytes } from "../text/quantity.ts";
+import { parseBytes } from "../../shared/text/quantity.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 interface Common {

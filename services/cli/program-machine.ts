@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseDurationMs } from "../text/quantity.ts";
+import { parseDurationMs } from "../../shared/text/quantity.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 const verbs = () => import("../machine/verbs.ts");

@@ -4,7 +4,7 @@ import { Option, type Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import { commandWords } from "./command-words.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseCount, parseDurationMs } from "../text/quantity.ts";
+import { parseCount, parseDurationMs } from "../../shared/text/quantity.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
 
 interface Common {

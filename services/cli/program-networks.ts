@@ -4,8 +4,8 @@ import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { Membership } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseMembership } from "../settings/networking.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
+import { parseMembership } from "../../proto/settings/declared/networking.ts";
 
 interface Common {
   readonly api?: string;

@@ -5,13 +5,14 @@ import { type CallLimits, DEFAULT_CALL_LIMITS } from "../../proto/contract/call-
 import { USUAL_CONTAINER_LIMITS } from "../../proto/contract/isolation.ts";
 import type { SetProjectRequest } from "../../proto/gen/godwit/v1/api.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseBytes, parseCount, parseCpuMillis } from "../text/quantity.ts";
-import { fromFlags, optionsOf } from "../settings/field.ts";
-import { RATE_LIMITS } from "../settings/limits.ts";
-import { sizeText } from "../settings/plain.ts";
+import { parseBytes, parseCount, parseCpuMillis } from "../../shared/text/quantity.ts";
+import { sizeText } from "../../proto/settings/plain.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
-import { parseStrategy } from "../text/words.ts";
-import { DOMAINS } from "../settings/routes.ts";
+import { DOMAINS } from "../../proto/settings/declared/routes.ts";
+import { RATE_LIMITS } from "../../proto/settings/declared/limits.ts";
+import { fromFlags, optionsOf } from "../../proto/settings/table.ts";
+import { parseStrategy } from "../../proto/settings/words.ts";
+import { commandOption } from "../settings/options.ts";
 
 interface Common {
   readonly api?: string;
@@ -101,7 +102,7 @@ function addProjectVerbs(project: Command): void {
       `if isolated: default disk quota of a container (at first ${sizeText(USUAL_CONTAINER_LIMITS.containerDiskBytes)})`,
       parseBytes,
     );
-  for (const option of [...DOMAINS.options, ...optionsOf(RATE_LIMITS)]) set.addOption(option);
+  for (const option of [...DOMAINS.options, ...optionsOf(RATE_LIMITS)]) set.addOption(commandOption(option));
   for (const [flag, what, byDefault] of [
     ["--call-rate", "calls of the API each second", DEFAULT_CALL_LIMITS.callRate],
     ["--open-calls", "calls in progress at once", DEFAULT_CALL_LIMITS.openCalls],

@@ -2,11 +2,11 @@
 
 import { Option, type Command } from "commander";
 import { readOrder, type Reading } from "./docker/run-order.ts";
-import { containerOptions, specFromFlags } from "../settings/container.ts";
-import type { GivenFlags } from "../settings/field.ts";
-import { flagsInOrder } from "../settings/order.ts";
+import { inOrder } from "../../proto/settings/order.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 import type { RunFlags } from "./verb/run-request.ts";
+import type { GivenFlags } from "../../proto/settings/flag.ts";
+import { containerOptions, specFromFlags } from "../settings/options.ts";
 
 const ownOptions = (): Option[] => [
   new Option("--dry-run", "only show where it would be placed, and why not on the other nodes").default(
@@ -48,8 +48,8 @@ export function addRunVerb(program: Command): void {
       const { run } = await import("./verb/run.ts");
       await run({ settings, reading, operands: self.args }, flags);
     });
-  for (const option of flagsInOrder([...containerOptions, ...ownOptions(), outputOption(), apiOption()]))
-    run.addOption(option);
+  const options = [...containerOptions, ...ownOptions(), outputOption(), apiOption()];
+  for (const option of inOrder("run", options, (one) => one.name())) run.addOption(option);
   // In Docker's order, all words after the image belong to the container. Commander is told so by a "--".
   const parseOptions = run.parseOptions.bind(run);
   run.parseOptions = (args) => {

@@ -5,7 +5,7 @@ import { logOptions } from "./log-flags.ts";
 import { addComposeFlags, type ComposeFlags, composeOptions } from "./compose-flags.ts";
 import type { OutputFormat } from "./output.ts";
 import { apiOption, detachOption, lazily, outputOption } from "./shared-flags.ts";
-import { parseCount, parseDurationMs } from "../text/quantity.ts";
+import { parseCount, parseDurationMs } from "../../shared/text/quantity.ts";
 
 interface Common {
   readonly api?: string;

@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseDurationMs, parseCount } from "../text/quantity.ts";
+import { parseDurationMs, parseCount } from "../../shared/text/quantity.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 
 const parseSwitch = (text: string): boolean => {

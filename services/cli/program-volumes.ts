@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
-import { parseBytes, parseCount } from "../text/quantity.ts";
+import { parseBytes, parseCount } from "../../shared/text/quantity.ts";
 import { apiOption, lazily, outputOption } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 

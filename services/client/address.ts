@@ -6,7 +6,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { GodwitError } from "../../shared/error.ts";
+import { GodwitError, malformed } from "../../shared/error.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
 import type { Environment } from "./contexts.ts";
 
@@ -135,8 +135,5 @@ export function checkTarget(text: string): string {
   const target = text.startsWith("/") ? `unix:${text}` : text;
   if (/^unix:\/[^,]+$/.test(target) || /^(\[[0-9a-fA-F:]+\]|[A-Za-z0-9._-]+):[0-9]{1,5}$/.test(target))
     return target;
-  throw new GodwitError(
-    "invalid",
-    `invalid API address ${JSON.stringify(text)}; use unix:/PATH or HOST:PORT, and separate several with commas`,
-  );
+  throw malformed("API address", text, "unix:/PATH or HOST:PORT, and separate several with commas");
 }

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { ioSettings } from "../../agent/runtime/limits/cgroup-rates.ts";
 import { diskOf } from "../../agent/runtime/limits/data-disk.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
-import { parseBytes, parseCpuMillis, parseRate } from "../text/quantity.ts";
+import { parseBytes, parseCpuMillis, parseRate } from "../../shared/text/quantity.ts";
 import { type CgroupHierarchy, clusterGroup, isPureV2 } from "./cgroups.ts";
 import type { ClusterPlan } from "./plan.ts";
 import type { DevRecord } from "./record.ts";

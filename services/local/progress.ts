@@ -1,6 +1,6 @@
 /** Shows a progress bar on standard error if that is a terminal, and nothing otherwise. */
 
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 
 /** Returns true when a person watches standard error; progress and remarks are shown only then. */
 export const isWatched = (): boolean => process.stderr.isTTY;

@@ -3,7 +3,7 @@
 import { createReadStream } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 
 export const inputName = (file: string): string => (file === "-" ? "standard input" : file);
 

@@ -24,7 +24,7 @@ import { messageOf } from "../../shared/error.ts";
 import { expiriesOf, natsExpiries } from "../../shared/net/certificate-expiry.ts";
 import { DAY_MS, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../shared/net/expiry-words.ts";
 import { openHoles } from "../../scheduler/mod.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import { examineFastPaths } from "./checks/fast-paths.ts";
 import { firewall } from "./checks/firewall.ts";
 import { interfaceWith } from "./checks/own-address.ts";

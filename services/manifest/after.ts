@@ -3,7 +3,7 @@
 import { isFullName } from "../../proto/contract/full-names.ts";
 import { CONDITIONS, conditionWord } from "../../proto/contract/order.ts";
 import type { Dependency } from "../../proto/gen/godwit/v1/job.ts";
-import { compact, type Fields } from "../settings/plain.ts";
+import { compact, type Fields } from "../../proto/settings/plain.ts";
 import type { MapReader } from "./reader.ts";
 
 const dependenciesOf = (map: MapReader): Dependency[] =>

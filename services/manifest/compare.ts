@@ -10,8 +10,8 @@ import type { JobChange, JobSpec } from "../../proto/gen/godwit/v1/job.ts";
 import type { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import type { VolumeChanged } from "../../proto/gen/godwit/v1/volume.ts";
-import { formatBytes } from "../text/quantity.ts";
-import type { Fields, Plain } from "../settings/plain.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
+import type { Fields, Plain } from "../../proto/settings/plain.ts";
 import { serviceFields } from "./document.ts";
 import { jobFields } from "./job.ts";
 

@@ -7,7 +7,7 @@ import {
   type SpreadRule,
 } from "../../proto/gen/godwit/v1/service.ts";
 import { containerFields } from "../settings/container.ts";
-import { compact, durationText, unlessZero, type Fields, type Plain } from "../settings/plain.ts";
+import { compact, durationText, unlessZero, type Fields, type Plain } from "../../proto/settings/plain.ts";
 import { afterFields } from "./after.ts";
 
 const spreadFields = ({ label, maxSkew }: SpreadRule): Plain => ({

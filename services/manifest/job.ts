@@ -12,7 +12,7 @@ import { scheduleFault, timeZoneFault } from "../../proto/contract/schedule.ts";
 import { JobSpec, Overlap } from "../../proto/gen/godwit/v1/job.ts";
 import { type ContainerSpec, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { containerFields, specFromFile } from "../settings/container.ts";
-import { durationText, type Fields, unlessEmpty, unlessZero } from "../settings/plain.ts";
+import { durationText, type Fields, unlessEmpty, unlessZero } from "../../proto/settings/plain.ts";
 import { afterFields, afterOf } from "./after.ts";
 import type { MapReader } from "./reader.ts";
 

@@ -2,11 +2,11 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import { formatList } from "../../shared/text/suggest.ts";
-import { parseBytes, parseCpuMillis, parseDurationMs } from "../text/quantity.ts";
-import { listOf } from "../text/words.ts";
+import { parseBytes, parseCpuMillis, parseDurationMs } from "../../shared/text/quantity.ts";
 import { MAX_SHOWN, quoted, type Source } from "../yaml/source.ts";
 import { isEmpty, KIND_WORDS, type Mapping, startOf, type Tree } from "../yaml/tree.ts";
 import { unknownKey } from "./unknown-key.ts";
+import { listOf } from "../../shared/text/shorten.ts";
 
 function shown(tree: Tree): string {
   if (tree.kind === "null" && tree.unknownAlias !== undefined)

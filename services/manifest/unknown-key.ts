@@ -1,13 +1,13 @@
 /** Says what somebody may have meant by a key that the reader does not know. Pure. */
 
 import { formatList } from "../../shared/text/suggest.ts";
-import { CONTAINER } from "../settings/container.ts";
-import { keyNamesOf } from "../settings/field.ts";
-import { LIMITS } from "../settings/limits.ts";
+import { keyNamesOf } from "../../proto/settings/table.ts";
+import { LIMITS } from "../../proto/settings/declared/limits.ts";
+import { SETTINGS } from "../../proto/settings/all.ts";
 
 /** People often write these keys too high. Each has the mapping in which it belongs. */
 const INSIDE = new Map([
-  ...keyNamesOf(CONTAINER).map((name) => [name, "container"] as const),
+  ...keyNamesOf(SETTINGS).map((name) => [name, "container"] as const),
   ...keyNamesOf(LIMITS).map((name) => [name, "limits"] as const),
   ...Object.entries({ batch: "update", monitor: "update", onFailure: "update", order: "update" }),
   ["maxUnavailable", "disruption"],

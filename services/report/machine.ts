@@ -12,7 +12,7 @@ import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { planCluster } from "../dev/plan.ts";
 import { canonicalDataDir, processLives, readRecord } from "../dev/record.ts";
 import { FILES } from "../machine/files.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import type { Sections } from "./gather.ts";
 import { redactJson, redactLogLine } from "./redact.ts";
 

@@ -10,7 +10,7 @@ import { connectApi, lastAddress } from "../cli/session.ts";
 import { DEFAULT_DATA_DIR } from "../dev/plan.ts";
 import { folderOfApi } from "../dev/record.ts";
 import { FILES } from "../machine/files.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import { clusterSections } from "./cluster.ts";
 import { gather, type Sections } from "./gather.ts";
 import { devSections, installedSections, MACHINE_SECTIONS } from "./machine.ts";

@@ -1,14 +1,15 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
 
-import { addPort } from "./placement-flags.ts";
-import { portText } from "../cli/shape/placement.ts";
-import { changeOptions } from "./changes.ts";
-import { changedNetworking, networking, networkingFields } from "./networking.ts";
+import { parsePort, portText } from "../../proto/settings/parse/placement.ts";
+import { networking } from "../../proto/settings/declared/networking.ts";
+import type { Networking } from "../../proto/gen/godwit/v1/spec.ts";
+import { changeOptions } from "./options.ts";
 
+const networkingFields = (given: Networking | undefined) => given && networking.key?.write(given);
 const parsed = (name: string, ...texts: string[]): unknown => {
-  const option = networking.flag?.options.find((one) => one.name() === name);
-  return texts.reduce<unknown>((before, text) => option?.parseArg?.(text, before), undefined);
+  const option = networking.flag?.options.find((one) => one.attribute === name);
+  return texts.reduce<unknown>((before, text) => option?.parse?.(text, before, {}), undefined);
 };
 
 test.each([
@@ -28,12 +29,15 @@ test.each(["", "from=web", "port=80", "from=any,port=0", "from=any,to=hosts", "f
 );
 
 test("an update adds rules, and leaves a container of an earlier version as it is unless it is asked", () => {
-  expect(changedNetworking(undefined, {})).toBeUndefined();
+  expect(networking.update?.apply(undefined, {})).toBeUndefined();
   const before = networking.flag?.value({
     allow: parsed("allow", "from=any,port=1"),
     network: parsed("network", "back"),
   });
-  const after = changedNetworking(before, { allow: parsed("allow", "from=any,port=2"), outbound: false });
+  const after = networking.update?.apply(before, {
+    allow: parsed("allow", "from=any,port=2"),
+    outbound: false,
+  });
   expect(networkingFields(after)).toEqual({
     networks: ["back"],
     outbound: false,
@@ -56,10 +60,8 @@ test.each([
   ["10000-12000/udp", "10000-12000:10000-12000/udp"],
   ["192.0.2.1:100-102:200-202", "192.0.2.1:100-102:200-202"],
   ["0.0.0.0:80:80", "80:80"],
-])("the published port %s is shown as %s", (text, shown) =>
-  expect(addPort(text, []).map(portText)).toEqual([shown]),
-);
+])("the published port %s is shown as %s", (text, shown) => expect(portText(parsePort(text))).toBe(shown));
 
 test.each(["80", "100-102:200", "100:200-202", "host:80:80"])("the published port %s is refused", (text) =>
-  expect(() => addPort(text, [])).toThrow("invalid port"),
+  expect(() => parsePort(text)).toThrow("invalid port"),
 );

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { changedSpec, changeOptions } from "./changes.ts";
-import { routeText } from "./routes.ts";
+import { routeText } from "../../proto/settings/declared/routes.ts";
+import { changedSpec, changeOptions } from "./options.ts";
 
 function updated(flags: string): string[] | undefined {
   const verb = changeOptions.reduce((all, option) => all.addOption(option), new Command());

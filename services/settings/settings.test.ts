@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { expect, test } from "vitest";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { readManifest } from "../manifest/service.ts";
-import { containerOptions, specFromFlags } from "./container.ts";
+import { containerOptions, specFromFlags } from "./options.ts";
 
 const specOf = (...flags: string[]): ContainerSpec => {
   const command = new Command();

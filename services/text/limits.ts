@@ -6,10 +6,11 @@ import {
   type LimitInForce,
   type LimitsInForce,
 } from "../../proto/contract/limits-in-force.ts";
-import { diskQuotaOf, RATES, ratesOf } from "../../proto/contract/rates.ts";
+import { diskQuotaOf } from "../../proto/contract/rates.ts";
 import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
-import type { DefaultLimits, Resources } from "../../proto/gen/godwit/v1/spec.ts";
-import { formatBytes } from "./quantity.ts";
+import type { DefaultLimits } from "../../proto/gen/godwit/v1/spec.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
+import type { Rows } from "../../proto/settings/setting.ts";
 
 const ofContainer = ({ defaultLimits, spec }: ContainerInfo): LimitsInForce =>
   limitsInForce(spec?.limits, defaultLimits);
@@ -55,39 +56,21 @@ export const memoryLimitCell = (info: ContainerInfo): string => {
     : `${formatBytes(memoryBytes.value)}${memoryBytes.from === "cluster" ? "*" : ""}`;
 };
 
-export const processLimitFields = (info: ContainerInfo): (readonly [string, string])[] => {
+/** Returns the rows of the limits that depend on the cluster's defaults, or that show a use. */
+export function limitRows(info: ContainerInfo): Rows {
+  const { diskUsedBytes, spec } = info;
   const { logBytes, openFiles, pids } = ofContainer(info);
-  return [
-    ["Pids", words(pids, String)],
-    ["Open files", `${words(openFiles, String, "as many as its host allows")} per process`],
-    ["Log", `the last ${words(logBytes, formatBytes)}`],
-  ];
-};
-
-/** Returns the limits that most containers lack, without those that are not set. */
-export const furtherLimitsDocument = (limits: Partial<Resources> = {}): Record<string, unknown> => {
-  const { cpuset, cpuWeight, diskEnforced, ioWeight, swapBytes } = limits;
-  return { diskEnforced, ioWeight, cpuWeight, cpuset, swapBytes, ...ratesOf(limits) };
-};
-
-export const diskAndRateFields = ({ diskUsedBytes, spec }: ContainerInfo): (readonly [string, string])[] => {
-  const limits: Partial<Resources> = spec?.limits ?? {};
-  const { cpuset, cpuWeight, diskBytes = 0, ioWeight, swapBytes } = limits;
+  const diskBytes = spec?.limits?.diskBytes ?? 0;
   const used = diskUsedBytes === undefined ? "" : `${formatBytes(diskUsedBytes)}, `;
   const size = formatBytes(diskBytes);
   const disk = diskQuotaOf(spec?.limits) > 0 ? `${used}limit ${size}` : `${size} reserved, not enforced`;
-  const rates = RATES.flatMap(({ isBytes, of, what }) =>
-    limits[of] ? `${what} ${isBytes ? `${formatBytes(limits[of])}/s` : limits[of]}` : [],
-  );
-  return Object.entries({
+  return {
+    Pids: words(pids, String),
+    "Open files": `${words(openFiles, String, "as many as its host allows")} per process`,
+    Log: `the last ${words(logBytes, formatBytes)}`,
     Disk: diskBytes === 0 ? "none" : disk,
-    Rates: rates.join(", "),
-    "I/O weight": String(ioWeight ?? ""),
-    "CPU weight": String(cpuWeight ?? ""),
-    "CPU set": cpuset ?? "",
-    Swap: swapBytes === undefined ? "" : formatBytes(swapBytes),
-  }).filter(([, text]) => text !== "");
-};
+  };
+}
 
 const NO_LIMITS: DefaultLimits = { memoryBytes: 0, memoryPercent: 0, pids: 0, openFiles: 0, logBytes: 0 };
 

@@ -2,7 +2,7 @@
 
 import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
 import type { Asleep, SleepCause, WakeCause } from "../../proto/gen/godwit/v1/sleep.ts";
-import { formatAge, formatBytes, formatDuration } from "./quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../shared/text/quantity.ts";
 
 /** Each cause has its word in JSON, and its words for people. */
 const SLEPT: Readonly<Record<SleepCause, readonly [string | null, string]>> = {

@@ -18,3 +18,7 @@ export const someOf = (names: readonly string[], most = 3): string =>
   names.length <= most
     ? names.join(", ")
     : `${names.slice(0, most).join(", ")} and ${names.length - most} more`;
+
+/** Joins words for a sentence: "move, stop or never". */
+export const listOf = (words: readonly string[], last: "or" | "and" = "or"): string =>
+  words.join(", ").replace(/, ([^,]*)$/, ` ${last} $1`);

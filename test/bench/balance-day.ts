@@ -12,7 +12,7 @@ import { parseArgs } from "node:util";
 
 import Table from "cli-table3";
 
-import { parseCount } from "../../services/text/quantity.ts";
+import { parseCount } from "../../shared/text/quantity.ts";
 import { Day } from "./balance/day.ts";
 
 const { values } = parseArgs({

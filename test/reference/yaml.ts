@@ -8,7 +8,7 @@ import { MEANINGS } from "../../services/application/native/meanings.ts";
 import {
   allKeysOf,
   ANY_NAME,
-  flagsByPath,
+  SETTING_NOTES,
   type Key,
   meaningOf,
   outlineOf,
@@ -33,19 +33,18 @@ export function yamlPage(): string[] {
     [],
     "services/application/native/meanings.ts has meanings of keys that do not exist",
   );
-  const flags = flagsByPath(service);
   const rowOf = (key: Key): string[] => {
-    const [{ expected, path }, meaning] = [key, meaningOf(key, flags)];
+    const [{ expected, path }, meaning] = [key, meaningOf(key)];
     assert(
       meaning !== undefined,
-      `give the key ${path} a meaning in services/application/native/meanings.ts`,
+      `give the key ${path} a meaning in its setting, or in services/application/native/meanings.ts`,
     );
     const shown = path.replace(/^container\./, "").replace(ANY_NAME, "NAME");
     return [code(shown), meaning, expected === meaning ? "as its flag" : expected];
   };
   const isOfContainer = ({ path }: Key): boolean => path.startsWith("container.");
   const flagCell = ({ path }: Key): string =>
-    (flags.get(path) ?? []).map(({ long = "" }) => code(long)).join(", ");
+    (SETTING_NOTES.get(path)?.options ?? []).map(({ long }) => code(long)).join(", ");
   return [
     "# Keys of application files and service files",
     "`godwit apply` and `godwit diff` read these keys; [applications](../applications.md) and [services](../services.md) have examples. Below, `a.b` is the\nkey `b` in the mapping `a`, and `a[].b` is that key in each item of the list `a`. Top-level keys that begin with `x-` are ignored, and any other\nunknown key is an error.",

@@ -12,7 +12,6 @@ import { runTool } from "../../native/run-tool.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";
-import { LIMIT_KINDS } from "../../model/amendment.ts";
 import { endFilling } from "../../pager/lazy-pages.ts";
 import { dropCarriedConfigs, saveCarriedConfigs } from "./carried-configs.ts";
 import { confinerOf, specForRunc } from "./confiner.ts";
@@ -70,6 +69,7 @@ import { forgetRecord } from "./record-store.ts";
 import { type OverlayMount, prepareOverlay, type ResolvedUser, resolveUser } from "./rootfs.ts";
 import { syncFolder } from "../../../shared/files/replace-file.ts";
 import { disownMutexes } from "../../native/robust-list.ts";
+import { LIMIT_KINDS } from "../../../proto/settings/declared/limits.ts";
 
 /** One container's presence on this host: its folders, mounts, network, cgroup and processes. */
 export class ContainerRuntime {

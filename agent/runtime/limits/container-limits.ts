@@ -5,12 +5,12 @@ import { GodwitError } from "../../../shared/error.ts";
 import { diskQuotaOf, featuresFor } from "../../../proto/contract/rates.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { LIMIT_KINDS, type LimitKind } from "../../model/amendment.ts";
 import type { ContainerCgroup } from "../container/cgroup.ts";
 import type { Attachment } from "../network/attachment.ts";
 import { diskOf, sharingOf } from "./data-disk.ts";
 import { limitNetwork } from "./net-rate.ts";
 import type { QuotaDisk } from "./quota-disk.ts";
+import { LIMIT_KINDS, type LimitKind } from "../../../proto/settings/declared/limits.ts";
 
 interface Limited {
   readonly cgroup: ContainerCgroup;

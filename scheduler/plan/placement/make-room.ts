@@ -6,7 +6,7 @@
 import { MigrationState, type Container, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, PreemptionPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { labelText } from "../../model/labels.ts";
-import { portsOverlap } from "../../model/placement-check.ts";
+import { portsOverlap } from "../../../proto/settings/check/placement.ts";
 import { hasRoom } from "../../state/capacity.ts";
 import { limitsOf, roomOf, type Cluster, type NodeUse } from "../../state/cluster.ts";
 import { isResting, needsItsFiles } from "../../state/failover.ts";

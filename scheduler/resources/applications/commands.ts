@@ -8,7 +8,7 @@ import {
 } from "../../../proto/contract/applications.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
-import { quoted } from "../../model/invalid.ts";
+import { quoted } from "../../../proto/settings/invalid.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { storeApplication } from "../../state/ownership.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";

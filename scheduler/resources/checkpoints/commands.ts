@@ -18,7 +18,7 @@ import {
   type Container,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { NO_CHECKPOINTS } from "../../model/volume-check.ts";
+import { NO_CHECKPOINTS } from "../../../proto/settings/check/volumes.ts";
 import { endBackupSeries } from "../../state/backup-series.ts";
 import { baseFault, isBuiltUpon } from "../../state/checkpoint-chain.ts";
 import { unfitFor } from "../../state/checkpoint-fit.ts";

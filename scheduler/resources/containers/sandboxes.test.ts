@@ -4,13 +4,13 @@ import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type DeepPartial, Image, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
-import { checkSandbox } from "../../model/sandbox-check.ts";
 import { command } from "../../plan/command.ts";
 import { Drive } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
 import { checkKnownToAll, hasSandboxes, SINCE } from "../../state/log-version.ts";
 import { ServiceOperations } from "../services/resource.ts";
 import { contextOf } from "../../testing/operations-context.ts";
+import { checkSandbox } from "../../../proto/settings/declared/sandbox.ts";
 
 const upgrade = (drive: Drive, name: string): void =>
   drive.must(

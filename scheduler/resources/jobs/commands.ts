@@ -15,7 +15,7 @@ import {
 } from "../../../proto/gen/godwit/v1/job.ts";
 import { Rollout, RolloutState } from "../../../proto/gen/godwit/v1/log.ts";
 import { checkJobSpec } from "../../model/job-check.ts";
-import { sameValue, templateChange } from "../../model/service-policy.ts";
+import { templateChange } from "../../model/service-policy.ts";
 import { networksCheck } from "../../state/addresses.ts";
 import { type Cluster, reindexJob, reindexService } from "../../state/cluster.ts";
 import { imageOf } from "../../state/image-of.ts";
@@ -27,6 +27,7 @@ import { dropUnneededVersions } from "../../state/secret-versions.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import { addRun, beingRemoved, noSuchJob, stopRun } from "./run-commands.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 /** The leader looks at every job in each round. */
 const MAX_JOBS = 2_000;

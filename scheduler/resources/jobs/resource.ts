@@ -18,7 +18,6 @@ import { ContainerSpec, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.
 import { checkCommandSize } from "../../model/command-size.ts";
 import { checkJobSpec } from "../../model/job-check.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
-import { sameValue } from "../../model/service-policy.ts";
 import { command } from "../../plan/command.ts";
 import type { JobClock } from "../../plan/jobs.ts";
 import { isOpen } from "../../state/jobs.ts";
@@ -55,6 +54,7 @@ import {
   jobStopRequested,
 } from "./run-commands.ts";
 import { jobInfo, progressOf } from "./view.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 export class JobOperations extends Operations {
   protected override readonly since = SINCE.v0_3;

@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import { portText } from "../../model/placement-check.ts";
+import { portText } from "../../../proto/settings/check/placement.ts";
 import { checkSpec } from "../../model/spec-check.ts";
 import { command } from "../../plan/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";

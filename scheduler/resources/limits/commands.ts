@@ -7,10 +7,10 @@
 import { limitsInForce, saidLimits } from "../../../proto/contract/limits-in-force.ts";
 import type { Container, DefaultLimitsSet } from "../../../proto/gen/godwit/v1/log.ts";
 import { DefaultLimits, type ContainerSpec, type Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { limitsFault } from "../../model/limits-check.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { CompactSpec } from "../../state/compact-spec.ts";
-import { reject, type Outcome } from "../../state/rejection.ts";
+import { outcomeOf, reject, type Outcome } from "../../state/rejection.ts";
+import { checkLimits } from "../../../proto/settings/declared/limits.ts";
 
 /** Default limits of new clusters; the manual gives the reasons for the values. */
 export const RECOMMENDED_LIMITS: Readonly<DefaultLimits> = Object.freeze({
@@ -32,8 +32,8 @@ export const defaultLimitsSet = (cluster: Cluster, { limits }: DefaultLimitsSet)
       "invalid",
       `a default memory limit of ${memoryPercent}% is more than a host has: use at most 100%`,
     );
-  const fault = limitsFault({ ...limits, cpuMillis: 0, diskBytes: 0 });
-  if (fault !== undefined) return reject("invalid", fault);
+  const fault = outcomeOf(() => checkLimits({ ...limits, cpuMillis: 0, diskBytes: 0 }));
+  if (fault !== undefined) return fault;
   cluster.state.defaultLimits = { ...limits };
   return undefined;
 };

@@ -14,7 +14,7 @@ import type {
   NetworkShared,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import type { ContainerSpec, Membership } from "../../../proto/gen/godwit/v1/spec.ts";
-import { checkMembership, checkNetwork, isLan } from "../../model/network-check.ts";
+import { checkMembership, checkNetwork, isLan } from "../../../proto/settings/check/networks.ts";
 import { someOf } from "../../model/quantity.ts";
 import { ENTRY_USER, indexAddresses } from "../../state/address-index.ts";
 import { addressCheck, noSuchNetwork, takeLanAddress } from "../../state/addresses.ts";

@@ -9,7 +9,7 @@ import type {
   NetworkMember,
   NetworkShared,
 } from "../../../proto/gen/godwit/v1/network.ts";
-import { checkMembership, checkNetwork, isLan } from "../../model/network-check.ts";
+import { checkMembership, checkNetwork, isLan } from "../../../proto/settings/check/networks.ts";
 import { command } from "../../plan/command.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { SINCE } from "../../state/log-version.ts";

@@ -15,9 +15,8 @@ import type {
   ProjectSet,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { PreemptionPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { quoted } from "../../model/invalid.ts";
+import { quoted } from "../../../proto/settings/invalid.ts";
 import { nodeLabelsFault } from "../../model/report-check.ts";
-import { limitsFault } from "../../model/limits-check.ts";
 import { nameOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { priorityOf } from "../../state/placement-index.ts";
 import { whenStopped } from "../../state/resting.ts";
@@ -26,6 +25,7 @@ import { rememberZone } from "../../state/zones.ts";
 import { isAsleep } from "../../state/sleep.ts";
 import { NODE_PIDS } from "../../state/capacity.ts";
 import { checkDomains } from "../../../proto/contract/routes.ts";
+import { checkLimits } from "../../../proto/settings/declared/limits.ts";
 
 export const nodeLabelsSet = (cluster: Cluster, { node: name, set, remove }: NodeLabelsSet): Outcome => {
   const node = cluster.state.nodes[name];
@@ -51,7 +51,7 @@ const containerLimitsFault = (project: Project): string | undefined => {
   if (!diskBytes || !memoryBytes || !pids)
     return "the containers of an isolated project need limits for memory, processes and disk: none can be 0";
   if (pids > NODE_PIDS) return `${pids} pids is more than any node has (${NODE_PIDS})`;
-  return limitsFault({ cpuMillis: 0, diskBytes, memoryBytes, pids });
+  return outcomeOf(() => checkLimits({ cpuMillis: 0, diskBytes, memoryBytes, pids }))?.message;
 };
 
 export const projectSet = (cluster: Cluster, { project }: ProjectSet): Outcome => {

@@ -2,11 +2,11 @@
 
 import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { portText } from "../../model/placement-check.ts";
-import { sameValue } from "../../model/service-policy.ts";
+import { portText } from "../../../proto/settings/check/placement.ts";
 import { formatBytes } from "../../model/quantity.ts";
 import { portsToWithhold } from "../../state/port-owners.ts";
 import { containerName, event, type Events } from "../event.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 const lifted = (before: Project | undefined): string => (before?.isolated ? "no longer isolated" : "");
 

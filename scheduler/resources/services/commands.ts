@@ -16,7 +16,7 @@ import {
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkServiceSpec } from "../../model/service-check.ts";
-import { sameValue, templateChange, updateRules } from "../../model/service-policy.ts";
+import { templateChange, updateRules } from "../../model/service-policy.ts";
 import { giveServiceAddress, networksCheck } from "../../state/addresses.ts";
 import { imageOf } from "../../state/image-of.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
@@ -33,6 +33,7 @@ import { isolationCheck } from "../../state/isolation-rule.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import { recordFailure } from "./failure-commands.ts";
 import { type Claimant, hostsCheck, routesCheck } from "../../state/route-owners.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 /** Number of revisions that are kept, so that a service can be rolled back to them. */
 const MAX_HISTORY = 10;

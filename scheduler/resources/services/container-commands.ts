@@ -6,13 +6,14 @@ import {
   type ServiceContainerCreated,
   type ServiceContainerRetired,
 } from "../../../proto/gen/godwit/v1/log.ts";
-import { sameValue, templateChange } from "../../model/service-policy.ts";
+import { templateChange } from "../../model/service-policy.ts";
 import { containerCreated, containerDesiredSet, touch } from "../containers/commands.ts";
 import { nameOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { hasEnded } from "../../state/ended.ts";
 import { isGated } from "../../state/order.ts";
 import { reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { asMadeOfTemplate, awaitedReplica } from "../../state/restored-replicas.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 const overtaken = (service: string): Outcome =>
   reject("refused", `the service ${service} was changed meanwhile`);

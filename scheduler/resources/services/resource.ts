@@ -15,7 +15,7 @@ import { ContainerSpec, Networking } from "../../../proto/gen/godwit/v1/spec.ts"
 import { checkCommandSize } from "../../model/command-size.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
 import { checkServiceSpec } from "../../model/service-check.ts";
-import { sameValue, templateChange, updateRules } from "../../model/service-policy.ts";
+import { templateChange, updateRules } from "../../model/service-policy.ts";
 import { command } from "../../plan/command.ts";
 import { disruptionsAllowed, PlannedDisruptions } from "../../plan/disruption.ts";
 import { joinedChanges, planVolumes, type VolumePlan } from "../../plan/service-volumes.ts";
@@ -58,6 +58,7 @@ import {
 import { serviceOutputKept } from "./failure-commands.ts";
 import { events } from "./events.ts";
 import { pathsCheck, routeNotices } from "../../state/route-owners.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
   const template =

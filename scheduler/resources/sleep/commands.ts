@@ -9,12 +9,12 @@ import {
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { Asleep, type SleepRequested, type SleepSecretSet } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { isOver } from "../../model/allocation-state.ts";
-import { sameValue } from "../../model/service-policy.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { closeRequest, openRequestOf, request } from "../../state/sleep.ts";
 import { touchContainer } from "../../state/touched.ts";
 import { conditionCheck } from "../../state/conditions.ts";
+import { sameValue } from "../../../shared/same-value.ts";
 
 const SECRET_BYTES = 32;
 

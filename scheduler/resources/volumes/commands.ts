@@ -14,7 +14,7 @@ import {
   type VolumeReplicaSet,
 } from "../../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../../model/quantity.ts";
-import { checkVolumeName, checkVolumeSettings } from "../../model/volume-check.ts";
+import { checkVolumeName, checkVolumeSettings } from "../../../proto/settings/check/volumes.ts";
 import { unpromisedDisk } from "../../state/capacity.ts";
 import { type Cluster, indexVolume, nameOf } from "../../state/cluster.ts";
 import { type Demand, demandOf } from "../../state/fit/demand.ts";

@@ -5,7 +5,7 @@ import { isId } from "../../../proto/contract/ids.ts";
 import { hasSharedVolume } from "../../../proto/contract/volumes.ts";
 import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { Volume, type VolumeRestored, type VolumeTakenOver } from "../../../proto/gen/godwit/v1/volume.ts";
-import { checkVolumeName, checkVolumeSettings } from "../../model/volume-check.ts";
+import { checkVolumeName, checkVolumeSettings } from "../../../proto/settings/check/volumes.ts";
 import { beginOn, replaceCheck } from "../checkpoints/commands.ts";
 import { diskCheck, noSuchVolume, replicaFitCheck, restartCheck, takeOverReplicas } from "./commands.ts";
 import { relocate } from "./sharers.ts";

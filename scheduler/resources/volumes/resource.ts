@@ -4,7 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { featureOfVolume } from "../../../proto/contract/volumes.ts";
 import { type CreateVolumeRequest, Volume, type VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../../model/quantity.ts";
-import { checkVolumeName, checkVolumeSettings } from "../../model/volume-check.ts";
+import { checkVolumeName, checkVolumeSettings } from "../../../proto/settings/check/volumes.ts";
 import { command } from "../../plan/command.ts";
 import { copiedAtMs, whyOutOfReach } from "../../plan/volume-health.ts";
 import { wayOut } from "../../plan/volume-warnings.ts";

@@ -1,7 +1,8 @@
 /** Placement filters for the constraints of a container and the architecture of its image. */
 
-import { constraintText, ociArchitecture, satisfies } from "../../model/labels.ts";
+import { ociArchitecture, satisfies } from "../../model/labels.ts";
 import type { Filter } from "./filter.ts";
+import { constraintText } from "../../../proto/settings/parse/placement.ts";
 
 /** Applies `--constraint k=v` and `k!=v` to the labels and attributes of a node. */
 export const CONSTRAINTS: Filter = {

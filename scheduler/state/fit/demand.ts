@@ -20,7 +20,7 @@ import {
   type Resources,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
-import { labelText, matchText } from "../../model/labels.ts";
+import { labelText } from "../../model/labels.ts";
 import { nodesWithSameIds } from "../id-slots.ts";
 import { imageOf } from "../image-of.ts";
 import { limitsOf, roomOf, type Cluster, type NodeUse } from "../cluster.ts";
@@ -30,6 +30,7 @@ import { featuresOfSleep, isAsleep } from "../sleep.ts";
 import { volumesToCreate } from "../volumes.ts";
 import { ownZone } from "../zones.ts";
 import { spreadDemandsOf, type SpreadDemand } from "./spread-demand.ts";
+import { matchText } from "../../../proto/settings/parse/placement.ts";
 
 /** A label, and the nodes with containers that have this label (or whose anti-affinity names it). */
 export interface LabelRule {

@@ -2,7 +2,7 @@
 
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
-import { portsOverlap, portText } from "../../model/placement-check.ts";
+import { portsOverlap, portText } from "../../../proto/settings/check/placement.ts";
 import { portKeys } from "../placement-index.ts";
 import { hasLabel, repels, type Demand, type LabelRule, type Spot } from "./demand.ts";
 import type { Filter, Obstacle } from "./filter.ts";

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { isImageName } from "../../../proto/contract/image-name.ts";
 import type { ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
-import { GodwitError } from "../../../shared/error.ts";
+import { GodwitError, malformed } from "../../../shared/error.ts";
 
 /**
  * Computes "sha256:<hex>" over the configuration and the ordered diff ids, as JSON with its keys
@@ -33,8 +33,7 @@ export function imageDigest(config: ImageConfig, diffIds: readonly string[]): st
 export function mergeConfig(base: ImageConfig, overrides: ImageConfig | undefined): ImageConfig {
   if (overrides === undefined) return base;
   for (const variable of overrides.env) {
-    if (!variable.includes("="))
-      throw new GodwitError("invalid", `invalid variable ${JSON.stringify(variable)}; use NAME=VALUE`);
+    if (!variable.includes("=")) throw malformed("variable", variable, "NAME=VALUE");
   }
   const names = new Set(overrides.env.map(nameOf));
   const isSameProgram = overrides.entrypoint.length + overrides.cmd.length === 0;

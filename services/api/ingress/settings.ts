@@ -1,11 +1,10 @@
 /** Applies the flags of `ingress on` to the present settings, and checks the result. Pure. */
 
-import { GodwitError, messageOf } from "../../../shared/error.ts";
+import { messageOf } from "../../../shared/error.ts";
 import { MAX_ACME_ROOT_BYTES } from "../../../proto/contract/ingress.ts";
 import type { IngressSettings, StartIngressRequest } from "../../../proto/gen/godwit/v1/ingress.ts";
 import { certificatesIn } from "./certificates.ts";
-
-const invalid = (message: string): GodwitError => new GodwitError("invalid", message);
+import { invalid } from "../../../proto/settings/invalid.ts";
 
 /** Returns only the certificates, so that a key in the same file stays out of the log. */
 function rootsIn(pem: string): string {

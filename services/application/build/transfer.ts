@@ -5,7 +5,7 @@ import { addAbortSignal } from "node:stream";
 import { type ImageInfo, ImportImageHeader } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ExportImageResponse } from "../../../proto/gen/godwit/v1/commit.ts";
 import { tarOfFolder } from "../../local/folder-tar.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { uploadImage } from "../../local/upload.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { diffIdsIn } from "../fetch-image.ts";

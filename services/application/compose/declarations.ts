@@ -3,7 +3,7 @@
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import { DEFAULT_NETWORK } from "../../../proto/contract/network.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import type { BuildSecret, DeclaredNetwork, DeclaredValue, DeclaredVolume } from "../model.ts";
 import { type Files, pathOf, whyMissing } from "./files.ts";
 import { digestOf, plainName } from "../../../shared/text/path-name.ts";

@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { MapReader } from "../../manifest/reader.ts";
 import { TreeParser } from "../../yaml/parser.ts";
 import { Source } from "../../yaml/source.ts";
-import type { Fields } from "../../settings/plain.ts";
+import type { Fields } from "../../../proto/settings/plain.ts";
 import type { Value } from "./section.ts";
 import { entriesOf, type Tree } from "../../yaml/tree.ts";
 

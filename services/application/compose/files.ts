@@ -5,7 +5,7 @@ import { isAbsolute, join, relative, resolve } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MAX_MANIFEST_BYTES } from "../../manifest/service.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { decodeText } from "../../local/read-input.ts";
 import { cleanText } from "../input.ts";
 import type { Origin } from "../../yaml/source.ts";

@@ -1,7 +1,7 @@
 /** Reads a service's limits, for many of which Compose has two keys. Pure. */
 
 import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
-import { formatBytes, parseCpuMillis } from "../../text/quantity.ts";
+import { formatBytes, parseCpuMillis } from "../../../shared/text/quantity.ts";
 import type { Section, Value } from "./section.ts";
 
 /** Docker's default weights stand for Godwit's 100. */

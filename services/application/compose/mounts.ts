@@ -4,8 +4,8 @@ import { posix } from "node:path";
 
 import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
 import { SecretMount, type Tmpfs, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import { parseCount } from "../../text/quantity.ts";
-import { tmpfsOption } from "../../settings/sandbox.ts";
+import { parseCount } from "../../../shared/text/quantity.ts";
+import { tmpfsOption } from "../../../proto/settings/declared/sandbox.ts";
 import type { Binds } from "./binds.ts";
 import { type Declarations, volumeSettings } from "./declarations.ts";
 import { nameOfPath } from "../../../shared/text/path-name.ts";

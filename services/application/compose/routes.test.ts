@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { routeText } from "../../settings/routes.ts";
+import { routeText } from "../../../proto/settings/declared/routes.ts";
 import { type Project, project, web } from "./testing/project.ts";
 import { applicationText } from "./write.ts";
 

@@ -3,9 +3,9 @@
 import { ALL_CAPABILITIES, CAPABILITIES_NEEDING_FILTER } from "../../../proto/contract/sandbox.ts";
 import { Sandbox, type Tmpfs, type Ulimit } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isIpv4 } from "../../../shared/net/ipv4.ts";
-import { parseExtraHost, sandboxFields } from "../../settings/sandbox.ts";
 import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
+import { parseExtraHost, sandboxFields } from "../../../proto/settings/declared/sandbox.ts";
 
 const TUNNELS = "/dev/net/tun";
 const OF_A_HOST = "a container that moves cannot have a device of its host";

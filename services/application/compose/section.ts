@@ -2,8 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { nearestWord } from "../../../shared/text/suggest.ts";
-import { parseBytes, parseCount, parseDurationMs } from "../../text/quantity.ts";
-import { listOf } from "../../text/words.ts";
+import { parseBytes, parseCount, parseDurationMs } from "../../../shared/text/quantity.ts";
 import type { Place } from "../model.ts";
 import { type Origin, quoted } from "../../yaml/source.ts";
 import { placeOf } from "../findings.ts";

@@ -6,7 +6,7 @@
 import type { Route } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkRoutes, routeKey } from "../../../proto/contract/routes.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { asciiHost } from "../../settings/routes.ts";
+import { asciiHost } from "../../../proto/settings/declared/routes.ts";
 import type { Label } from "./process.ts";
 import { quoted } from "../../yaml/source.ts";
 import { matchesOf } from "./traefik-rule.ts";

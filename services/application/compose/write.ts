@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 
 import { serviceFields } from "../../manifest/document.ts";
 import { jobFields } from "../../manifest/job.ts";
-import { compact, type Fields, sizeText, unlessEmpty, unlessZero } from "../../settings/plain.ts";
+import { compact, type Fields, sizeText, unlessEmpty, unlessZero } from "../../../proto/settings/plain.ts";
 import { ORIGIN_KEY, originFields } from "../converted/origin.ts";
 import type { Application, Build, DeclaredNetwork, DeclaredVolume } from "../model.ts";
 import { buildFields } from "../native/build.ts";

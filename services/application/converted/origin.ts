@@ -7,7 +7,7 @@ import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { kindOf } from "../../../proto/contract/secrets.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { MapReader } from "../../manifest/reader.ts";
-import { compact, type Fields } from "../../settings/plain.ts";
+import { compact, type Fields } from "../../../proto/settings/plain.ts";
 import { plainName } from "../../../shared/text/path-name.ts";
 import { asMapping, childOf, entriesOf, itemsOf, type Tree } from "../../yaml/tree.ts";
 import type { Application, ComposeOrigin } from "../model.ts";

@@ -9,7 +9,7 @@ import { kindOf } from "../../../proto/contract/secrets.ts";
 import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, RestartPolicy, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
-import { sandboxFields } from "../../settings/sandbox.ts";
+import { sandboxFields } from "../../../proto/settings/declared/sandbox.ts";
 import { type Application, type ComposeOrigin, EMPTY_APPLICATION } from "../model.ts";
 
 export const VOLUME_BYTES = 10 * 2 ** 30;

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import type { MapReader } from "../../manifest/reader.ts";
-import { compact, type Fields } from "../../settings/plain.ts";
+import { compact, type Fields } from "../../../proto/settings/plain.ts";
 import type { Build, BuildSecret } from "../model.ts";
 
 function secretOf(map: MapReader): BuildSecret {

@@ -5,17 +5,17 @@ import { isName } from "../../../proto/contract/ids.ts";
 import { checkSecretName } from "../../../proto/contract/secrets.ts";
 import { FILE_SYSTEMS } from "../../../proto/contract/volumes.ts";
 import { Network } from "../../../proto/gen/godwit/v1/network.ts";
-import { checkNetwork } from "../../../scheduler/model/network-check.ts";
-import { checkVolumeSettings } from "../../../scheduler/model/volume-check.ts";
+import { checkNetwork } from "../../../proto/settings/check/networks.ts";
+import { checkVolumeSettings } from "../../../proto/settings/check/volumes.ts";
 import { jobOf } from "../../manifest/job.ts";
 import type { MapReader } from "../../manifest/reader.ts";
 import { serviceOf } from "../../manifest/service.ts";
-import { fromKeys } from "../../settings/field.ts";
-import { RATE_LIMITS } from "../../settings/limits.ts";
-import { listOf } from "../../text/words.ts";
+import { fromKeys } from "../../../proto/settings/table.ts";
+import { RATE_LIMITS } from "../../../proto/settings/declared/limits.ts";
 import type { DeclaredQuota } from "../model.ts";
 import { faultOf } from "../refusals.ts";
 import { buildOf } from "./build.ts";
+import { listOf } from "../../../shared/text/shorten.ts";
 
 /** An entry is something that a document defines under a name, such as a service. */
 export interface Entry<T> {

@@ -1,6 +1,6 @@
 /** Explains the keys of files, for the JSON schema and the reference. */
 
-/** The meanings of keys that have no flag of `run`, or whose flag's help does not fit them. They are Markdown. */
+/** The meanings are Markdown. Settings of containers have theirs in their declarations. */
 export const MEANINGS: Readonly<Record<string, string>> = {
   application: "the application's name; at least one of its documents gives it",
   project: "its project (default: your only one, or else the application's name)",
@@ -89,25 +89,6 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "spread[].maxSkew":
     "largest difference between the counts of two places; without it, spreading is a preference",
   container: "the template of the containers (required): see below",
-  "container.image": "the image that they are made from (required)",
-  "container.command": "the command and its arguments (default: the image's)",
-  "container.keepEntrypoint": "pass `command` to the image's entrypoint instead of replacing it",
-  "container.restart": "when it is restarted; a single word stands for `policy`",
-  "container.limits": "its [limits](../limits.md)",
-  "container.limits.disk": "quota for the files that it writes",
-  "container.health": "its health check, with one of `command`, `tcp` and `http`",
   "container.health.http.port": "the port to check (required)",
   "container.health.http.path": "the path to request (default /)",
-  "container.env": "environment variables",
-  "container.labels": "labels, which `affinity` and `antiAffinity` can ask for",
-  "container.noNewPrivileges": "setuid programs and file capabilities have no effect",
-  "container.isolated": "it has user ids that no other container of its host has",
-  "container.seccompUnconfined": "it has no filter of system calls; this needs the right `hosts`",
-  "container.outbound": "false lets it open no connections to the outside",
-  "container.cures":
-    "false leaves its programs as they are: io_uring, multipath TCP and inode numbers are not adapted to moves",
-  "container.strategy":
-    "place it on the emptiest node or on the fullest that has room (default: the cluster's)",
-  "container.failover":
-    "if its node is lost, `auto` (the default) restarts it elsewhere from its image, and `never` makes it wait for that node",
 };

@@ -1,11 +1,10 @@
 /** Describes every key of files, by noting what the real readers ask for. Pure. */
 
-import type { Option } from "commander";
-
 import { MapReader } from "../../manifest/reader.ts";
 import { Source } from "../../yaml/source.ts";
-import { CONTAINER } from "../../settings/container.ts";
 import { MEANINGS } from "./meanings.ts";
+import { SETTINGS } from "../../../proto/settings/all.ts";
+import { keyNotesOf } from "../../../proto/settings/table.ts";
 
 export type Schema = Readonly<Record<string, unknown>>;
 
@@ -123,23 +122,9 @@ export const outlineOf = (read: (map: MapReader) => unknown): Outline => new Rec
 export const allKeysOf = ({ keys }: Outline): Key[] =>
   keys.flatMap((key) => [key, ...(key.inner === undefined ? [] : allKeysOf(key.inner))]);
 
-/** Finds the flags of `run` for the keys of a service. A setting with several keys has their flags in the same order. */
-export function flagsByPath(service: Outline): Map<string, readonly Option[]> {
-  const keys = new Map(allKeysOf(service).map((key) => [key.path, key]));
-  const pairs = Object.values(CONTAINER).flatMap(({ flag, key }) => {
-    if (flag === undefined || key === undefined) return [];
-    const own = key.names.map((name) => `container.${name}`);
-    const paths = keys.get(own[0] ?? "")?.inner?.keys.map(({ path }) => path) ?? own;
-    if (paths.length > 1 && paths.length !== flag.options.length)
-      throw new Error(`${paths.join(", ")} do not have one flag each`);
-    return paths.map(
-      (path, at) => [path, paths.length > 1 ? flag.options.slice(at, at + 1) : flag.options] as const,
-    );
-  });
-  return new Map(pairs);
-}
+export const SETTING_NOTES = new Map(keyNotesOf(SETTINGS, "container"));
 
-export function meaningOf({ path }: Key, flags: ReadonlyMap<string, readonly Option[]>): string | undefined {
+export function meaningOf({ path }: Key): string | undefined {
   const own = path.replace(/^services\.\*\.|^jobs\.\*\.(?=build)/, "");
-  return MEANINGS[own] ?? flags.get(own)?.[0]?.description.replace("; can be repeated", "");
+  return MEANINGS[own] ?? SETTING_NOTES.get(own)?.meaning;
 }

@@ -12,7 +12,7 @@ import { blameOddCharacters } from "../../yaml/likely-cause.ts";
 import { MapReader } from "../../manifest/reader.ts";
 import { TreeParser } from "../../yaml/parser.ts";
 import { Source } from "../../yaml/source.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { readOrigin } from "../converted/origin.ts";
 import { findingsOf, placeText } from "../findings.ts";
 import type { Input, ReadOptions } from "../input.ts";

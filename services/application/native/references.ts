@@ -8,7 +8,7 @@ import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { nearestWord } from "../../../shared/text/suggest.ts";
 import type { KeyPath, MapReader } from "../../manifest/reader.ts";
-import { byKind } from "../../settings/secrets.ts";
+import { byKind } from "../../../proto/settings/declared/secrets.ts";
 
 export type Kind = "service" | "job" | "volume" | "network" | "config" | "secret";
 export type Defined = Readonly<Record<Kind, ReadonlySet<string>>>;

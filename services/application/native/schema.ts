@@ -2,22 +2,13 @@
 
 import { serviceOf } from "../../manifest/service.ts";
 import { documentOf } from "./keys.ts";
-import {
-  ANY_NAME,
-  flagsByPath,
-  type Key,
-  meaningOf,
-  type Outline,
-  outlineOf,
-  type Schema,
-} from "./outline.ts";
+import { ANY_NAME, type Key, meaningOf, type Outline, outlineOf, type Schema } from "./outline.ts";
 
 /** Editors understand draft 7 best. */
 const DRAFT = "http://json-schema.org/draft-07/schema#";
 
 export function jsonSchema(): Schema {
   const service = outlineOf((map) => serviceOf(map));
-  const flags = flagsByPath(service);
 
   const mappingOf = ({ keys, required }: Outline): Schema => {
     const each = keys.find(({ name }) => name === ANY_NAME);
@@ -34,7 +25,7 @@ export function jsonSchema(): Schema {
     };
   };
   const described = (key: Key): Schema => {
-    const meaning = meaningOf(key, flags)
+    const meaning = meaningOf(key)
       ?.replaceAll(/\[([^\]]+)\]\([^)]+\)/g, "$1")
       .replace(/: see below$/, "");
     const isPlain = key.inner === undefined && meaning !== key.expected;

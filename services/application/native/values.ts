@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { MAX_REQUEST_BYTES } from "../../../proto/contract/request-size.ts";
 import { MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { readInput } from "../../local/read-input.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import type { ValueSource } from "./keys.ts";

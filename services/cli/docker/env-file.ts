@@ -1,7 +1,7 @@
 /** Parses the files of `run --env-file` by Docker's rules. Unlike in a .env file, quotes are part of a value. Pure. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { addVariable } from "../../settings/assignment.ts";
+import { addVariable } from "../../../proto/settings/parse/assignment.ts";
 
 export const MAX_ENV_FILE_BYTES = 2 ** 20;
 

@@ -4,10 +4,12 @@ import { shortName } from "../../../proto/contract/full-names.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { ContainerSpec, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
-import { formatAge } from "../../text/quantity.ts";
-import { containerDetail, labelText, plainAddress, stateWord } from "../shape/container.ts";
-import { portText } from "../shape/placement.ts";
-import { restartWord, timeOrNull } from "../../text/words.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
+import { containerDetail, plainAddress, stateWord } from "../shape/container.ts";
+import { timeOrNull } from "../../text/words.ts";
+import { labelText } from "../../../proto/settings/declared/names.ts";
+import { portText } from "../../../proto/settings/parse/placement.ts";
+import { restartWord } from "../../../proto/settings/words.ts";
 
 const STATUSES: Readonly<Record<string, string>> = {
   ...{ pending: "created", starting: "created", stopped: "exited", failed: "exited", lost: "dead" },

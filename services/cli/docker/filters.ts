@@ -5,8 +5,8 @@ import { shortestImageName } from "../../../proto/contract/image-name.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { hasEnded } from "../shape/container.ts";
-import { listOf } from "../../text/words.ts";
 import { networksOf, statusOf } from "./fields.ts";
+import { listOf } from "../../../shared/text/shorten.ts";
 
 type Test = (info: ContainerInfo) => boolean;
 

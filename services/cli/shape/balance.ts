@@ -9,7 +9,7 @@ import {
   type BalanceSettings,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { textOrNull, timeOrNull } from "../../text/words.ts";
 
 const POLICY_WORDS: { readonly [P in BalancePolicy]: string } = {

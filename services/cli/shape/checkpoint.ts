@@ -2,7 +2,7 @@
 
 import type { CheckpointInfo } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { textOrNull, timeOrNull } from "../../text/words.ts";
 
 export const checkpointRow = (info: CheckpointInfo): Record<string, unknown> => ({

@@ -1,44 +1,22 @@
 /** Shows containers as JSON and as tables. Pure. */
 
-import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import { MigrationPolicy, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import { MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes, formatCpus, formatDuration } from "../../text/quantity.ts";
-import { containerFields as writtenContainer } from "../../settings/container.ts";
-import { allowanceText, networkingFields } from "../../settings/networking.ts";
-import { sandboxFields } from "../../settings/sandbox.ts";
-import { byKind, secretText } from "../../settings/secrets.ts";
-import { volumeText } from "../../settings/volumes.ts";
-import {
-  diskAndRateFields,
-  furtherLimitsDocument,
-  limitsDocument,
-  memoryLimitCell,
-  memoryLimitText,
-  processLimitFields,
-} from "../../text/limits.ts";
-import { constraintText, matchText, portText } from "./placement.ts";
+import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
+import { limitRows, limitsDocument, memoryLimitCell, memoryLimitText } from "../../text/limits.ts";
 import { sleepDocument, sleepPhrases } from "../../text/sleep.ts";
-import {
-  dash,
-  failoverWord,
-  policyWord,
-  preemptionWord,
-  restartWord,
-  strategyWord,
-  textOrNull,
-  timeOrNull,
-} from "../../text/words.ts";
-import { routeText } from "../../settings/routes.ts";
+import { dash, textOrNull, timeOrNull } from "../../text/words.ts";
+import { SETTINGS } from "../../../proto/settings/all.ts";
+import { labelText } from "../../../proto/settings/declared/names.ts";
+import { inOrder } from "../../../proto/settings/order.ts";
+import { unlessEmpty } from "../../../proto/settings/plain.ts";
+import type { Rows } from "../../../proto/settings/setting.ts";
+import { jsonOf, rowsOf } from "../../../proto/settings/table.ts";
+import { policyWord } from "../../../proto/settings/words.ts";
 
 /** Drops the prefix length: what remains is the address to connect to. */
 export const plainAddress = (address: string): string => address.split("/", 1)[0] ?? "";
-export const labelText = (labels: { readonly [key: string]: string }): string =>
-  Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .sort()
-    .join(",");
 
 /** Whether the container's command is over, so that its exit code counts. One that makes room for another goes on. */
 export const hasEnded = ({ desired, hadEnded, state }: ContainerInfo): boolean =>
@@ -128,58 +106,7 @@ export function containerDetail(info: ContainerInfo): Record<string, unknown> {
     healthOutput: textOrNull(info.healthOutput),
     memoryBytes: info.memoryBytes,
     migration: textOrNull(info.migrationId),
-    spec:
-      spec === undefined
-        ? null
-        : {
-            name: spec.name,
-            image: spec.image,
-            imageDigest: spec.imageDigest,
-            command: spec.command,
-            env: spec.env,
-            workingDir: spec.workingDir,
-            user: spec.user,
-            limits: {
-              memoryBytes: spec.limits?.memoryBytes ?? 0,
-              cpus: (spec.limits?.cpuMillis ?? 0) / 1000,
-              pids: spec.limits?.pids ?? 0,
-              diskBytes: spec.limits?.diskBytes ?? 0,
-              ...furtherLimitsDocument(spec.limits),
-            },
-            restart: restartWord(spec.restart),
-            autoRemove: spec.autoRemove === true,
-            migration: policyWord(spec.migration),
-            failover: failoverWord(spec.failover),
-            checkpointEverySeconds: spec.checkpointEverySeconds,
-            backupEverySeconds: spec.backupEverySeconds,
-            backupKeep: spec.backupKeep || DEFAULT_KEEP,
-            blackoutBudgetMs: spec.blackoutBudgetMs,
-            verifyMoves: spec.verifyMoves ?? null,
-            sleepAfterSeconds: spec.sleepAfterSeconds ?? null,
-            labels: spec.labels,
-            node: textOrNull(spec.node),
-            cures: !spec.noCures,
-            stopGraceSeconds: spec.stopGraceSeconds,
-            stopSignal: textOrNull(spec.stopSignal),
-            hostname: textOrNull(spec.hostname),
-            sandbox: spec.sandbox === undefined ? null : (sandboxFields(spec.sandbox) ?? {}),
-            networking: spec.networking === undefined ? null : (networkingFields(spec.networking) ?? {}),
-            volumes: spec.volumes.map(volumeText),
-            secrets: byKind(spec.secrets).secrets.map(secretText),
-            configs: byKind(spec.secrets).configs.map(secretText),
-            health: writtenContainer(spec)["health"] ?? null,
-            keepUnhealthy: spec.keepUnhealthy === true,
-            backoff: spec.backoff ?? null,
-            constraints: spec.constraints.map(constraintText),
-            affinity: spec.affinity.map(matchText),
-            antiAffinity: spec.antiAffinity.map(matchText),
-            publish: spec.ports.map(portText),
-            routes: spec.routing?.routes.map(routeText) ?? [],
-            strategy: strategyWord(spec.strategy),
-            project: spec.project || "default",
-            priority: spec.priority,
-            preemption: preemptionWord(spec.preemption),
-          },
+    spec: spec === undefined ? null : jsonOf(SETTINGS, spec, null),
   };
 }
 
@@ -206,112 +133,46 @@ export function containerColumns(nowMs: number): Column<ContainerInfo>[] {
   ];
 }
 
-/** Returns the placement rules that the container has. */
-const ruleFields = (spec: ContainerSpec): (readonly [string, string])[] =>
-  (
-    [
-      ["Constraints", spec.constraints.map(constraintText)],
-      ["Affinity", spec.affinity.map(matchText)],
-      ["Anti-affinity", spec.antiAffinity.map(matchText)],
-      ["Published", spec.ports.map(portText)],
-      ["Routes", spec.routing?.routes.map(routeText) ?? []],
-      ["Aliases", spec.networking?.aliases ?? []],
-      ["Allowed", [(spec.networking?.allow ?? []).map(allowanceText).join("; ")].filter(Boolean)],
-      ["Outbound", spec.networking?.noOutbound === true ? ["no"] : []],
-    ] as const
-  )
-    .filter(([, texts]) => texts.length > 0)
-    .map(([name, texts]) => [name, texts.join(", ")] as const);
-
-function addressFields({ addresses }: ContainerInfo): (readonly [string, string])[] {
+function addressRows({ addresses }: ContainerInfo): Rows {
   const { lan, links = [] } = addresses ?? {};
   const inNetworks = links.map(
     ({ address, address6, network }) =>
       `${network} (${[address, address6].filter(Boolean).map(plainAddress).join(", ")})`,
   );
-  return [
-    ...(lan === undefined
-      ? []
-      : [
-          [
-            "LAN address",
-            `${[lan.address, lan.address6].filter(Boolean).join(", ")} (${lan.network})`,
-          ] as const,
-        ]),
-    ...(links.length === 0 ? [] : [["Networks", inNetworks.join(", ")] as const]),
-  ];
+  return {
+    "LAN address": lan && `${[lan.address, lan.address6].filter(Boolean).join(", ")} (${lan.network})`,
+    Networks: unlessEmpty(inNetworks.join(", ")),
+  };
 }
 
+/** Returns the rows of `inspect`, in which the container's state and its settings are mixed. */
 export function containerFields(info: ContainerInfo, nowMs: number): (readonly [string, string])[] {
-  const { spec } = info;
-  const limits = spec?.limits;
-  const limit = (value: number, text: string): string => (value === 0 ? "none" : text);
-  const rows: (readonly [string, string])[] = [
-    ["Name", spec?.name ?? info.id],
-    ["Id", info.id],
-    [
-      "State",
-      info.message === "" || info.message === info.state ? info.state : `${info.state}: ${info.message}`,
-    ],
-    ["Desired", info.desired],
-    ["Node", dash(info.node)],
-    ["Epoch", String(info.epoch)],
-    ["Address", dash(plainAddress(info.address))],
-    ...addressFields(info),
-    ["Image", `${spec?.image ?? ""} (${spec?.imageDigest ?? ""})`],
-    ["Command", spec === undefined || spec.command.length === 0 ? "the image's own" : spec.command.join(" ")],
-    ["Restarts", String(info.restarts)],
-    ["Memory", `${formatBytes(info.memoryBytes)}, limit ${memoryLimitText(info)}`],
-    ["Cpus", limit(limits?.cpuMillis ?? 0, formatCpus(limits?.cpuMillis ?? 0))],
-    ...processLimitFields(info),
-    ...diskAndRateFields(info),
-    ["Restart", spec === undefined ? "-" : restartWord(spec.restart)],
-    [
-      "Migration",
-      `${spec === undefined ? "-" : policyWord(spec.migration)}, blackout budget ${limit(spec?.blackoutBudgetMs ?? 0, formatDuration(spec?.blackoutBudgetMs ?? 0))}${spec?.verifyMoves === undefined ? "" : spec.verifyMoves ? ", verified" : ", not verified"}`,
-    ],
-    ["Failover", spec === undefined ? "-" : failoverWord(spec.failover)],
-    [
-      "Checkpoints",
-      (spec?.checkpointEverySeconds ?? 0) === 0
-        ? "by hand only"
-        : `every ${formatDuration((spec?.checkpointEverySeconds ?? 0) * 1_000)}`,
-    ],
-    [
-      "Backups",
-      spec === undefined || spec.backupEverySeconds === 0
-        ? "by hand only"
-        : `every ${formatDuration(spec.backupEverySeconds * 1_000)}, keeps ${spec.backupKeep || DEFAULT_KEEP}`,
-    ],
-    ["Labels", dash(labelText(spec?.labels ?? {}))],
-    ["Project", spec?.project || "default"],
-    [
-      "Priority",
-      `${spec?.priority ?? 0}, preemption ${spec === undefined ? "-" : preemptionWord(spec.preemption)}`,
-    ],
-    ["Created", `${formatAge(nowMs - info.createdAtMs)} ago`],
-  ];
-  const sleep = sleepPhrases(info, nowMs);
-  if (sleep.length > 0) rows.push(["Sleep", sleep.join("; ")]);
-  if (hasEnded(info)) rows.push(["Exit code", String(info.exitCode)]);
-  if (spec?.autoRemove === true) rows.push(["Removed", "when it ends"]);
-  if (info.health !== "")
-    rows.push(["Health", info.healthOutput === "" ? info.health : `${info.health}: ${info.healthOutput}`]);
-  const sandbox = Object.entries(sandboxFields(spec?.sandbox) ?? {}).map(([name, value]) =>
-    Array.isArray(value) ? `${name} ${value.join(", ")}` : name,
+  const { health, healthOutput, message, spec, state } = info;
+  const rows: Rows = {
+    Name: spec?.name ?? info.id,
+    Id: info.id,
+    State: message === "" || message === state ? state : `${state}: ${message}`,
+    Desired: info.desired,
+    Node: dash(info.node),
+    Epoch: String(info.epoch),
+    Address: dash(plainAddress(info.address)),
+    ...addressRows(info),
+    Restarts: String(info.restarts),
+    Memory: `${formatBytes(info.memoryBytes)}, limit ${memoryLimitText(info)}`,
+    ...limitRows(info),
+    Created: `${formatAge(nowMs - info.createdAtMs)} ago`,
+    Sleep: unlessEmpty(sleepPhrases(info, nowMs).join("; ")),
+    "Exit code": hasEnded(info) ? String(info.exitCode) : undefined,
+    Health: unlessEmpty(health) && (healthOutput === "" ? health : `${health}: ${healthOutput}`),
+    Killed: memoryKillsText(info),
+    Restarting: info.restartInMs > 0 ? `in ${Math.ceil(info.restartInMs / 1_000)} s` : undefined,
+    Job: info.job,
+    Service: unlessEmpty(info.service) && `${info.service}, revision ${info.serviceRevision}`,
+    Zone: info.zone === undefined ? undefined : `${info.zone}; it moves only within this zone`,
+    Moving: unlessEmpty(info.migrationId),
+    ...(spec && rowsOf(SETTINGS, spec)),
+  };
+  return inOrder("rows", Object.entries(rows), ([title]) => title).flatMap(([title, text]) =>
+    text === undefined ? [] : [[title, text] as const],
   );
-  if (sandbox.length > 0) rows.push(["Sandbox", sandbox.join("; ")]);
-  if (spec?.volumes[0] !== undefined) rows.push(["Volumes", spec.volumes.map(volumeText).join(" ")]);
-  const { configs, secrets } = byKind(spec?.secrets ?? []);
-  if (secrets.length > 0) rows.push(["Secrets", secrets.map(secretText).join(" ")]);
-  if (configs.length > 0) rows.push(["Configs", configs.map(secretText).join(" ")]);
-  const kills = memoryKillsText(info);
-  if (kills !== undefined) rows.push(["Killed", kills]);
-  if (info.restartInMs > 0) rows.push(["Restarting", `in ${Math.ceil(info.restartInMs / 1_000)} s`]);
-  if (info.job !== undefined) rows.push(["Job", info.job]);
-  if (info.service !== "") rows.push(["Service", `${info.service}, revision ${info.serviceRevision}`]);
-  if (spec !== undefined) rows.push(...ruleFields(spec));
-  if (info.zone !== undefined) rows.push(["Zone", `${info.zone}; it moves only within this zone`]);
-  if (info.migrationId !== "") rows.push(["Moving", info.migrationId]);
-  return rows;
 }

@@ -2,7 +2,7 @@
 
 import type { DrainItem, DrainPlanItem, DrainStatus } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Column } from "../output.ts";
-import { formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { howWord, modeWord, textOrNull } from "../../text/words.ts";
 
 const drainItem = (item: DrainItem): Record<string, unknown> => ({

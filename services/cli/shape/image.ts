@@ -2,7 +2,7 @@
 
 import type { ImageInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes } from "../../text/quantity.ts";
+import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
 import { timeOrNull } from "../../text/words.ts";
 
 export function imageRow(image: ImageInfo): Record<string, unknown> {

@@ -6,8 +6,8 @@ import type { JobInfo, JobRunInfo } from "../../../proto/gen/godwit/v1/job.ts";
 import { EXIT } from "../failure.ts";
 import { jobFields } from "../../manifest/job.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatDuration } from "../../text/quantity.ts";
-import { durationText } from "../../settings/plain.ts";
+import { formatAge, formatDuration } from "../../../shared/text/quantity.ts";
+import { durationText } from "../../../proto/settings/plain.ts";
 import { dash, textOrNull, timeOrNull } from "../../text/words.ts";
 
 /** A run that was stopped or timed out has not succeeded, even if its program answered the signal with 0. */

@@ -2,7 +2,7 @@
 
 import type { KeptInfo } from "../../../proto/gen/godwit/v1/kept.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes } from "../../text/quantity.ts";
+import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
 import { timeOrNull } from "../../text/words.ts";
 
 const nameOf = ({ copy }: KeptInfo): string => copy?.spec?.name ?? copy?.containerId ?? "";

@@ -2,7 +2,7 @@
 
 import type { LeavingItem, LeavingStatus } from "../../../proto/gen/godwit/v1/leaving.ts";
 import type { Column } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { textOrNull } from "../../text/words.ts";
 
 const itemDocument = (item: LeavingItem): Record<string, unknown> => ({

@@ -7,7 +7,7 @@ import {
   MigrationMode,
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { balanceDocument, gainWords } from "./balance.ts";
 import { howWord, modeWord, textOrNull, timeOrNull } from "../../text/words.ts";
 

@@ -2,7 +2,7 @@
 
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Column } from "../output.ts";
-import { formatBytes, formatCpus, formatDuration } from "../../text/quantity.ts";
+import { formatBytes, formatCpus, formatDuration } from "../../../shared/text/quantity.ts";
 import { pressureText } from "./placement.ts";
 
 /**

@@ -7,21 +7,11 @@ import type {
   ProjectShare,
   ReasonCount,
 } from "../../../proto/gen/godwit/v1/api.ts";
-import type { Constraint, LabelMatch, Pressure, PublishedPort } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type Column } from "../output.ts";
-import { formatBytes, formatCpus } from "../../text/quantity.ts";
-import { rangeText } from "../../text/port-range.ts";
+import { formatBytes, formatCpus } from "../../../shared/text/quantity.ts";
 import { textOrNull } from "../../text/words.ts";
 import { oneLine } from "../say.ts";
-
-export const constraintText = ({ key, unequal, value }: Constraint): string =>
-  `${key}${unequal ? "!=" : "="}${value}`;
-export const matchText = ({ key, value }: LabelMatch): string => `${key}=${value}`;
-export const portText = (port: PublishedPort): string => {
-  const { containerPort, hostAddress, hostPort, protocol } = port;
-  const sides = [hostAddress, rangeText(hostPort, port), rangeText(containerPort, port)];
-  return `${sides.filter(Boolean).join(":")}${protocol === "udp" ? "/udp" : ""}`;
-};
 
 export function placementDocument(report: PlacementReport): Record<string, unknown> {
   return {

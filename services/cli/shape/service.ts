@@ -5,7 +5,7 @@ import type { ContainerInfo, ServiceInfo, ServiceRevisionInfo } from "../../../p
 import type { FailureOutput } from "../../../proto/gen/godwit/v1/service.ts";
 import { serviceFields } from "../../manifest/document.ts";
 import type { Column } from "../output.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { containerColumns, containerRow } from "./container.ts";
 import { textOrNull, timeOrNull } from "../../text/words.ts";
 

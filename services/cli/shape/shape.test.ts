@@ -5,7 +5,8 @@ import { containerColumns, containerDetail, containerRow, memoryKillsText } from
 import { migrationRow, migrationSummary } from "./migration.ts";
 import { drainDocument } from "./drain.ts";
 import { nodeRow } from "./node.ts";
-import { modeWord, parseMode, parsePolicy, parseRestart, restartWord } from "../../text/words.ts";
+import { modeWord, parseMode } from "../../text/words.ts";
+import { parsePolicy, parseRestart, restartWord } from "../../../proto/settings/words.ts";
 
 // Scripts rely on these names, so a change here breaks them.
 test("JSON output has the documented fields", () => {

@@ -2,7 +2,7 @@
 
 import type { ContainerStats, NodeStats, StatsReport } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Column } from "../output.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { percent } from "./balance.ts";
 
 const cpusOrNull = (millis: number | undefined): number | null =>

@@ -3,7 +3,7 @@
 import { fileSystemOf } from "../../../proto/contract/volumes.ts";
 import { Volume, type VolumeInfo, type VolumeSnapshot } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Column } from "../output.ts";
-import { formatAge, formatBytes } from "../../text/quantity.ts";
+import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
 import { dash, textOrNull, timeOrNull } from "../../text/words.ts";
 
 const NONE = Volume.create();

@@ -2,7 +2,7 @@
 
 import type { WhyNode, WhyReport } from "../../../proto/gen/godwit/v1/api.ts";
 import { type Column } from "../output.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { gainWords } from "./balance.ts";
 import { memoryKillsText } from "./container.ts";
 import { reasonLines } from "./placement.ts";

@@ -1,7 +1,7 @@
 /** Fills in a template, and prints values as Go does. Pure. */
 
-import { listOf } from "../../text/words.ts";
 import { invalidFormat, type Node, parseTemplate, type Pipeline, type Term } from "./parse.ts";
+import { listOf } from "../../../shared/text/shorten.ts";
 
 /** The variables by their names, and the present value under ".". */
 type Scope = Readonly<Record<string, unknown>>;

@@ -4,7 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { ANY_CERTIFICATE, grantsText, grantText } from "../../../proto/contract/rights.ts";
 import { Binding, type Grant } from "../../../proto/gen/godwit/v1/access.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { doubtAbout, groupsWithRoles, outcomeOf, spellingsWithRoles } from "../revocation.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";

@@ -13,7 +13,7 @@ import { readApplication } from "../../application/read.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printFields, printJson, printList } from "../output.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";

@@ -14,7 +14,7 @@ import { remarkOnLimits } from "../limit-notices.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
-import { addressLines } from "../../settings/routes.ts";
+import { addressLines } from "../../../proto/settings/declared/routes.ts";
 import { removeComponents } from "./remove-components.ts";
 import { untilApplied } from "./until-applied.ts";
 

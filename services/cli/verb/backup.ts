@@ -14,7 +14,7 @@ import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../../local/progress.ts";
 import { lastOf, required } from "../progress-stream.ts";
-import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";

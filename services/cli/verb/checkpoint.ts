@@ -5,7 +5,7 @@ import type { CheckpointInfo } from "../../../proto/gen/godwit/v1/checkpoint.ts"
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
-import { formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { checkpointColumns, checkpointRow } from "../shape/checkpoint.ts";

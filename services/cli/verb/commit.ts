@@ -9,7 +9,7 @@ import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts"
 import type { ApiClient } from "../../client/api-client.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { lastOf, required } from "../progress-stream.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { reportRun, type RunOptions } from "./run.ts";

@@ -11,7 +11,7 @@ import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../../local/progress.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";

@@ -7,7 +7,7 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
 import { patiently, PATIENCE_MS, type WaitsFor } from "../patience.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { isWatched } from "../../local/progress.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { DRAIN_COLUMNS, drainDocument, drainLines, PLAN_COLUMNS } from "../shape/drain.ts";

@@ -4,7 +4,7 @@ import type { OutputFormat } from "../output.ts";
 import { printJson } from "../output.ts";
 import { connectApi } from "../session.ts";
 import { say } from "../say.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 
 export async function failover(
   enabled: boolean | undefined,

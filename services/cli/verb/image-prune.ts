@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 

@@ -10,7 +10,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { Build } from "../../application/model.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, type OutputFormat } from "../output.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { imageRow } from "../shape/image.ts";

@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { connectApi } from "../session.ts";
 import { keptColumns, keptRow } from "../shape/kept.ts";
 import { remark, say } from "../say.ts";

@@ -8,7 +8,7 @@ import type { LeavingItem, LeavingStatus } from "../../../proto/gen/godwit/v1/le
 import { GodwitError } from "../../../shared/error.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { type OutputFormat, printJson, table } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";
 import { LEAVING_COLUMNS, leavingDocument, leavingSummary } from "../shape/leaving.ts";

@@ -13,7 +13,7 @@ import { isCallFailure, isUnreachable } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { runLocally } from "../local-command.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { ReadyWatch } from "../ready-watch.ts";
 import { connectApi } from "../session.ts";
 import { drainDocument, PLAN_COLUMNS } from "../shape/drain.ts";

@@ -4,7 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { Invitation } from "../../../proto/gen/godwit/v1/membership.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { type OutputFormat, printJson } from "../output.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { connectApi } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
 import { say } from "../say.ts";

@@ -4,7 +4,7 @@ import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { Protection } from "../../../proto/gen/godwit/v1/failover.ts";
 import { type Column, type OutputFormat, printList } from "../output.ts";
 import { failoverNotice } from "../../text/failover.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { summedUp } from "../../text/warnings.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";

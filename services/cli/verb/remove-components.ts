@@ -4,7 +4,7 @@ import { componentKey } from "../../../proto/contract/applications.ts";
 import type { Removal, RemovalOptions } from "../../application/down.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import type { OutputFormat } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { waitInterruptibly } from "../session.ts";
 

@@ -5,7 +5,7 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { remark } from "../say.ts";
 import { failedSince, noOutputText } from "../shape/service.ts";
 

@@ -11,7 +11,7 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { MAX_ENV_FILE_BYTES, parseEnvFile } from "../docker/env-file.ts";
 import { generatedName, type Reading, settleOrder } from "../docker/run-order.ts";
 import type { OutputFormat } from "../output.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import { inputName, readText } from "../../local/read-input.ts";
 import { remark } from "../say.ts";
 

@@ -4,7 +4,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { checkSecretName, kindOf, MAX_SECRET_BYTES } from "../../../proto/contract/secrets.ts";
 import type { SecretInfo, SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
-import { formatAge, formatBytes } from "../../text/quantity.ts";
+import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
 import { inputName, readInput } from "../../local/read-input.ts";
 import { harmless, remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";

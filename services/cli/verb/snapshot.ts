@@ -4,7 +4,7 @@ import type { SnapshotInfo, SnapshotRequest } from "../../../proto/gen/godwit/v1
 import type { CommitProgress } from "../../../proto/gen/godwit/v1/commit.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { lastOf, required } from "../progress-stream.ts";
-import { formatAge } from "../../text/quantity.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
 import { say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";

@@ -12,7 +12,7 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { versionChanges } from "../../manifest/compare.ts";
 import { type OutputFormat, printJson } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { waitInterruptibly } from "../session.ts";
 import { containerFields } from "../../settings/container.ts";

@@ -11,7 +11,7 @@ import type {
   VolumeSnapshotRequest,
 } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
-import { formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { patiently } from "../patience.ts";
 import { connectApi, waitInterruptibly } from "../session.ts";

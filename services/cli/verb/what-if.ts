@@ -2,7 +2,7 @@
 
 import type { Fate } from "../../../proto/gen/godwit/v1/failover.ts";
 import { type Column, type OutputFormat, printJson, table } from "../output.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { textOrNull } from "../../text/words.ts";

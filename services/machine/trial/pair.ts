@@ -5,7 +5,7 @@ import { ContainerSpec, MigrationMode, RestartPolicy } from "../../../proto/gen/
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import { followStream } from "../../cli/follow.ts";
 import { patiently, waitForContainer } from "../../cli/patience.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { untilOver } from "../../cli/verb/checkpoint.ts";
 import { untilMoved } from "../../cli/verb/move.ts";
 import { untilStarted } from "../../cli/verb/run.ts";

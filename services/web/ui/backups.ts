@@ -10,7 +10,7 @@ import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { BackupInfo, BackupProgress, ListBackupsResponse } from "../../../proto/gen/godwit/v1/backup.ts";
 import { messageOf } from "../../../shared/error.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { formatBytes } from "../../text/quantity.ts";
+import { formatBytes } from "../../../shared/text/quantity.ts";
 import type { Connection } from "./connection.ts";
 import { type Polled, useAction, useVisit, type Work } from "./hooks.ts";
 import { ago, button, code, linkTo, question, status, table } from "./widgets.ts";

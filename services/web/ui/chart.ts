@@ -4,7 +4,7 @@ import { type ComponentChildren, h } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 
-import { formatAge, formatBytes, formatCpus } from "../../text/quantity.ts";
+import { formatAge, formatBytes, formatCpus } from "../../../shared/text/quantity.ts";
 import { usePolled, useVisit } from "./hooks.ts";
 import { percent } from "./widgets.ts";
 

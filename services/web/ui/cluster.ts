@@ -4,7 +4,7 @@ import { type ComponentChildren, h } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import type { ContainerTile, HostOverview, OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
-import { formatBytes, formatCpus } from "../../text/quantity.ts";
+import { formatBytes, formatCpus } from "../../../shared/text/quantity.ts";
 import { ClusterChart } from "./chart.ts";
 import { useVisit } from "./hooks.ts";
 import { Moves } from "./moves.ts";

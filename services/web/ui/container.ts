@@ -8,7 +8,7 @@ import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { volumeNameOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo, WhyReport } from "../../../proto/gen/godwit/v1/api.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { formatCpus } from "../../text/quantity.ts";
+import { formatCpus } from "../../../shared/text/quantity.ts";
 import { diskAndRateFields, memoryLimitText, processLimitFields } from "../../text/limits.ts";
 import { sleepPhrases } from "../../text/sleep.ts";
 import { BackupList } from "./backups.ts";

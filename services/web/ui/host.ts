@@ -5,7 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 
 import type { DrainPlanItem, DrainStatus, NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import type { WhatIfResponse } from "../../../proto/gen/godwit/v1/failover.ts";
-import { formatBytes, formatCpus, formatDuration } from "../../text/quantity.ts";
+import { formatBytes, formatCpus, formatDuration } from "../../../shared/text/quantity.ts";
 import { hostState, loads, tiles } from "./cluster.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { button, facts, labelsText, Panel, stateWord, status, table } from "./widgets.ts";

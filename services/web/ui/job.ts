@@ -6,7 +6,7 @@ import { useState } from "preact/hooks";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { JobRunInfo } from "../../../proto/gen/godwit/v1/job.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { Logs } from "./logs.ts";
 import { ago, button, Confirm, facts, linkTo, Panel, stateWord, status, table } from "./widgets.ts";

@@ -3,7 +3,7 @@
 import { type ComponentChildren, h } from "preact";
 
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
-import { formatAge, formatBytes, formatDuration } from "../../text/quantity.ts";
+import { formatAge, formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { linkTo } from "./widgets.ts";
 
 const PHASES = ["freeze", "dump", "transfer", "restore", "resume"] as const;

@@ -6,7 +6,7 @@ import { useState } from "preact/hooks";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import type { VolumeRow } from "../../../proto/gen/godwit/v1/overview.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { formatAge, formatBytes } from "../../text/quantity.ts";
+import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
 import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { ago, button, facts, lines, linkTo, meter, Panel, question, status, table } from "./widgets.ts";
 import { useScreen } from "./screen.ts";

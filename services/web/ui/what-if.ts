@@ -3,7 +3,7 @@
 import { type ComponentChildren, h } from "preact";
 
 import type { Fate, WhatIfResponse } from "../../../proto/gen/godwit/v1/failover.ts";
-import { formatDuration } from "../../text/quantity.ts";
+import { formatDuration } from "../../../shared/text/quantity.ts";
 import { code, count, linkTo, table } from "./widgets.ts";
 
 const WAYS: Readonly<Record<string, string>> = { stopped: "stays stopped", moving: "is moving now" };

@@ -4,8 +4,8 @@ import { type ComponentChildren, h, type VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { formatAge } from "../../text/quantity.ts";
-import { rangeText } from "../../text/port-range.ts";
+import { formatAge } from "../../../shared/text/quantity.ts";
+import { rangeText } from "../../../proto/contract/port-range.ts";
 import { type Outcome, useVisit } from "./hooks.ts";
 
 export const button = (label: string, onClick: () => void, kind = ""): VNode =>

@@ -6,15 +6,18 @@
 import { signalNumber } from "../../../shared/linux/signals.ts";
 import { isWithin, parseWindow } from "../../../scheduler/model/maintenance-window.ts";
 import { apiAddress } from "../../../services/client/address.ts";
-import { addAssignment } from "../../../services/settings/assignment.ts";
+import { addAssignment } from "../../../proto/settings/parse/assignment.ts";
 import { commandWords } from "../../../services/cli/command-words.ts";
 import {
-  addConstraint,
-  addMatch,
-  addPort,
+  parseConstraint,
+  parseMatch,
+  parsePort,
   parseLabelChanges,
   parsePriority,
-} from "../../../services/settings/placement-flags.ts";
+  constraintText,
+  matchText,
+  portText,
+} from "../../../proto/settings/parse/placement.ts";
 import {
   formatAge,
   formatBytes,
@@ -27,9 +30,8 @@ import {
   parseKey,
   parseRate,
   parseSinceMs,
-} from "../../../services/text/quantity.ts";
-import { durationText } from "../../../services/settings/plain.ts";
-import { constraintText, matchText, portText } from "../../../services/cli/shape/placement.ts";
+} from "../../../shared/text/quantity.ts";
+import { durationText } from "../../../proto/settings/plain.ts";
 import { holds, readOrRefuse, sameText, type Target } from "../target.ts";
 
 const whole = (value: number): number => {
@@ -58,16 +60,16 @@ const READERS: readonly ((text: string) => void)[] = [
   (text) => holds(parseKey(text).length === 32, "a key has 32 bytes"),
   (text) => holds(Number.isFinite(parseSinceMs(text, 1_700_000_000_000)), "a time is one"),
   (text) => {
-    const [one] = addConstraint(text, []);
-    if (one !== undefined) sameText(addConstraint(constraintText(one), []), [one], "a constraint stays one");
+    const one = parseConstraint(text);
+    sameText(parseConstraint(constraintText(one)), one, "a constraint stays one");
   },
   (text) => {
-    const [one] = addMatch(text, []);
-    if (one !== undefined) sameText(addMatch(matchText(one), []), [one], "a label stays one");
+    const one = parseMatch(text);
+    sameText(parseMatch(matchText(one)), one, "a label stays one");
   },
   (text) => {
-    const [one] = addPort(text, []);
-    if (one !== undefined) sameText(addPort(portText(one), []), [one], "a port stays one");
+    const one = parsePort(text);
+    sameText(parsePort(portText(one)), one, "a port stays one");
   },
   (text) => void parsePriority(text),
   (text) => void parseLabelChanges(text.split(" ")),
