@@ -17,7 +17,7 @@ import { messageOf } from "../../shared/error.ts";
 import { expiriesOf, natsExpiries } from "../../shared/net/certificate-expiry.ts";
 import { DAY_MS, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../shared/net/expiry-words.ts";
 import { openHoles } from "../../scheduler/mod.ts";
-import { formatBytes } from "../text/quantity.ts";
+import { formatBytes } from "../../shared/text/quantity.ts";
 import { examineFastPaths } from "../../agent/machine/fast-paths.ts";
 import { firewall } from "../../agent/machine/firewall.ts";
 import { cgroups, criu, kernel, mtu, runcVersion } from "../../agent/machine/requirements.ts";

@@ -12,7 +12,7 @@
 
 import { parseArgs } from "node:util";
 
-import { parseCount } from "../../services/text/quantity.ts";
+import { parseCount } from "../../shared/text/quantity.ts";
 import { Day } from "./balance/day.ts";
 import { printTable, type Row } from "./table.ts";
 
