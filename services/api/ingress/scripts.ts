@@ -8,8 +8,12 @@ import type { X509Certificate } from "node:crypto";
 import { ACME_ROOT_FILE, ADMIN_SOCKET } from "./caddy-config.ts";
 import { certificatesIn, failuresIn } from "./certificates.ts";
 
-/** A configuration that does not start must not keep the leader from loading a better one. */
-export const START = `rm -f /run/loaded ${ADMIN_SOCKET}
+/**
+ * A configuration that does not start must not keep the leader from loading a better one. Caddy's heap is so small that
+ * with Go's default it would be collected many times a second under load. With GOGC=300 it may grow twice as large.
+ */
+export const START = `export GOGC=300
+rm -f /run/loaded ${ADMIN_SOCKET}
 find /data -maxdepth 1 \\( -name 'config-*' -o -name 'new.*' \\) ! -path "$SAVED" -exec rm {} +
 test -e "$SAVED" && caddy validate --config "$SAVED" && exec caddy run --config "$SAVED"
 exec caddy run`;
