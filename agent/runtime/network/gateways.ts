@@ -46,7 +46,7 @@ function untracked({ addresses, managesNetwork }: Tracked, side: "in" | "out"): 
   // A replica does the NAT for connections to its service's address, and those come from the container network.
   const local = addresses?.service
     ? [`ip ${peer} 127.0.0.0/8`]
-    : [`${link} != "eth0"`, `ip ${peer} ${CONTAINER_CIDR}`];
+    : [`ip ${peer} ${CONTAINER_CIDR}`, `${link} != "eth0"`];
   const lan = addresses?.lan === undefined ? [] : [`ip ${own} ${addresses.lan.address}`];
   const translated = side === "in" ? `ip saddr ${RESOLVER_ADDRESS} th dport ${DOCKER_PORTS}` : TO_DOCKER;
   const others = [...local, ...lan, `ip ${peer} ${RESOLVER_ADDRESS}`];
@@ -57,7 +57,7 @@ function trackingTable(tracked: Tracked): Table {
   const { lan, service = "" } = tracked.addresses ?? {};
   const toOwn = [`ip daddr ${service} dnat to ${withoutPrefix(tracked.address)}`];
   const remembered = [
-    `iifname "eth0" ip saddr != { ${CONTAINER_CIDR}, ${RESOLVER_ADDRESS} }`,
+    `ip saddr != ${CONTAINER_CIDR} ip saddr != ${RESOLVER_ADDRESS} iifname "eth0"`,
     // Every host forwards packets from a container's LAN address, so those connections need no particular gateway.
     ...(lan === undefined ? [] : [`ip daddr != ${lan.address}`]),
     `ct state new,established jump ${CHAINS.remember}`,

@@ -38,14 +38,15 @@ const isTunnel = (vni: number): string => `udp dport ${PORTS.vxlan} @th,96,24 ${
 /** VXLAN uses another source port for each inner connection, so conntrack would count every connection twice. */
 const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
 
+/** Every packet passes these rules. Addresses come first in them, because the kernel compares those without a call. */
 const early = ({ nodeAddress }: HostView): string[] => [
   // For ports at 127.0.0.1, the bridge has route_localnet. It must not open the host's loopback to containers.
-  `${FROM} ip daddr 127.0.0.0/8 drop`,
-  `${FROM} ip saddr 127.0.0.0/8 drop`,
+  `ip daddr 127.0.0.0/8 ${FROM} drop`,
+  `ip saddr 127.0.0.0/8 ${FROM} drop`,
   // With br_netfilter, which Docker loads, these hooks also see frames that are only bridged.
   `${FROM} ether daddr != ${macOfAddress(nodeAddress)} notrack accept`,
   // A packet that the host routed from one container to another would appear to come from the host itself.
-  `${FROM} ip daddr ${CONTAINER_CIDR} fib daddr type != local drop`,
+  `ip daddr ${CONTAINER_CIDR} ${FROM} fib daddr type != local drop`,
   // The two directions of a LAN address's traffic may pass different hosts, and need no NAT.
   "ip daddr @lan notrack accept",
   `ip saddr @lan ip daddr != ${RESOLVER_ADDRESS} fib daddr type != local notrack`,
@@ -84,9 +85,9 @@ const leaving = ({ nodeAddress }: HostView): string[] => [
 const THROUGH = [
   "ct state established,related accept",
   `${FROM} ${TO} ct state untracked accept`,
-  `iifname != "${BRIDGE}" ${TO} ip saddr ${oneOf([CONTAINER_CIDR, SERVICE_CIDR])} drop`,
-  `oifname { "${BRIDGE}", "${HAIRPIN_OUT}" } ct status dnat accept`,
+  ...[CONTAINER_CIDR, SERVICE_CIDR].map((own) => `ip saddr ${own} iifname != "${BRIDGE}" ${TO} drop`),
   `${TO} ip daddr @lan accept`,
+  `ct status dnat oifname { "${BRIDGE}", "${HAIRPIN_OUT}" } accept`,
   `${FROM} oifname != "${BRIDGE}" goto outwards`,
   `${FROM} reject`,
   `${TO} drop`,

@@ -70,9 +70,12 @@ function sending(container: ListedContainer, isOpen: boolean): string[] {
   const mac = macOfAddress(address);
   const address6 = addresses?.lan?.address6;
   const sources = oneOf([address, addresses?.lan?.address, addresses?.service].flatMap((one) => one || []));
+  const ownTcp = `ip saddr ${address} ip protocol tcp ether saddr ${mac}`;
   const question = `update @questions_${id} { ip daddr . udp dport . udp sport }`;
   return [
-    `ether saddr ${mac} ip saddr ${address} ip daddr ${CONTAINER_CIDR} meta l4proto tcp accept`,
+    // These two rules only shorten the way of most packets. The others would decide the same.
+    `ip daddr ${CONTAINER_CIDR} ${ownTcp} accept`,
+    `${ownTcp} ether daddr ${IS_NODE} goto outwards`,
     ...(container.isolated === true ? [ARP_SHARE] : []),
     ...(addresses?.links ?? []).flatMap(privateSending),
     `ether saddr != ${mac} drop`,
