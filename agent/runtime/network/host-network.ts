@@ -5,6 +5,7 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
@@ -109,6 +110,8 @@ export class HostNetwork implements Disposable {
   /** The host's end of each container's link, by the container's id. */
   readonly #links = new Map<string, string>();
   #orders: Orders | undefined;
+  /** These were the notable allocations at the last update. */
+  #followed: readonly DesiredAllocation[] = [];
   /** This node's address on the container network. Undefined until the bridge has it. */
   #nodeAddress: string | undefined;
   /** False while the leader is one that sends no directory. */
@@ -177,7 +180,8 @@ export class HostNetwork implements Disposable {
   async follow(orders: Orders, hasOverlayChanged: boolean): Promise<void> {
     this.#orders = orders;
     if (hasOverlayChanged) await this.#upkeep.overlay.run();
-    void this.#update();
+    // A move brings several orders, and making the rules takes longer with each container of the host.
+    if (hasOverlayChanged || !isDeepStrictEqual(this.#notable, this.#followed)) void this.#update();
   }
 
   /** Takes in whether the leader that has just answered sends the directory. */
@@ -305,6 +309,7 @@ export class HostNetwork implements Disposable {
   }
 
   async #update(): Promise<void> {
+    this.#followed = this.#notable;
     // Not awaited: the entry address may be waiting for another host, and nothing else depends on it.
     void this.#upkeep.entry.run();
     const { paths, routes, rules } = this.#upkeep;
@@ -387,11 +392,20 @@ export class HostNetwork implements Disposable {
     return [...(this.#orders?.allocations.values() ?? [])].filter(({ discard }) => !discard);
   }
 
+  /** Rules and routes depend on the orders of these containers only. The orders may be ahead of the directory. */
+  get #notable(): DesiredAllocation[] {
+    const { notable } = this.#reader.directory;
+    return this.#allocations.filter(
+      ({ containerId, spec }) =>
+        notable.has(containerId) || spec?.networking === undefined || spec.ports.length > 0,
+    );
+  }
+
   async #setRules(): Promise<void> {
     const nodeAddress = this.#nodeAddress;
     if (nodeAddress === undefined || !this.#isInformed) return;
     const { directory } = this.#reader;
-    const allocations = this.#allocations;
+    const allocations = this.#notable;
     const hosts = [...this.peers.map((peer) => peer.underlayAddress), ...this.#natsAddresses];
     const present = hostInterfaces();
     const links = new Map(this.#links.entries().filter(([, name]) => present.has(name)));
@@ -443,7 +457,7 @@ export class HostNetwork implements Disposable {
     if (this.#means.fence.isClosed) return await this.#routes.apply([], false);
     if (!this.#isInformed) return;
     const { connectivity, notable, services } = this.#reader.directory;
-    const owned = new Set(this.#allocations.filter(isOwned).map(({ containerId }) => containerId));
+    const owned = new Set(this.#notable.filter(isOwned).map(({ containerId }) => containerId));
     const routes: LanRoute[] = [];
     for (const { address, addresses, id } of notable.values())
       if (addresses?.lan !== undefined)
