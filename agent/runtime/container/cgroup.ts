@@ -1,6 +1,6 @@
 /** Freezes, limits, measures and kills containers through the cgroups of this host. */
 
-import { mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll, attemptAllSync } from "../../../shared/attempt-all.ts";
@@ -45,7 +45,7 @@ export class CgroupTree {
     );
     if (mode !== "v2") return new CgroupTree(mode, own);
     const { unit, parent } = v2ContainersParents(own.get("") ?? V2_MOUNT);
-    const base = exists(unit) ? unit : parent;
+    const base = existsSync(unit) ? unit : parent;
     if (base === undefined) {
       throw new GodwitError(
         "unavailable",
@@ -76,7 +76,7 @@ export class CgroupTree {
   has(controller: string, v1File: string, v2File: string): boolean {
     const isV2 = this.mode === "v2";
     const base = this.#base.get(isV2 ? "" : controller);
-    return base !== undefined && exists(isV2 ? `${base}/godwit/${v2File}` : `${base}/${v1File}`);
+    return base !== undefined && existsSync(isV2 ? `${base}/godwit/${v2File}` : `${base}/${v1File}`);
   }
 
   /** @param relative a path such as "godwit/<id>" */
@@ -170,7 +170,7 @@ export class ContainerCgroup {
   /** One file per hierarchy. A process whose pid is written to each of them moves into the container's cgroup. */
   get procsFiles(): string[] {
     return [...this.#folders.values()]
-      .filter((folder) => exists(folder))
+      .filter((folder) => existsSync(folder))
       .map((folder) => `${folder}/cgroup.procs`);
   }
 
@@ -187,7 +187,7 @@ export class ContainerCgroup {
   }
 
   exists(): boolean {
-    return exists(this.freezerPath);
+    return existsSync(this.freezerPath);
   }
 
   /**
@@ -222,7 +222,7 @@ export class ContainerCgroup {
       try {
         writeFileSync(`${folder}${control.slice(this.freezerPath.length)}`, frozen);
       } catch (error) {
-        if (exists(folder)) throw error;
+        if (existsSync(folder)) throw error;
       }
     }
   }
@@ -302,7 +302,7 @@ export class ContainerCgroup {
     const deadlineMs = performance.now() + KILL_DEADLINE_MS;
     for (let round = 0; this.isPopulated; round += 1) {
       const pids = this.processes();
-      if (this.#v2 && exists(`${this.freezerPath}/cgroup.kill`))
+      if (this.#v2 && existsSync(`${this.freezerPath}/cgroup.kill`))
         writeFileSync(`${this.freezerPath}/cgroup.kill`, "1");
       else {
         for (const pid of pids) {
@@ -334,17 +334,12 @@ export class ContainerCgroup {
 
   /** Returns the shared memory of all processes together, including files in tmpfs. */
   sharedMemoryBytes(): number {
-    return this.#memoryStat()?.get("shmem") ?? 0;
+    return counterIn(this.#memoryStat(), "shmem") ?? 0;
   }
 
-  #memoryStat(): ReadonlyMap<string, number> | undefined {
+  #memoryStat(): string {
     const folder = this.#folders.get(this.#v2 ? "" : "memory");
-    if (folder === undefined) return undefined;
-    return new Map(
-      read(`${folder}/memory.stat`)
-        .split("\n")
-        .map((line) => [line.split(" ")[0] ?? "", Number(line.split(" ")[1])]),
-    );
+    return folder === undefined ? "" : read(`${folder}/memory.stat`);
   }
 
   /**
@@ -357,7 +352,7 @@ export class ContainerCgroup {
     if (resident === undefined) return undefined;
     const swapped = this.#v2
       ? Number(read(`${this.freezerPath}/memory.swap.current`))
-      : stat?.get("total_swap");
+      : counterIn(stat, "total_swap");
     return resident + (swapped || 0);
   }
 
@@ -367,15 +362,15 @@ export class ContainerCgroup {
   }
 
   /** On v1, only the totals include the cgroups below this one. */
-  #residentBytes(stat: ReadonlyMap<string, number> | undefined): number | undefined {
-    const anonymous = stat?.get(this.#v2 ? "anon" : "total_rss");
+  #residentBytes(stat: string): number | undefined {
+    const anonymous = counterIn(stat, this.#v2 ? "anon" : "total_rss");
     return anonymous === undefined
       ? undefined
-      : anonymous + (stat?.get(this.#v2 ? "shmem" : "total_shmem") ?? 0);
+      : anonymous + (counterIn(stat, this.#v2 ? "shmem" : "total_shmem") ?? 0);
   }
 
   cpuUsageUsec(): number {
-    if (this.#v2) return Number(/^usage_usec (\d+)$/m.exec(read(`${this.freezerPath}/cpu.stat`))?.[1] ?? 0);
+    if (this.#v2) return counterIn(read(`${this.freezerPath}/cpu.stat`), "usage_usec") ?? 0;
     const folder = this.#folders.get("cpuacct");
     return folder === undefined ? 0 : Math.floor(Number(read(`${folder}/cpuacct.usage`)) / 1000) || 0;
   }
@@ -388,10 +383,9 @@ export class ContainerCgroup {
     const folder = this.#folders.get(this.#v2 ? "" : "cpu");
     if (folder === undefined) return undefined;
     const stat = read(`${folder}/cpu.stat`);
-    const [, periods] = /^nr_periods (\d+)$/m.exec(stat) ?? [];
-    if (periods === undefined || periods === "0") return undefined;
-    if (this.#v2) return Number(/^throttled_usec (\d+)$/m.exec(stat)?.[1] ?? 0);
-    return Math.floor(Number(/^throttled_time (\d+)$/m.exec(stat)?.[1] ?? 0) / 1000);
+    if (!counterIn(stat, "nr_periods")) return undefined;
+    if (this.#v2) return counterIn(stat, "throttled_usec") ?? 0;
+    return Math.floor((counterIn(stat, "throttled_time") ?? 0) / 1000);
   }
 
   /** Returns the number of tasks inside. */
@@ -407,7 +401,7 @@ export class ContainerCgroup {
   blockIoBytes(): { readonly read: number; readonly written: number } | undefined {
     const folder = this.#folders.get(this.#v2 ? "" : "blkio");
     const file = `${folder}/${this.#v2 ? "io.stat" : "blkio.throttle.io_service_bytes"}`;
-    if (folder !== undefined && !exists(file)) return undefined;
+    if (folder !== undefined && !existsSync(file)) return undefined;
     // Without the controller, the processes' own counters serve. They include those of children that have ended.
     const files = folder === undefined ? this.processes().map((pid) => `/proc/${pid}/io`) : [file];
     const text = files.map(read).join("");
@@ -432,10 +426,7 @@ export class ContainerCgroup {
   outOfMemoryKills(): number {
     const folder = this.#folders.get(this.#v2 ? "" : "memory");
     if (folder === undefined) return 0;
-    return Number(
-      /^oom_kill (\d+)$/m.exec(read(`${folder}/${this.#v2 ? "memory.events" : "memory.oom_control"}`))?.[1] ??
-        0,
-    );
+    return counterIn(read(`${folder}/${this.#v2 ? "memory.events" : "memory.oom_control"}`), "oom_kill") ?? 0;
   }
 
   /**
@@ -448,7 +439,7 @@ export class ContainerCgroup {
 
   get canLimitCpu(): boolean {
     const folder = this.#folders.get(this.#v2 ? "" : "cpu");
-    return folder !== undefined && exists(`${folder}/${this.#v2 ? "cpu.max" : "cpu.cfs_quota_us"}`);
+    return folder !== undefined && existsSync(`${folder}/${this.#v2 ? "cpu.max" : "cpu.cfs_quota_us"}`);
   }
 
   /** Limits CPU time to this many thousandths of a core. 0 means no limit. */
@@ -508,7 +499,7 @@ export class ContainerCgroup {
 
   get canPin(): boolean {
     const folder = this.#folders.get(this.#v2 ? "" : "cpuset");
-    return folder !== undefined && exists(`${folder}/cpuset.cpus`);
+    return folder !== undefined && existsSync(`${folder}/cpuset.cpus`);
   }
 
   /** Without a list, the container may run on all CPUs. */
@@ -543,7 +534,7 @@ export class ContainerCgroup {
 
   #write(controller: string, v2File: string, v1File: string, v2Value: string, v1Value: string): void {
     const folder = this.#folders.get(this.#v2 ? "" : controller);
-    if (folder === undefined || !exists(folder)) return;
+    if (folder === undefined || !existsSync(folder)) return;
     writeFileSync(`${folder}/${this.#v2 ? v2File : v1File}`, this.#v2 ? v2Value : v1Value);
   }
 
@@ -555,7 +546,7 @@ export class ContainerCgroup {
   async remove(): Promise<void> {
     this.#io = undefined;
     const removeFolder = async (folder: string): Promise<void> => {
-      for (let attempt = 0; exists(folder); attempt += 1) {
+      for (let attempt = 0; existsSync(folder); attempt += 1) {
         try {
           // A system container chooses the names of its child cgroups; find(1) copes with any name.
           if (list(folder).length > 0) await mustRun("find", [folder, "-xdev", "-type", "d", "-delete"]);
@@ -580,6 +571,12 @@ function read(file: string): string {
   }
 }
 
+/** Finds the line "NAME VALUE" in the text of a cgroup's file. */
+function counterIn(text: string, name: string): number | undefined {
+  const at = `\n${text}`.indexOf(`\n${name} `);
+  return at < 0 ? undefined : parseInt(text.slice(at + name.length));
+}
+
 function readPids(file: string): number[] {
   return read(file).split("\n").filter(Boolean).map(Number);
 }
@@ -597,14 +594,5 @@ function list(folder: string): string[] {
       .map((entry) => entry.name);
   } catch {
     return [];
-  }
-}
-
-function exists(path: string): boolean {
-  try {
-    readdirSync(path);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "ENOTDIR";
   }
 }

@@ -289,12 +289,7 @@ export class Node implements AsyncDisposable {
   }
 
   migrationReports(): MigrationReport[] {
-    const reports: MigrationReport[] = [];
-    for (const allocation of this.#allocations.values()) {
-      const report = allocation.migrationReport();
-      if (report !== undefined) reports.push(tellable(report));
-    }
-    return reports;
+    return [...this.containers].flatMap((allocation) => allocation.migrationReport() ?? []);
   }
 
   #lackToWake(id: string): string | undefined {

@@ -14,6 +14,7 @@ import {
   Report,
   ReportReply,
 } from "../../../proto/gen/godwit/v1/agent.ts";
+import { tellable } from "../../model/tellable.ts";
 import { bootTimeNs } from "../../native/clocks.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -166,7 +167,7 @@ export class Reporter implements AsyncDisposable {
       }),
       incarnation: this.#incarnation,
       retiredIncarnation: this.#answered === true ? undefined : this.#retired,
-      migrations: node.migrationReports(),
+      migrations: node.migrationReports().map(tellable),
       desiredRevision: node.revision,
       desiredEpoch: node.leaderEpoch,
       load: measureLoad(this.#host, cpuMillis, pressure),
