@@ -2,7 +2,7 @@
  * npm run bench -- routes [SECONDS [ROUNDS]]
  *
  * Measures requests a second by HTTPS through a route, beside the same Caddy and nginx on a plain host. There, Caddy has a
- * minimal Caddyfile and reaches nginx on loopback. wrk runs on a machine outside, and the ways take turns. Asserts nothing.
+ * minimal Caddyfile and the same GOGC, and reaches nginx on loopback. wrk runs on a machine outside, and the ways take turns. Asserts nothing.
  */
 
 import { spawn } from "node:child_process";
@@ -22,7 +22,7 @@ const [SECONDS = 2, ROUNDS = 11] = process.argv.slice(2).map(Number);
 const PLAIN = "10.77.0.201";
 const NGINX = `echo 'daemon off; events {} http { access_log off; server { listen 8080; return 200 ${"x".repeat(1024)}; } }' >/tmp/conf
 exec nginx -c /tmp/conf`;
-const CADDY = `printf 'plain.test\\ntls internal\\nreverse_proxy 127.0.0.1:8080\\n' >/Caddyfile; HOME=/data CADDY_ADMIN=unix//run/admin.sock exec caddy run`;
+const CADDY = `printf 'plain.test\\ntls internal\\nreverse_proxy 127.0.0.1:8080\\n' >/Caddyfile; GOGC=300 HOME=/data CADDY_ADMIN=unix//run/admin.sock exec caddy run`;
 
 await using cluster = await TestCluster.start(2, {
   ...AS_IN_PRODUCTION,

@@ -1,6 +1,7 @@
 /** Reads a mapping of a compose file. It remembers which keys were used, so that none is dropped silently. Pure. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import { listOf } from "../../../shared/text/shorten.ts";
 import { nearestWord } from "../../../shared/text/suggest.ts";
 import { parseBytes, parseCount, parseDurationMs } from "../../../shared/text/quantity.ts";
 import type { Place } from "../model.ts";
