@@ -1,10 +1,10 @@
 /** Where a container may be placed, and how it competes with others for room. */
 
-import { checkConstraints, portText as hostPortText, checkMatches, checkPorts } from "../check/placement.ts";
+import { checkConstraints, checkMatches, checkPorts } from "../check/placement.ts";
 import { isName } from "../../contract/ids.ts";
 import { isLoopbackPort, isNewerPort } from "../../contract/network.ts";
 import { DEFAULT_PROJECT } from "../../contract/rights.ts";
-import { PlacementStrategy, PreemptionPolicy } from "../../gen/godwit/v1/spec.ts";
+import { PlacementStrategy, PreemptionPolicy, type PublishedPort } from "../../gen/godwit/v1/spec.ts";
 import { checkName } from "../check/networks.ts";
 import { bareFlag, flag, listFlag, oneOf } from "../flag.ts";
 import { list, merged, plainText, shownAs } from "../forms.ts";
@@ -22,6 +22,7 @@ import {
 import { unlessZero } from "../plain.ts";
 import { FIXED, READ_BY_SCHEDULER, SET_BY_HOST, type Settings } from "../setting.ts";
 import { parsePreemption, PREEMPTIONS, preemptionWord, STRATEGIES, strategyWord } from "../words.ts";
+import { rangeText } from "../../contract/port-range.ts";
 
 const MAX_PRIORITY = 1_000_000;
 const PAIRS = "a list of NAME=VALUE";
@@ -33,6 +34,7 @@ const PUBLISH = list(
   parsePort,
   portText,
 );
+const hostSideOf = (port: PublishedPort) => `${rangeText(port.hostPort, port)}/${port.protocol || "tcp"}`;
 const UNPUBLISH = listFlag(
   "--unpublish <port>",
   "stop forwarding this port, such as 8080, 5353/udp or 10000-12000",
@@ -99,7 +101,7 @@ export const PLACEMENT = {
     update: {
       options: [...UNPUBLISH.options, ...PUBLISH.flag.options],
       apply: (before, given) =>
-        merged("published port", hostPortText, before, UNPUBLISH.value(given), PUBLISH.flag.value(given)),
+        merged("published port", hostSideOf, before, UNPUBLISH.value(given), PUBLISH.flag.value(given)),
     },
     since: (ports) => (ports.some(isLoopbackPort) ? "v0_3" : ports.some(isNewerPort) ? "v0_2" : "v0_1"),
     change: SET_BY_HOST,
