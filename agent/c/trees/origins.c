@@ -106,7 +106,7 @@ void save_origins(const char *notes, const struct tree *tree, const struct table
 	FILE *file = fopen(note_of(notes, tree, "origins"), "w");
 	bool is_written = file != NULL;
 	for (size_t at = 0; is_written && at < origins->room; at++)
-		is_written = origins->rows[at].inode == 0 || fwrite(&origins->rows[at], sizeof(struct row), 1, file) == 1;
+		is_written = origins->rows[at].inode == 0 || write_row(file, &origins->rows[at]);
 	if (!is_written || fclose(file) != 0)
 		err(1, "cannot write a table of origins");
 }

@@ -85,7 +85,7 @@ void save_sources(const char *path)
 	bool is_written = file != NULL;
 	/* Small writes make small folios, so that a changed row does not have megabytes written back. */
 	for (size_t at = 0; is_written && at <= table.room; at++)
-		is_written = fwrite(at < table.room ? &table.rows[at] : &(struct row){ .inode = table.count }, sizeof(struct row), 1, file) == 1;
+		is_written = write_row(file, at < table.room ? &table.rows[at] : &(struct row){ .inode = table.count });
 	if (!is_written || fclose(file) != 0)
 		err(1, "cannot write a table of sources");
 }

@@ -1,7 +1,10 @@
 /* A hash table with open addressing. No file has the inode number 0, so that marks a free row. */
 #include "trees.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
+
+#define ROWS_AT_ONCE ((1 << 20) / sizeof(struct row))
 
 uint64_t scrambled(uint64_t number)
 {
@@ -61,4 +64,13 @@ void put_row(struct table *table, struct row row)
 	struct row *place = place_of(table, row.inode);
 	table->count += place->inode == 0;
 	*place = row;
+}
+
+/* A container's own syncs would queue behind a large table, so it goes to the disk in small pieces. */
+bool write_row(FILE *file, const struct row *row)
+{
+	static size_t count;
+	if (fwrite(row, sizeof *row, 1, file) != 1)
+		return false;
+	return ++count % ROWS_AT_ONCE != 0 || sync_file_range(fileno(file), 0, 0, SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER) == 0;
 }

@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <sys/stat.h>
 
 /* The agent makes the file systems with blocks of this size. */
@@ -126,6 +127,7 @@ struct table {
 struct row *find_row(const struct table *table, uint64_t inode);
 void put_row(struct table *table, struct row row);
 void remove_row(struct table *table, uint64_t inode);
+bool write_row(FILE *file, const struct row *row);
 void clear_table(struct table *table);
 uint64_t scrambled(uint64_t number);
 
