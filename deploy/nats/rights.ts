@@ -21,7 +21,7 @@ export interface Rights {
 
 /** User of the schedulers and the API. */
 export const SCHEDULER_USER = "scheduler";
-/** On this subject, a nats-server that has no list of hosts asks the API about each that connects. */
+/** A nats-server without a list of hosts asks the API on this subject to authenticate each host that connects. */
 export const AUTH_SUBJECT = "$SYS.REQ.USER.AUTH";
 const AGENT = agentUser("");
 

@@ -18,7 +18,7 @@ import { programOf } from "../../services/cli/parse.ts";
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
 import { REPOSITORY } from "./contents.ts";
 
-/** A module finds other files from the place of its source, also when it runs from the bundle. */
+/** Bundled modules keep the `import.meta` of their source files, because they find other files relative to it. */
 const META = `const { pathToFileURL: urlOfPath } = require("node:url");
 const metaOfSource = (path) => ({
   url: urlOfPath(topFolder + "/" + path).href,

@@ -23,7 +23,7 @@ export async function askForPlan(
 ): Promise<ApplicationPlan> {
   if (request.name === "") return await planServices(api, request, pull);
   const { length } = ApplicationRequest.encode(request).finish();
-  // The request that applies it has a few more fields.
+  // Leave room for the additional fields of the ApplyApplication request.
   const most = MAX_REQUEST_BYTES - 1_024;
   if (length <= most) return await api.call("planApplication", request);
   throw new GodwitError(
@@ -55,7 +55,7 @@ async function planServices(api: ApiClient, { services }: ApplicationRequest, pu
     const request = { services: list, dryRun: true, assumed: { images: [...assumedImages] } };
     return (await api.call("applyServices", request)).services;
   };
-  // Images are listed only after a refusal, so a file whose images are there needs the same calls as ever.
+  // Images are listed only after a refusal, which saves those calls when all images are present.
   const assumeMissingImages = async (error: unknown): Promise<ServiceChange[]> => {
     if (!pull || !isCallFailure(error) || isUnreachable(error)) throw error;
     for (const [project, list] of Map.groupBy(services, (spec) => spec.template?.project)) {

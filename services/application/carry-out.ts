@@ -1,4 +1,4 @@
-/** Brings a cluster to a plan. Only the steps that need this machine's files or network run here. */
+/** Applies a plan to the cluster. Only the steps that need this machine's files or network run here. */
 
 import { componentKey } from "../../proto/contract/applications.ts";
 import { isSameImage } from "../../proto/contract/image-name.ts";
@@ -24,7 +24,7 @@ export class PlanRefused extends GodwitError {
   }
 }
 
-/** Like Compose, this builds an image whatever the reason is for which its registry does not supply it. */
+/** As in Compose, the image is built if its registry does not supply it, whatever the reason. */
 async function mustBuild({ name, pullsFirst }: PlannedBuild, { onStep, signal }: Progress): Promise<boolean> {
   if (!pullsFirst) return true;
   try {
@@ -37,7 +37,7 @@ async function mustBuild({ name, pullsFirst }: PlannedBuild, { onStep, signal }:
   }
 }
 
-/** The builds come first, so that one that fails has changed nothing. */
+/** Builds run first, so that a failed build leaves the cluster unchanged. */
 async function addImages(api: ApiClient, plan: Plan, progress: Progress): Promise<void> {
   const [{ application, options }, { onStep, signal }] = [plan, progress];
   const builds: PlannedBuild[] = [];

@@ -16,14 +16,14 @@ import type { Plan, Progress } from "./plan.ts";
 const LOOK_EVERY_MS = 500;
 
 export interface RemovalOptions extends Progress {
-  /** Returns after the first call. What the stopping containers still use then stays until the next removal. */
+  /** Returns after the first call. Components that stopping containers still use then stay until the next removal. */
   readonly detach?: boolean;
-  /** It is told about each component that is gone. */
+  /** Called for each component that has been removed. */
   readonly onRemoved?: (component: ApplicationPart) => void;
 }
 
 export interface Removal {
-  /** These are still there, each with the reason. */
+  /** The components that remain, each with the reason. */
   readonly left: readonly ApplicationPartInfo[];
   readonly notices: readonly string[];
 }
@@ -54,7 +54,7 @@ async function remove(
   }
 }
 
-/** @param plan What `carryOut` has returned. */
+/** @param plan The result of `carryOut`. */
 export async function prune(
   api: ApiClient,
   plan: Pick<Plan, "name" | "project" | "removals" | "version">,

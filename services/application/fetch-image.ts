@@ -14,7 +14,7 @@ export interface FetchOptions {
 export interface Fetched {
   /** The path of the OCI layout. */
   readonly layout: string;
-  /** It identifies the image in the registry. */
+  /** Identifies the image in the registry. */
   readonly pulledId: string;
 }
 
@@ -57,7 +57,7 @@ async function setManifest(layout: string, manifest: Buffer): Promise<void> {
 }
 
 /**
- * This uses skopeo's transport `dir`. Its own conversion writes the image's configuration anew, and drops the keys that
+ * Uses skopeo's transport `dir`, because skopeo's conversion to OCI rewrites the image's configuration and drops keys that
  * only Docker has, such as Healthcheck.
  */
 export async function fetchWhole(reference: string, folder: string, options: FetchOptions): Promise<Fetched> {

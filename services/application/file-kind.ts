@@ -7,7 +7,7 @@ import type { Input } from "./input.ts";
 
 export type FileKind = "application" | "service" | "compose";
 
-/** Returns undefined if the file does not show its kind. One that has only volumes, for example, could be of two. */
+/** Returns undefined if the kind is ambiguous, as for a file that has only volumes. */
 export function kindOf({ name, text }: Input): FileKind | undefined {
   for (const { contents } of documentsOf(new Source(name, text))) {
     if (!isMap(contents)) continue;

@@ -37,7 +37,7 @@ async function stateOf(api: ApiClient, nameOrId: string): Promise<string> {
   return state;
 }
 
-/** Returns undefined if the config has gone with an earlier stop of its container. */
+/** Reads a config file from its container. Returns undefined if an earlier stop of the container has discarded it. */
 async function contentOf(api: ApiClient, config: EarlierFiles, { onStep, signal }: Progress) {
   const { container: nameOrId, path } = config;
   if ((await stateOf(api, nameOrId)) === "asleep") {
@@ -51,7 +51,7 @@ async function contentOf(api: ApiClient, config: EarlierFiles, { onStep, signal 
   });
 }
 
-/** Returns what containers have written to the configs that the file was so far; undefined if the file itself counts. */
+/** For a file that was mounted as a config so far, returns the containers' edited version; undefined if the local file wins. */
 async function writtenConfig(
   api: ApiClient,
   { options, project }: Plan,
@@ -88,7 +88,7 @@ function sourceOf({ application }: Plan, { name }: CreateVolumeRequest) {
   return { path, follows };
 }
 
-/** @param written It replaces the content of a source that is a single file. */
+/** @param written Replaces the content of a source that is a single file. */
 async function fillFromHere(
   api: ApiClient,
   plan: Plan,
@@ -140,7 +140,7 @@ export class Stops {
     while (!(await isOver())) await delay(LOOK_EVERY_MS, undefined, { signal });
   }
 
-  /** Starts them again. Returns a sentence for each that stays stopped. */
+  /** Restarts the stopped containers. Returns a message for each that stays stopped. */
   async #undo(): Promise<string[]> {
     const failures: string[] = [];
     for (const nameOrId of this.#names)

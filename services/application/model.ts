@@ -26,13 +26,13 @@ export interface Application {
   readonly networks: readonly DeclaredNetwork[];
   readonly configs: readonly DeclaredValue[];
   readonly secrets: readonly DeclaredValue[];
-  /** The user should read these, but they stop nothing. */
+  /** Warnings for the user, which do not prevent an apply. */
   readonly remarks: readonly Finding[];
   /** Only a file that `convert` has printed has this. */
   readonly origin?: ComposeOrigin | undefined;
 }
 
-/** This holds what a compose file says and its application no longer shows; see converted/origin.ts. */
+/** The details of a compose file that are lost in its conversion to an application; see converted/origin.ts. */
 export interface ComposeOrigin {
   /** This is the file's own `name`, or else the default project. */
   readonly project: string;
@@ -50,7 +50,6 @@ export interface Declared<Spec> {
   readonly build?: Build | undefined;
 }
 
-/** This says how an image is built. */
 export interface Build {
   /** The absolute path of a folder. */
   readonly context: string;
@@ -61,11 +60,11 @@ export interface Build {
   readonly target?: string | undefined;
   readonly network?: "host" | "none" | undefined;
   readonly secrets: readonly BuildSecret[];
-  /** An image of that name that was imported, or that can be pulled, is used instead. */
+  /** If true, an imported or pullable image of that name is used instead of a build. */
   readonly fallback?: boolean | undefined;
 }
 
-/** It has either the absolute path of a file, or a variable with its value. It never reaches the cluster. */
+/** Either the absolute path of a file, or a variable with its value. A build secret never reaches the cluster. */
 export interface BuildSecret {
   readonly id: string;
   readonly file?: string | undefined;
@@ -87,9 +86,9 @@ export interface DeclaredVolume {
   readonly sizeBytes: number;
   readonly copies: number;
   readonly fileSystem: string | undefined;
-  /** The absolute path of a local folder whose files a new volume gets, or of a file that it gets under its name. */
+  /** The absolute path of a local folder or file that is copied into a new volume. A file keeps its name. */
   readonly fillFrom: string | undefined;
-  /** Each apply brings the later changes of that folder or file too. */
+  /** If true, each apply also copies later changes of `fillFrom` into the volume. */
   readonly follows?: boolean | undefined;
   readonly place: Place;
 }
@@ -107,7 +106,7 @@ export interface DeclaredNetwork {
 /** A config or a secret. */
 export interface DeclaredValue {
   readonly name: string;
-  /** An external one must exist in the project. */
+  /** "external" means that the config or secret must already exist in the project. */
   readonly value: Buffer | "external";
   readonly place: Place;
 }

@@ -22,15 +22,15 @@ import { mayPull } from "./pull.ts";
 import { compareSource, type SourcePlan } from "./source/compare.ts";
 
 export interface PlanOptions {
-  /** Removes what has left the files, except volumes. */
+  /** Removes the components that the files no longer define, except volumes. */
   readonly prune?: boolean;
   /** Takes over what exists in the project and belongs to no application. */
   readonly adopt?: boolean;
-  /** A file of this machine replaces that of a volume also if a container has changed it. */
+  /** A local file replaces its copy in a volume even if a container has changed that copy. */
   readonly overwrite?: boolean;
   /** Missing images are pulled on this machine. Without this option they are refused. */
   readonly pull?: boolean;
-  /** These images are built on this machine. Without this option none is, and no file of a build is read. */
+  /** Which images are built on this machine. Without this option none is, and no file of a build is read. */
   readonly builds?: "all" | "changed" | "none";
   readonly noCache?: boolean;
 }
@@ -46,12 +46,12 @@ export interface Refusal {
 export interface Plan {
   readonly application: Application;
   readonly options: PlanOptions;
-  /** Both are empty for service files. */
+  /** The name and the project are empty for service files. */
   readonly name: string;
   readonly project: string;
-  /** These are in the order in which they are made, and include what stays as it is. */
+  /** The changes in the order in which they are applied. Unchanged components are listed too. */
   readonly changes: readonly PartChange[];
-  /** These are in the way of a new service, so `carryOut` removes them before it makes the changes. */
+  /** These components conflict with a new service, so `carryOut` removes them before it makes the changes. */
   readonly firstRemovals: readonly ApplicationPart[];
   readonly renamed: readonly RenamedService[];
   /** The volumes that exist and follow a folder or a file of this machine. */
@@ -69,7 +69,7 @@ export interface Plan {
 
 export interface Progress {
   readonly signal: AbortSignal;
-  /** It is told about each step that may take long, and about what is left undone, in a line for people. */
+  /** Called with a line for the user about each step that may take long, and about anything that is left undone. */
   readonly onStep?: (line: string) => void;
 }
 

@@ -34,7 +34,7 @@ interface PullOptions extends FetchOptions {
 }
 
 interface Present {
-  /** An import under the name would replace this image, and nothing but its content could change by that. */
+  /** The image that the import would replace, if the name already resolves to it, so that only its content could change. */
   readonly former: ImageInfo | undefined;
   /** The import may leave out the layers with these diff ids. */
   readonly stored: ReadonlySet<string>;
@@ -63,7 +63,7 @@ async function presentFor(
   const [{ images }, { grants }] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
   const { project, storedName: stored } = destinationOf(grants, name, given);
   if (!hasRight(grants, "run", project)) return undefined;
-  // An import also makes its image the one that counts among the spellings of the name.
+  // Among the spellings of a name, the most recently imported image wins.
   const [latest] = images
     .filter((one) => one.project === project && shortestImageName(one.name) === shortestImageName(stored))
     .sort((a, b) => b.importedAtMs - a.importedAtMs);
@@ -73,7 +73,7 @@ async function presentFor(
   };
 }
 
-/** An import fails with one of these if a layer has left the cluster, or the tag has moved during the pull. */
+/** An import fails with one of these codes if a layer was removed from the cluster, or the tag has moved during the pull. */
 const OUTDATED: readonly number[] = [GRPC.notFound, GRPC.invalidArgument, GRPC.dataLoss];
 export const lacksLayers = (error: unknown): error is { readonly details: string } =>
   isCallFailure(error) && OUTDATED.includes(error.code);
@@ -149,14 +149,14 @@ export function mayPull(name: string): boolean {
 /**
  * Pulls the images that the cluster lacks, and returns them. They are shared if the caller may run containers in the
  * whole cluster, and otherwise the project's own. Names that `mayPull` refuses are left to the call that needs them.
- * @param options.onPull It is called before each pull.
+ * @param options.onPull Called before each pull.
  */
 export async function pullMissingImages(
   api: ApiClient,
   names: readonly string[],
   options: {
     readonly project: string | undefined;
-    /** Pulls them even if the cluster has them. */
+    /** Pulls the images even if the cluster has them. */
     readonly again?: boolean;
     readonly signal: AbortSignal;
     readonly onPull: (name: string) => void;

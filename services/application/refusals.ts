@@ -65,7 +65,7 @@ export function faultOf(check: () => void): string | undefined {
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** Returns the path in `whole` of what `after` has more than `before`. */
+/** Returns the path in `whole` of the value that `after` adds to `before`. */
 function addedPath(before: Plain | undefined, after: Plain | undefined, whole: Plain | undefined): KeyPath {
   if (typeof after !== "object" || typeof whole !== "object") return [];
   if (Array.isArray(after) && Array.isArray(whole)) {
@@ -113,7 +113,7 @@ function reportRefusals<Spec extends ServiceSpec | JobSpec>(
   };
   keep(parts);
   for (const part of refused) {
-    // A part may only have lacked another one that came after it.
+    // Retry the value, which may have been refused only because it depends on a later one.
     const fault = faultWith([part]);
     if (fault === undefined) {
       kept.add(part);

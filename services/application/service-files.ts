@@ -15,7 +15,7 @@ export function readServiceFiles(inputs: readonly Input[]): Reading {
   const parser = new TreeParser();
   for (const { name: file, text } of inputs) {
     const { services: found, source } = readManifest(file, text, parser);
-    // The API judges a file that reads well, as in released versions. Other files never get that far.
+    // The API validates a file without errors. A file with errors never reaches it, so the scheduler's checks run here.
     const hasMistakes = source.problems.length > 0;
     const earlier = new Map(services.map(({ place, spec }) => [spec.name, place]));
     for (const { line, map, spec } of found) {

@@ -1,4 +1,4 @@
-/** Runs skopeo, repeats it after a passing fault of the registry, and explains its failures. */
+/** Runs skopeo, retries after transient errors of the registry, and explains its failures. */
 
 import { spawn } from "node:child_process";
 import { addAbortListener, once } from "node:events";
@@ -10,7 +10,7 @@ import { type ErrorCode, GodwitError, messageOf } from "../../shared/error.ts";
 const SERVER_FAULT = /(status:|StatusCode:|from registry) 5\d\d\b/;
 const PAUSES_MS = [500, 2_000, 5_000];
 
-/** skopeo's exit code does not tell the reasons apart, so its words must. The first match counts. */
+/** skopeo's exit code does not tell the reasons apart, so its error message is matched. The first match wins. */
 const FAILURES: readonly (readonly [RegExp, ErrorCode, advice?: string])[] = [
   [SERVER_FAULT, "unavailable"],
   [/no space left|disk quota exceeded/, "exhausted", "set TMPDIR to a folder with more room"],
@@ -32,7 +32,7 @@ const FAILURES: readonly (readonly [RegExp, ErrorCode, advice?: string])[] = [
 ];
 
 interface SkopeoOptions {
-  /** An error's message begins with this. */
+  /** The prefix of error messages. */
   readonly failure: string;
   /** Sends the output to standard error, and returns none. */
   readonly showsProgress?: boolean;

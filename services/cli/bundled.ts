@@ -5,13 +5,13 @@
 
 import type { main } from "./container-verbs.ts";
 
-// An import would load all that these modules export lazily.
+// An `import` would also load the lazy exports of these modules, which slows the start.
 const { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } =
   process.getBuiltinModule("node:fs");
 const { createRequire, getCompileCacheDir } = process.getBuiltinModule("node:module");
 const { Script } = process.getBuiltinModule("node:vm");
 
-/** These are below the top folder of a checkout or a package. */
+/** These paths are relative to the top folder of a checkout or a package. */
 export const BUNDLE_CODE = "bundle/command.js";
 export const BUNDLE_NOTE = "bundle/command.json";
 
@@ -19,7 +19,7 @@ export interface BundleNote {
   /** A hash of the code. */
   readonly digest: string;
   readonly verbs: readonly string[];
-  /** The modification time in ms of each file that it was made of. A package lists none. */
+  /** The modification time in ms of each source file of the bundle. A package lists none. */
   readonly sources: Readonly<Record<string, number | undefined>>;
 }
 
@@ -44,10 +44,10 @@ export function bundledMain(verb: string): typeof main | undefined {
   return note && (loaded ??= load(top, verb, note));
 }
 
-/** Node's own compile cache has only the code that runs on loading. This one has all that the verb has needed before. */
+/** Keeps a V8 code cache for each verb, written at exit. Node's own compile cache has only the code that runs on loading. */
 function load(top: string, verb: string, { digest }: BundleNote): typeof main {
   const [filename, folder] = [`${top}/${BUNDLE_CODE}`, getCompileCacheDir()];
-  // Help and failures run little of the verb, so they do not make its cache.
+  // Help and failures run little of the verb's code, so they do not write the verb's cache.
   const isHelp = process.argv.includes("--help") || process.argv.includes("-h");
   const cache = folder && `${folder}/godwit-${isHelp ? "help" : verb}`;
   const kept = cache && existsSync(cache) ? readFileSync(cache) : undefined;
@@ -63,7 +63,7 @@ function load(top: string, verb: string, { digest }: BundleNote): typeof main {
   return exports.main;
 }
 
-/** V8 trusts what it is given, so a power cut must not leave half a file. */
+/** Writes atomically: V8 does not validate cached code, so a power cut must not leave half a file. */
 function keep(path: string, bytes: Buffer): void {
   const draft = `${path}.${process.pid}`;
   try {

@@ -44,7 +44,7 @@ export async function download(
     }
   }
   if (path === "-") return await pipeline(archive, process.stdout, { end: false });
-  // An export that fails must not cost an earlier one of the same name.
+  // Write to a temporary file, so that a failed export does not destroy an earlier one of the same name.
   const partial = `${path}.${process.pid}.part`;
   try {
     await waitInterruptibly(

@@ -8,7 +8,7 @@ const STAMP_BYTES = 25;
 
 /**
  * Returns a filter for one stream of a log that was read with times, which it removes unless `timestamps` is set. A
- * piece may end within a line, but not within its time. A line without a time shares the fate of the one before it.
+ * piece may end within a line, but not within its time. A line without a time is kept if the line before it is.
  */
 export function periodFilter({
   since = -Infinity,

@@ -50,7 +50,7 @@ export async function runVerb(groups: Groups, argv: readonly string[]): Promise<
   }
 }
 
-/** Commander has ended, at this command. */
+/** Wraps commander's exit, together with the command that it was parsing. */
 class Misuse extends Error {
   override readonly cause: CommanderError;
   readonly command: Command;

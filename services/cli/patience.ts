@@ -1,4 +1,4 @@
-/** A command that waits for the cluster says why after a while, and gives up in the end. */
+/** Waits for the cluster with a timeout, and prints the reason for a long wait. */
 
 import { stopGraceMs } from "../../proto/contract/stop-grace.ts";
 import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
@@ -19,7 +19,7 @@ interface Terms {
   /** Says how to follow the rest after a timeout. */
   readonly hint: () => string;
   readonly limitMs?: number;
-  /** A wait of this length is normal, and is added to both times. */
+  /** A wait of this length is normal. It is added to the timeout, and to the delay before a reason is printed. */
   readonly expectedMs?: number;
 }
 

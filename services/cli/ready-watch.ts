@@ -1,10 +1,10 @@
 /** Decides when a node is ready again after maintenance. Pure. */
 
-/** Number of consecutive looks that must each find the lease renewed since the look before. */
+/** Number of consecutive polls that must each find the lease renewed since the previous poll. */
 const LOOKS = 3;
 /** Time without a renewal after which the node counts as away. An agent renews its lease every second. */
 const AWAY_MS = 5_000;
-/** Smallest share of the time between two looks that a renewal must have added back to the lease. */
+/** Smallest share of the time between two polls that a renewal must have added back to the lease. */
 const RENEWED_SHARE = 0.5;
 
 export interface Look {
@@ -35,7 +35,7 @@ export class ReadyWatch {
     return "its agent is not reporting";
   }
 
-  /** Takes in the next look, and returns true when the node is ready. */
+  /** Records the result of a poll, and returns true when the node is ready. */
   see(look: Look): boolean {
     const before = this.#before;
     this.#before = look;

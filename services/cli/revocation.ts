@@ -1,4 +1,4 @@
-/** Judges whether a revocation takes the roles that the admin means it to take. Pure. */
+/** Checks that a revocation removes the roles that the admin intends to remove. Pure. */
 
 import { ANY_CERTIFICATE, foldedSubject, grantsText } from "../../proto/contract/rights.ts";
 import type { Binding, ListAccessResponse } from "../../proto/gen/godwit/v1/access.ts";
@@ -23,7 +23,7 @@ function listed(bindings: readonly Binding[]): string {
   return `${shown.join(", ")}${bindings.length > MAX_LISTED ? ` and ${bindings.length - MAX_LISTED} more` : ""}`;
 }
 
-/** Two names look alike if they differ only in kind, in case, in a missing domain, or by one slip of the finger. */
+/** Two names look alike if they differ only in kind, in case, in a missing domain, or by one typo. */
 function looksLike(a: string, b: string): boolean {
   const [one, other] = [plainName(a), plainName(b)];
   if (one === other) return true;
@@ -47,7 +47,7 @@ const hasCalled = (subject: string, { callers }: ListAccessResponse): boolean =>
 export const groupsWithRoles = ({ bindings }: ListAccessResponse): Binding[] =>
   bindings.filter((one) => kindOf(one.subject) === "group" && hasRoles(one));
 
-/** Says why revoking this certificate, user or group would miss its aim. Undefined means that it can go ahead. */
+/** Says why this certificate, user or group is probably the wrong one to revoke. Undefined means that there is no doubt. */
 export function doubtAbout(subject: string, access: ListAccessResponse): string | undefined {
   // The API says what is wrong with a subject of no known kind.
   if (!/^(cert|user|group):./.test(subject)) return undefined;

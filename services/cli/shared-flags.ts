@@ -1,4 +1,4 @@
-/** Many verbs share these flags, and the way in which they get them. */
+/** Flags and helpers that many verbs share. */
 
 import { type Command, Option } from "commander";
 import { parseFormat } from "./output.ts";

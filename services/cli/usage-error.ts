@@ -10,7 +10,7 @@ const pathOf = (command: Command): string[] =>
 const entryOf = (table: Readonly<Record<string, string>>, words: readonly string[]): string | undefined =>
   Object.hasOwn(table, words.join(" ")) ? table[words.join(" ")] : undefined;
 
-/** Returns the command line with Godwit's words, if `command` has failed at words that Docker has for the same. */
+/** If `command` has failed at Docker's spelling of a Godwit command, returns the command line with Godwit's spelling. */
 export function respelled(argv: readonly string[], command: Command): string[] | undefined {
   const path = pathOf(command);
   const from = argv.length - command.args.length - path.length;

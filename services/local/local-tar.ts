@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { GodwitError } from "../../shared/error.ts";
 
-/** Attributes that images keep. Others belong to the host's policy or to its overlayfs. */
+/** The extended attributes that images keep. Others belong to the host's policy or to its overlayfs. */
 const ATTRIBUTES = ["user.*", "security.capability"];
 
 /** Packs a root file system. File systems that are mounted below the folder, such as /proc, are left out. */

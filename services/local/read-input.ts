@@ -22,7 +22,7 @@ export async function readInput(file: string, mostBytes: number): Promise<Buffer
   return Buffer.concat(pieces);
 }
 
-/** Windows writes UTF-16. Without its mark, the zero beside a first ASCII character shows the order of the bytes. */
+/** Windows writes UTF-16. Without a byte order mark, the zero byte of a first ASCII character shows the byte order. */
 function encodingOf([first, second]: Buffer): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? "utf-16be" : "utf-8";

@@ -107,7 +107,6 @@ const HOW: Readonly<Record<string, string>> = {
   resume: "roll-out restarted",
 };
 
-/** Returns "~ web: containers replaced" and a line for each changed field. */
 const volumeLine = ({ copies, name, sizeBytes }: VolumeChanged): string =>
   `~ volume ${name}: ${[sizeBytes && `resize to ${formatBytes(sizeBytes)}`, copies && "add a replica"].filter(Boolean).join(", ")}`;
 
@@ -116,6 +115,7 @@ export const changeLines = (change: ServiceChange): string[] => [
   ...change.volumes.map(volumeLine),
 ];
 
+/** Returns "~ web: containers replaced" and a line for each changed field. */
 const serviceLines = (change: ServiceChange): string[] => {
   const fields = change.action === "none" ? [] : fieldChanges(change);
   const lines = fields.map((one) => `    ${changeText(one)}`);

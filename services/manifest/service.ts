@@ -142,7 +142,7 @@ export function readManifest(name: string, text: string, parser = new TreeParser
     }
     const map = new MapReader(tree);
     const spec = serviceOf(map);
-    // As in docker-compose, these keys hold what anchors name.
+    // As in Compose, keys that begin with "x-" are ignored, so that they can hold YAML anchors.
     map.finish((key) => key.startsWith("x-"));
     const { line } = source.positionOf(offset);
     const before = lines.get(spec.name);

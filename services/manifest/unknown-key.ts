@@ -5,7 +5,7 @@ import { keyNamesOf } from "../../proto/settings/table.ts";
 import { LIMITS } from "../../proto/settings/declared/limits.ts";
 import { SETTINGS } from "../../proto/settings/all.ts";
 
-/** People often write these keys too high. Each has the mapping in which it belongs. */
+/** Maps keys that people often write at too high a level to the parent key under which they belong. */
 const INSIDE = new Map([
   ...keyNamesOf(SETTINGS).map((name) => [name, "container"] as const),
   ...keyNamesOf(LIMITS).map((name) => [name, "limits"] as const),
@@ -33,7 +33,7 @@ const OTHER_WORDS = new Map(
   }),
 );
 
-/** Returns the mappings that lead from one with the known keys to the key, or undefined if none do. */
+/** Returns the parent keys that `key` needs in a mapping with the `known` keys; undefined if it belongs nowhere below. */
 function wayTo(key: string, known: readonly string[]): string[] | undefined {
   if (known.includes(key)) return [];
   const outer = INSIDE.get(key);

@@ -31,7 +31,7 @@ export function clusterSections(connecting: Promise<ApiClient>): Sections {
     nodes: ask(async (api) => linesOf("NodeSummary", (await api.call("listNodes", {})).nodes)),
     containers: ask(async (api) => {
       const { containers } = await api.call("listContainers", { node: "" });
-      // A long section loses its end, so containers with a message come first.
+      // A long section is truncated, so containers with a message come first.
       containers.sort((a, b) => Number(a.message === "") - Number(b.message === ""));
       return linesOf("ContainerInfo", containers);
     }),

@@ -15,7 +15,7 @@ function withBase64(this: Record<string, unknown>, key: string, value: unknown):
 
 export const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value, withBase64));
 
-/** A text is found only by the answer that it stands for, so no browser can get what the API has not sent to it. */
+/** The cache key is a hash of the answer itself, so a browser never gets data that the API has not sent for it. */
 export class AnswerTexts {
   readonly #texts = new Map<string, Buffer>();
   #bytes = 0;

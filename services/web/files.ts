@@ -24,7 +24,7 @@ import type { ApiClient } from "../client/api-client.ts";
 import type { FilesAnswer, FilesRequest } from "./protocol.ts";
 
 const LOOK_EVERY_MS = 1_000;
-/** The removals are given up after this time, with the wait for the roll-out. */
+/** The timeout for pruning, including the wait for the roll-out. */
 const PRUNE_MS = 15 * 60_000;
 const UNDER_WAY = new Set(["rolling-out", "rolling-back", "waiting", "starting"]);
 const FAILED = new Set(["paused", "rolled-back", "failed"]);
@@ -74,7 +74,7 @@ async function read({ files, name, profiles, project, variables, waived }: Files
   return { application: { ...application, remarks: [...report.remarks, ...application.remarks] }, mistakes };
 }
 
-/** The old containers may need what has left the files, so it stays unless the roll-out succeeds. Returns remarks. */
+/** Prunes only after a successful roll-out, because the old containers may need the dropped components. Returns remarks. */
 async function pruneAfterRollOut(api: ApiClient, plan: Plan, signal: AbortSignal): Promise<string[]> {
   for (;;) {
     const { parts } = await api.call("inspectApplication", { name: plan.name, project: plan.project });

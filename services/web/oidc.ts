@@ -29,9 +29,9 @@ export interface OidcConfig extends OidcClient {
 }
 
 export interface Tokens {
-  /** The API takes this. With `userInfo`, the access token follows as a fourth part. */
+  /** The token that is sent to the API. With `userInfo`, the access token is appended as a fourth segment. */
   readonly idToken: string;
-  /** It follows from the provider's clock alone, so it holds even if this machine's clock is off. */
+  /** Computed from the provider's times alone, so it is right even if this machine's clock is off. */
   readonly lifetimeMs: number;
   readonly refreshToken: string | undefined;
 }
@@ -40,7 +40,7 @@ const PATIENCE_SECONDS = 10;
 /** These errors of OAuth say that the same request may succeed later. */
 const TRANSIENT = ["server_error", "temporarily_unavailable"];
 
-/** The library's own messages leave out what the provider has said. */
+/** Extracts the provider's error, which the library's own messages leave out. */
 async function refusalIn(error: unknown): Promise<{ error?: unknown; error_description?: unknown }> {
   if (error instanceof openid.ResponseBodyError || error instanceof openid.AuthorizationResponseError)
     return error;
@@ -160,7 +160,7 @@ export function partsOf(token: string): { idToken: string; accessToken?: string 
 
 /**
  * Many providers accept a refresh token only once, and end the whole login if it comes a second time.
- * @param keep It gets the next refresh token if the refresh fails although the given one is spent.
+ * @param keep Called with the next refresh token if the refresh fails after the given one was used up.
  */
 export async function refresh(
   provider: openid.Configuration,

@@ -21,14 +21,14 @@ export interface FilesRequest {
   readonly files: readonly { readonly name: string; readonly text: string }[];
   /** The text of a .env file. The files see these variables and no others. */
   readonly variables: string;
-  /** If these are empty, the files decide. */
+  /** If the name or the project is empty, it is taken from the files. */
   readonly name: string;
   readonly project: string;
   readonly profiles: readonly string[];
   readonly waived: readonly string[];
   readonly adopt: boolean;
   readonly prune: boolean;
-  /** The digest of a `FilesAnswer`. The files are applied if their diff is still that one. */
+  /** The digest of a `FilesAnswer`. The files are applied only if their diff still has this digest. */
   readonly confirmed?: string;
 }
 
@@ -53,7 +53,7 @@ export const REFRESH_PATH = "/login/refresh";
 export const LOGOUT_PATH = "/login/end";
 
 export interface RefreshRequest {
-  /** If it is absent, the server takes it from the cookie that the login has left. Without one, it answers 204. */
+  /** If absent, the server takes the token from the login's cookie. Without that cookie, it answers 204. */
   readonly refreshToken?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Serves the web UI: its files, the way to the provider of logins, and the WebSocket for its calls. */
+/** Serves the web UI: its files, the OpenID Connect login, and the WebSocket for its calls. */
 
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
@@ -42,7 +42,7 @@ function sendAsset(
 }
 
 /**
- * Returns a server that does not listen yet. No cookie opens a call: the web UI sends its token on the WebSocket, which
+ * Returns a server that does not listen yet. No cookie authorizes a call: the web UI sends its token on the WebSocket, which
  * another site therefore cannot use in a visitor's name.
  * @param onFailed is told why a request has failed
  */

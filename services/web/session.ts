@@ -25,7 +25,7 @@ const MAX_WAITING_INPUT = 256;
 export interface ApiPlace {
   /** The API's unix socket. */
   readonly api: string;
-  /** The authority of the other APIs, to which the calls go if one of them leads. */
+  /** The CA certificate for the other APIs, to which calls go when one of them is the leader. */
   readonly caFile: string | undefined;
 }
 
@@ -50,7 +50,7 @@ async function logIn(place: ApiPlace, hello: Hello, from: string | undefined): P
   const env = { GODWIT_TOKEN: tokenIn(hello), GODWIT_TLS_CA: place.caFile };
   const api = new ApiClient([apiAddress(place.api, env)], env, from);
   const godwit = await connectWith(api);
-  // A leader of an earlier version would ignore the token. It does not know this call either.
+  // A leader of an earlier version would ignore the token. Such a leader also lacks WhoAmI, so the login fails here.
   await godwit.whoAmI().catch((error: unknown) => {
     godwit.close();
     throw error;
@@ -105,7 +105,7 @@ export class UiSession {
     });
   }
 
-  /** Only the newest token waits, so that a browser cannot pile up calls. */
+  /** Only the newest token is queued, so that a browser cannot pile up calls. */
   #renew(token: string, client: Promise<Client>): void {
     const isRunning = this.#newestToken !== undefined;
     this.#newestToken = token;

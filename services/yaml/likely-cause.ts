@@ -26,7 +26,7 @@ const ODDITIES: readonly (readonly [RegExp, (found: string) => string])[] = [
   [/^(```)/dm, () => "this line belongs to Markdown; remove it and the one that ends the block"],
 ];
 
-/** Replaces all problems with that of such a character, and returns whether there is one. */
+/** If the file has one of the ODDITIES, reports that in place of all other problems, and returns true. */
 export function blameOddCharacters(source: Source): boolean {
   for (const [pattern, explain] of ODDITIES) {
     const found = pattern.exec(source.text);

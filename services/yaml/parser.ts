@@ -30,7 +30,7 @@ export class TreeParser {
   readonly #anchors = new Map<string, { tree: Tree; bytes: number }>();
   readonly #isCompose: boolean;
 
-  /** The dialects differ in details that reach the specifications, so making them alike would replace containers. */
+  /** The dialects differ in details that affect the resulting specs, so unifying them would replace running containers. */
   constructor(dialect: "godwit" | "compose" = "godwit") {
     this.#isCompose = dialect === "compose";
   }
@@ -61,7 +61,7 @@ export class TreeParser {
     }
     const { anchor, tag } = node;
     const named = { tree: { kind: "null", unknownAlias: anchor, ...position } as Tree, bytes: Infinity };
-    // An anchor counts from the start of its value, and in compose files from the end.
+    // An anchor is defined from the start of its value, but in compose files only from its end.
     if (anchor !== undefined && !this.#isCompose) this.#anchors.set(anchor, named);
     const before = this.expandedBytes;
     this.expandedBytes += BYTES_OF_A_NODE + (isScalar(node) ? node.source.length : 0);
@@ -80,7 +80,7 @@ export class TreeParser {
     return { kind: "text", text: this.#isCompose ? String(value) : source, flag: value };
   }
 
-  /** A mapping's own entry wins over a merged one, and of those the first wins. */
+  /** A mapping's own entry wins over a merged one. Among merged entries, the first wins. */
   #mappingOf({ anchor, items }: YAMLMap.Parsed, outer: Origin): Content {
     const [own, merged, faults] = [new Map<string, Tree>(), new Map<string, Tree>(), new Set<Fault>()];
     const merge = (given: Tree, offset: number): void => {

@@ -4,7 +4,7 @@ import type { Fault, Origin } from "./source.ts";
 
 /**
  * A text keeps its spelling, so that the version 1.10 does not become 1.1; `flag` is set for a true or false without
- * quotes. Readers report unknown aliases and the faults of keys, because these do no harm in what nobody reads.
+ * quotes. Unknown aliases and invalid keys are left to the readers to report, because they are harmless in unread sections.
  */
 export type Content =
   | { readonly kind: "null"; readonly unknownAlias?: string | undefined }
@@ -17,7 +17,7 @@ export type Tree = Content & {
   readonly origin: Origin;
   /** The value itself begins at this offset, which for an alias is at its anchor. */
   readonly start?: number;
-  /** What begins at the origin ends at this offset. */
+  /** The end offset of the text that begins at `origin`. */
   readonly end?: number | undefined;
   /** The tags !reset and !override of compose files say how the value is merged. */
   readonly tag?: string | undefined;

@@ -5,22 +5,22 @@ import type { ImageInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Build } from "../model.ts";
 
 export interface Target {
-  /** Files call the image by this name. */
+  /** The name that the application's files use. */
   readonly name: string;
-  /** The cluster stores it under this one. */
+  /** The name under which the cluster stores the image. */
   readonly storedName: string;
   /** An image without a project is shared. */
   readonly project: string | undefined;
   readonly build: Build;
 }
 
-/** Finds the other image of the same command that the name stands for. */
+/** Finds the image that `name` refers to among the other images that this command builds. */
 export const siblingCalled = <T extends Target>(all: readonly T[], name: string, of: Target): T | undefined =>
   all.find(
     (one) => one.name !== of.name && (isSameImage(one.name, name) || isSameImage(one.storedName, name)),
   );
 
-/** An image that has the name of its base is never built on its own earlier build. */
+/** Finds a base image in the cluster. It skips the target's own earlier build, which may have the same name as the base. */
 export const baseCalled = (
   images: readonly ImageInfo[],
   name: string,

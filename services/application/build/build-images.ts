@@ -34,7 +34,7 @@ interface Built extends Task {
   readonly folder: string;
 }
 
-/** Puts each image after those that it is built on. */
+/** Sorts the builds so that each comes after its base images. */
 function inOrder(tasks: readonly Task[]): Task[] {
   const basesOf = (task: Task): Task[] =>
     [...task.dockerfile.images].flatMap((name) => siblingCalled(tasks, name, task) ?? []);
@@ -53,7 +53,7 @@ function inOrder(tasks: readonly Task[]): Task[] {
   return [...ordered];
 }
 
-/** No value goes into an argument, which other users of the machine could see. */
+/** Secret values are never passed as arguments, because other users of the machine could see those. */
 async function secretsOf(build: Build, folder: string) {
   const [flags, secrets]: [string[], string[]] = [[], []];
   const environment: Record<string, string> = {};
@@ -98,7 +98,7 @@ async function buildOne(
         `there is no image ${name}: "godwit image pull" or "godwit image import" adds it`,
       );
   }
-  // In a folder whose name it has seen before, BuildKit takes a file with the same size and time for unchanged.
+  // The folder needs a new name: in a known one, BuildKit treats a file with the same size and mtime as unchanged.
   const context = await mkdtemp(`${folder.path}/context-`);
   const { digest, hashBelow } = await readInputs(build, dockerfile, { copyTo: context, signal });
   const tag = `localhost/godwit/build:${hashOf(task.storedName, digest, [...tags]).slice(0, 24)}`;

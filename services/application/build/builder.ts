@@ -13,7 +13,7 @@ interface Order extends Omit<ProgramOptions, "signal"> {
   readonly network: Build["network"];
   /** The builder gets these images from their registries. */
   readonly foreign: readonly string[];
-  /** It gets them again even if it has them. */
+  /** Pulls the `foreign` images even if the builder already has them. */
   readonly pull: boolean;
 }
 
@@ -21,11 +21,11 @@ interface Order extends Omit<ProgramOptions, "signal"> {
 export interface Builder extends AsyncDisposable {
   readonly name: string;
   readonly knowsHeredocs: boolean;
-  /** This is false if its cache overlooks changes in the files that RUN mounts. */
+  /** False if the builder's cache misses changes in the files that RUN mounts. */
   readonly watchesMounts: boolean;
   has(tag: string): Promise<boolean>;
   load(archive: string): Promise<void>;
-  /** @param args Both builders understand these. */
+  /** @param args Flags that both Docker and buildah accept. */
   build(args: readonly string[], order: Order): Promise<void>;
   save(tag: string, archive: string): Promise<void>;
 }

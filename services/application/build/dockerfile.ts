@@ -7,13 +7,13 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { Build } from "../model.ts";
 
 interface Instruction {
-  /** The keyword is in capitals, and is the one after ONBUILD if there is that. */
+  /** In upper case. For ONBUILD, this is the keyword that follows it. */
   readonly keyword: string;
   readonly flags: readonly string[];
   readonly operands: string;
   /** The lines of the instruction are joined here. */
   readonly text: string;
-  /** These are indexes of lines. The bodies of here-documents come after the last. */
+  /** The indexes of the instruction's first and last line. The bodies of here-documents follow `last`. */
   readonly first: number;
   readonly last: number;
   readonly hasHeredoc: boolean;
@@ -73,7 +73,7 @@ function renamed({ flags, keyword, operands, text }: Instruction, rename: (word:
   return flags.length === 0 ? text : head.replace(/(?<=(?:--|--mount=|,)from=)[^\s,]+/gi, rename) + operands;
 }
 
-/** A path whose meaning only the builder knows stands for the whole context. */
+/** A path with quotes, variables or other special characters is not resolved here, and counts as the whole context. */
 const plainPath = (word: string): string => (/["'$\\`[]/.test(word) ? "." : word);
 
 /** Returns the paths of the context that RUN mounts, and undefined for each mount of a stage or an image. */
@@ -121,7 +121,7 @@ function stagesOf(lines: readonly string[], args: Build["args"]): Stage[] {
   return stages;
 }
 
-/** It describes only the stages that the target needs. */
+/** Describes only the stages that the build's target needs. */
 export class Dockerfile {
   readonly text: string;
   readonly images = new Set<string>();
@@ -146,7 +146,7 @@ export class Dockerfile {
     this.hasHeredocs = instructions.some(({ hasHeredoc }) => hasHeredoc);
   }
 
-  /** This also notes the stages that the step needs. */
+  /** Returns the instruction with its images renamed, and marks the stages that it uses as needed. */
   #resolved(
     stage: Stage,
     { instruction, variables }: Stage["steps"][number],
@@ -171,8 +171,8 @@ export class Dockerfile {
   }
 
   /**
-   * Returns the text with other names of images. Without stamps, its lines keep their numbers.
-   * @param stampOf Its word goes into an ARG before each RUN with bind mounts, and thereby into the key of the cache.
+   * Returns the Dockerfile with its images renamed. Without `stampOf`, the line numbers stay the same.
+   * @param stampOf Its result goes into an ARG before each RUN with bind mounts, and so into that step's cache key.
    */
   rewritten(imageOf: (name: string) => string, stampOf?: (binds: (string | undefined)[]) => string): string {
     const lines = this.text.split("\n");

@@ -60,7 +60,7 @@ async function entriesOf(build: Build, sources: readonly string[], signal?: Abor
   return followsLink(entries, patterns) ? await entriesOf(build, ["."], signal) : entries;
 }
 
-/** A link on the way to a source may lead anywhere in the context. */
+/** A symbolic link in the path of a source may point anywhere in the context. */
 const followsLink = (entries: readonly Entry[], patterns: readonly Pattern[]): boolean =>
   entries.some(({ path, stats }) => stats.isSymbolicLink() && patterns.some((one) => one.passes(path)));
 
@@ -92,7 +92,7 @@ async function contentOf(root: string, { path, stats }: Entry, signal?: AbortSig
 export const hashOf = (...values: unknown[]): string => hash("sha256", JSON.stringify(values));
 
 interface Inputs {
-  /** Times, owners, base images and the values of secrets are no part of it. */
+  /** The digest does not cover times, owners, base images or the values of secrets. */
   readonly digest: string;
   readonly hashBelow: (source: string) => string;
 }

@@ -25,7 +25,7 @@ function expressionOf(pattern: string): RegExp {
 /** Paths are relative to the context, and have no slash at either end. */
 export class Pattern {
   readonly #whole: RegExp;
-  /** A part with "**" is undefined, because it stands for any number of names. */
+  /** One expression for each path segment. A segment with "**" is undefined, because it matches any number of names. */
   readonly #parts: readonly (RegExp | undefined)[];
 
   constructor(text: string) {
@@ -60,7 +60,7 @@ export class IgnoreRules {
       .split("\n")
       .filter((line) => !line.startsWith("#"))
       .map((line) => ({ given: line.replace(/^\s*!/, "").trim(), isException: /^\s*!/.test(line) }))
-      // Docker passes over a rule for the context itself.
+      // Docker ignores a rule that names the context itself.
       .filter(({ given }) => posix.resolve("/", given) !== "/" && !given.startsWith("../"))
       .map(({ given, isException }) => ({ pattern: new Pattern(given), isException }));
   }

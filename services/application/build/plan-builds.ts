@@ -17,7 +17,7 @@ import { baseCalled, hasBaseChanged, siblingCalled, type Target } from "./bases.
 import { readDockerfile, readInputs } from "./inputs.ts";
 
 export interface PlannedBuild extends Target {
-  /** This says why the cluster's image is replaced. It is undefined if there is none. */
+  /** Why the cluster's image is replaced; undefined if the cluster has no such image yet. */
   readonly reason: string | undefined;
   /** The image is built only if its registry does not supply it. */
   readonly pullsFirst: boolean;
@@ -31,7 +31,7 @@ export interface BuildPlan {
 
 interface Wish extends Target {
   readonly place: Place;
-  /** No registry has the name that a compose service without `image` gets. */
+  /** False for the generated name of a compose service without `image`, which no registry has. */
   readonly hasOwnName: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Runs a program of a build, for as long as it takes. */
+/** Runs a build program, without a timeout. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { addAbortListener, once } from "node:events";
@@ -18,7 +18,7 @@ export interface ProgramOptions {
   readonly secrets?: readonly string[];
 }
 
-/** Builders put a prefix before each line, so a secret is looked for line by line. A line such as "}" tells nothing. */
+/** Builders prefix each line of output, so secrets are masked line by line. Trivial lines such as "}" are not masked. */
 const linesOfSecret = (secret: string): string[] =>
   secret
     .split(/[\r\n]/)
@@ -29,7 +29,7 @@ function kill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 

@@ -36,7 +36,7 @@ async function unpack(archive: string, folder: string, signal: AbortSignal): Pro
   await rm(archive);
 }
 
-/** Gives the builder an image of the cluster, unless it has it from an earlier build. Returns its tag there. */
+/** Loads a cluster's image into the builder, unless an earlier build has done so. Returns the image's tag in the builder. */
 export async function lendImage(
   { api, builder, onStep, signal, work }: Workshop,
   image: ImageInfo,
@@ -64,7 +64,7 @@ export async function lendImage(
   }
   await writeFile(archive, exported());
   await unpack(archive, folder.path, signal);
-  // Under its own name, it would replace the image that the user's Docker has by that name.
+  // The image gets another tag, because its own name could replace an image in the user's Docker.
   const { Config, Layers } = await manifestIn(folder.path);
   await writeFile(`${folder.path}/${MANIFEST}`, JSON.stringify([{ Config, Layers, RepoTags: [tag] }]));
   await writeFile(archive, (await tarOfFolder(folder.path, [MANIFEST, Config, ...Layers])).chunks, {

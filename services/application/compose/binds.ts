@@ -27,7 +27,7 @@ export interface Bind {
 
 export type Mounted = { readonly volume: VolumeMount } | { readonly file: SecretMount };
 
-/** A container that mounts one of these wants the running host, so a copy would be of no use. */
+/** Matches paths that expose the running host, so that a copy in a volume would be useless. */
 const OF_THE_HOST =
   /^\/(|etc|var|usr|var\/log|(dev|proc|sys|run|boot|var\/run|var\/lib\/docker|(usr\/)?lib\/modules|usr\/src)(\/.*)?|.*\.sock(et)?)$/s;
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
@@ -43,13 +43,13 @@ export class Binds {
 
   readonly #written = new Set<string>();
 
-  /** @param folder Names are made of the paths from here, so that they are the same on every machine. */
+  /** @param folder Names derive from paths relative to this folder, so that they are the same on every machine. */
   constructor(declarations: Declarations, folder: string | undefined) {
     this.#declarations = declarations;
     this.#folder = folder ?? "/";
   }
 
-  /** Call this for all mounts before the first `mount`, since readers must see what another service writes. */
+  /** Call this for all binds before the first `mount`, because a read-only mount must see what another service writes. */
   announce({ readOnly, source, value }: Pick<Bind, "readOnly" | "source" | "value">): void {
     if (!readOnly) this.#written.add(pathOf(this.#declarations.files, value.origin, source));
   }

@@ -72,7 +72,7 @@ function buildOf(value: Value, declarations: Declarations): Build {
   return build;
 }
 
-/** @param usual A service without `image` calls its image by this name. */
+/** @param usual The default image name, for a service without `image`. */
 export function imageOf(
   service: Section,
   usual: string,
@@ -92,7 +92,7 @@ export function imageOf(
   const before = mistakes.length;
   const build = buildOf(value, declarations);
   if ((!given || when === "build") && !value.report.waives("build")) return { image, build };
-  // This service can run without its build, so a mistake in that stops nothing.
+  // This service can run without its build, so errors in `build` are not fatal.
   const obstacles = mistakes.splice(before);
   for (const { message, place } of obstacles)
     value.report.remark(

@@ -17,7 +17,7 @@ export interface SourcedValue extends DeclaredValue {
 }
 
 export interface UsedNetwork {
-  /** This is DEFAULT_NETWORK for the project's own. */
+  /** DEFAULT_NETWORK stands for the project's own network. */
   readonly name: string;
   readonly isInternal: boolean;
 }

@@ -31,7 +31,7 @@ export interface Restarts {
   /** This is 0 if there is no limit. */
   readonly attempts: number;
   readonly delayMs: number;
-  /** The key that has decided. */
+  /** The key that the policy comes from: `restart` or `deploy.restart_policy`. */
   readonly value: Value;
 }
 

@@ -25,7 +25,7 @@ function closingQuote(text: string, from: number, quote: string): number {
 
 /**
  * Adds the file's variables to `into`.
- * @param outer Values may refer to these variables, which come before those in `into`.
+ * @param outer Values may refer to these variables, which take precedence over those in `into`.
  */
 export function parseEnvFile(
   { name: file, text }: EnvFile,

@@ -1,4 +1,4 @@
-/** Lays the keys of a service's `x-godwit` over what its other keys say. They are those of Godwit's own files. Pure. */
+/** Merges a service's `x-godwit`, which has the keys of Godwit's own files, over its compose settings. Pure. */
 
 import { stringify } from "yaml";
 
@@ -9,7 +9,7 @@ import type { Fields } from "../../../proto/settings/plain.ts";
 import type { Value } from "./section.ts";
 import { entriesOf, type Tree } from "../../yaml/tree.ts";
 
-/** The compose file has to know of these, to create and pull what they name. */
+/** `x-godwit` may not set these keys, because the compose reader has to create or pull what they name. */
 const OF_COMPOSE = ["name", "replicas", "image", "configs", "secrets", "networks"];
 
 const isMapping = (value: unknown): value is Record<string, unknown> =>
@@ -35,7 +35,7 @@ function over(base: unknown, tree: Tree, key: string): unknown {
   }
 }
 
-/** The keys of the container stand beside those of the service or job, or below `container`. */
+/** Applies `x-godwit` to a spec. Container keys may stand at its top level or below `container`. */
 export function extended<Spec extends { readonly name: string }>(
   spec: Spec,
   extension: Value,

@@ -1,4 +1,4 @@
-/** The reader's only way to the files of this machine. */
+/** The compose reader accesses local files only through this module. */
 
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, relative, resolve } from "node:path";
@@ -49,7 +49,7 @@ export const localFiles = (home: string | undefined): Files => ({
   read: (path) => attempt(path, () => readFileSync(path)),
 });
 
-/** Texts that somebody else has sent get these. */
+/** Used for texts that somebody else has sent, which must not read local files. */
 export const NO_FILES: Files = {
   home: undefined,
   look: () => ({ kind: "missing" }),

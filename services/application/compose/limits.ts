@@ -4,7 +4,7 @@ import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes, parseCpuMillis } from "../../../shared/text/quantity.ts";
 import type { Section, Value } from "./section.ts";
 
-/** Docker's default weights stand for Godwit's 100. */
+/** Docker's default weights, which correspond to Godwit's weight of 100. */
 const USUAL = {
   cpuShares: 1_024,
   blockWeight: 500,

@@ -35,7 +35,7 @@ export interface Loaded {
 const withEntries = (tree: Tree, changes: Iterable<readonly [string, Tree]>): Tree =>
   tree.kind === "map" ? { ...tree, entries: new Map([...tree.entries, ...changes]) } : tree;
 
-/** Copies a tree with other texts, and reports its faults. Values that aliases share are copied each time, so this counts them. */
+/** Copies a tree, passing each text through `change`, and reports its faults. Each use of an alias counts against the limit. */
 function mapTexts(tree: Tree, report: Report, change: (text: string, at: Origin) => string, level = 0): Tree {
   const place = placeOf(tree.origin);
   if (level > MAX_LEVELS) report.stop(place, `nested more than ${MAX_LEVELS} levels deep`);
@@ -89,11 +89,11 @@ export class Loader {
     return new Value(tree, { key, owner, origin: tree.origin, report: this.#report });
   }
 
-  /** The variables of the files yield to the outer ones. Without any file, the folder's .env is read. */
+  /** The outer variables override those of the files. If no file is given, the folder's .env is read. */
   #variables(outer: Variables, folder: string | undefined, paths: readonly string[]): Variables {
     const own: Variables = new Map();
     const usual = folder === undefined ? [] : [join(folder, ".env")];
-    // Python's users may have a folder of that name.
+    // .env may be a folder, such as a Python virtual environment.
     for (const path of paths.length > 0
       ? paths
       : usual.filter((one) => this.#files.look(one).kind === "file")) {
@@ -138,13 +138,13 @@ export class Loader {
     );
   }
 
-  /** @param including The files that have led to these by `include`. */
+  /** @param including The chain of files that include these trees. */
   #combined(trees: readonly Tree[], including: readonly string[]): Tree | undefined {
     let result: Tree | undefined;
     for (const given of trees) {
       const tree = this.#withIncluded(this.#withExtended(this.#interpolated(given)), including);
       result = merged(result, tree);
-      // Each merge copies the mappings that it changes.
+      // Each merge copies the mappings that it changes, so their entries count against the size limit.
       const things = KINDS_OF_THINGS.flatMap((kind) => entriesOf(childOf(result, kind)));
       this.#report.spend(placeOf(tree.origin), things.length);
     }

@@ -21,7 +21,7 @@ function hasOtherDriver(base: Tree, over: Tree): boolean {
 }
 
 /**
- * Lists are only joined here. Of their entries with the same target or port, the readers of these take the last.
+ * Lists are only concatenated here. If entries have the same target or port, the list's reader keeps the last.
  * @param path The keys that lead to the two values.
  */
 export function merged(base: Tree | undefined, over: Tree, path: readonly string[] = []): Tree {

@@ -39,7 +39,7 @@ const WITHOUT_EFFECT = ["rw", "z", "Z", "cached", "delegated", "consistent", "pr
 const NO_COPY = "a new volume begins with the files that the image has at its path";
 /** No container can have more mounts than this, so longer lists need not be compared. */
 const MAX_MOUNTS = 128;
-/** A container has up to 16 volumes, and read-only folders and its image need some. */
+/** Limits writable volumes. A container has up to 16 volumes, and read-only folders and its image need some of them. */
 const MAX_WRITTEN = 12;
 
 const cleanPath = (path: string): string => posix.normalize(path).replace(/(?<=.)\/$/, "");
@@ -118,7 +118,7 @@ function mountOf(entry: Entry, all: readonly Entry[], mounting: Mounting): Mount
   if (type === "volume") return { value, path, volume: volumeOf(entry, mounting) };
   if (type === "tmpfs") {
     const options = long.within("tmpfs");
-    // This is a number of YAML, and so decimal without a leading zero. Nobody means that by 1777.
+    // A YAML number without a leading zero is decimal, but people who write 1777 always mean octal.
     const mode = options
       .get("mode")
       .parsed((text) =>

@@ -6,7 +6,7 @@ import type { Declarations } from "./declarations.ts";
 import { quoted } from "../../yaml/source.ts";
 import type { Section, Value } from "./section.ts";
 
-/** In Compose, a name holds for those who share one of these networks with its bearer, or for one client. */
+/** A DNS name of a service, its bearer. In Compose it resolves only on certain networks, or for a single client. */
 interface Name {
   readonly value: Value;
   readonly bearer: Member;
@@ -31,7 +31,7 @@ export class Neighbourhood {
     this.#declarations = declarations;
   }
 
-  /** @param title The file calls the service this. */
+  /** @param title The service's key in the compose file. */
   join(service: Section, title: string, name: string): Member {
     const [mode, networks] = [service.get("network_mode"), service.get("networks")];
     const isAlone = mode.text() === "none";
@@ -92,11 +92,11 @@ export class Neighbourhood {
     this.#names.set(alias, [...others, name]);
   }
 
-  /** In Godwit, an alias holds for all who may reach its bearer. This reports where that leads somebody elsewhere. */
+  /** In Godwit, an alias resolves for every client that can reach its bearer. Reports where the result differs from Compose's. */
   finish(): void {
     for (const [alias, names] of this.#names) {
       const namesake = this.#members.find(({ name }) => name === alias);
-      // A name with a dot may hide one of the outside.
+      // An alias with a dot may shadow an external DNS name.
       if (!alias.includes(".") && names.every(({ bearer }) => bearer === (namesake ?? names[0]?.bearer)))
         continue;
       for (const client of this.#members) {

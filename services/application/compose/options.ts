@@ -7,7 +7,7 @@ export interface ComposeOptions {
   readonly envFiles?: readonly string[] | undefined;
   /** This replaces the name that the files, COMPOSE_PROJECT_NAME or the folder give. */
   readonly projectName?: string | undefined;
-  /** Godwit leaves these keys out with a remark if it cannot keep their meaning. */
+  /** If Godwit cannot support one of these keys, it ignores the key with a remark instead of failing. */
   readonly waived?: readonly string[] | undefined;
 }
 

@@ -84,7 +84,7 @@ export function environmentOf(service: Section, files: Files): Record<string, st
 
 export interface Label {
   readonly text: string;
-  /** Remarks on the label point here. */
+  /** Gives the position for remarks about the label. */
   readonly value: Value;
 }
 

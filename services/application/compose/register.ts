@@ -1,12 +1,12 @@
 import type { Value } from "./section.ts";
 
-/** Holds the things of one kind, and keeps two of the file from becoming one because their names are alike. */
+/** Holds the declarations of one kind, and reports two keys of the file that would get the same name in Godwit. */
 export class Register<T> {
   readonly #things = new Map<string, { readonly title: string; readonly thing: T }>();
 
   /**
-   * Returns the thing of that name, and makes it the first time.
-   * @param title The file calls it this.
+   * Returns the declaration with this name, and creates it on first use.
+   * @param title The declaration's key in the compose file.
    */
   claim(name: string, title: string, by: Value, make: () => T): T {
     const known = this.#things.get(name) ?? { title, thing: make() };

@@ -1,4 +1,4 @@
-/** Collects what the reader has to say about compose files, and bounds its work. Pure. */
+/** Collects errors and remarks about compose files, and limits their expanded size. Pure. */
 
 import type { Origin } from "../../yaml/source.ts";
 import { findingAt, placeOf } from "../findings.ts";
@@ -11,7 +11,7 @@ const MAX_EXPANDED_BYTES = 16 * 2 ** 20;
 export const BYTES_OF_A_VALUE = 128;
 const MAX_FINDINGS = 2_000;
 
-/** Ends the reading. The report has the reason among its mistakes. */
+/** Thrown to abort the reading. The reason is already in the report's `mistakes`. */
 export class TooLarge extends Error {
   override readonly name = "TooLarge";
 }
@@ -19,7 +19,7 @@ export class TooLarge extends Error {
 export class Report {
   readonly mistakes: Finding[] = [];
   readonly remarks: Finding[] = [];
-  /** Nothing is made of the other files then, because its mistakes would only mislead. */
+  /** If one file is invalid YAML, no application is built from the others, because the resulting errors would mislead. */
   hasInvalidYaml = false;
   readonly #waived: readonly string[];
   readonly #said = new Set<string>();
@@ -43,9 +43,9 @@ export class Report {
   }
 
   /**
-   * Reports something that Godwit cannot keep. It is a mistake unless the user has waived the key.
+   * Reports a setting that Godwit does not support. It is an error unless the user has waived the key.
    * @param key A key such as "deploy.mode", which "deploy" waives too.
-   * @param instead The sentence says what a waiver leads to.
+   * @param instead Says what happens if the key is waived.
    */
   loss(origin: Origin, key: string, message: string, instead: string): undefined {
     if (this.waives(key)) this.remark(placeOf(origin), `${message}; ${instead}`);

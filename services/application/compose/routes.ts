@@ -11,11 +11,11 @@ import { childOf, itemsOf } from "../../yaml/tree.ts";
 
 export interface Routable {
   readonly section: Section;
-  /** It has the routes of `x-godwit`, and is changed in place. */
+  /** The template already has the routes of `x-godwit`, and is changed in place. */
   readonly template: ContainerSpec;
 }
 
-/** Even an empty list takes the place of the labels. */
+/** Routes in `x-godwit` replace those of Traefik's labels, even if the list is empty. */
 function hasOwnRoutes({ section }: Routable): boolean {
   const { tree } = section.get("x-godwit");
   return (childOf(tree, "routes") ?? childOf(childOf(tree, "container"), "routes")) !== undefined;

@@ -53,7 +53,7 @@ export class Value {
   remark(message: string): undefined {
     this.report.remark(this.place, this.#said(message));
   }
-  /** Says that Godwit cannot keep the value. */
+  /** Reports that Godwit does not support the value. */
   lose(why: string, instead = "it is left out"): undefined {
     this.report.loss(this.origin, this.key, this.#said(why), instead);
   }
@@ -81,7 +81,7 @@ export class Value {
   text(): string | undefined {
     return this.tree?.kind === "text" ? this.tree.text : this.#expected("a text");
   }
-  /** Reports a value that is absent, and returns a text to go on with. */
+  /** Reports the value if it is missing. Always returns "", as a placeholder with which reading can continue. */
   required(): string {
     if (!this.isGiven) this.mistake('a value is missing; write "" for an empty one');
     return "";
@@ -122,7 +122,7 @@ export class Value {
     if (mapping?.kind !== "map") this.#expected("a mapping, or a list of texts");
     return entriesOf(mapping).map(([name, tree]) => [name, this.child(tree)]);
   }
-  /** Reads one key of a mapping, and takes on no duty to read the others. */
+  /** Reads one key of a mapping, without having its other keys reported as unused. */
   peek(key: string): Value {
     return this.child(childOf(this.tree, key), key);
   }
@@ -132,7 +132,7 @@ export class Value {
     return (this.#section ??= new Section(this));
   }
 
-  /** Reports the keys that nobody has asked for, also in the values below. */
+  /** Reports the keys that were never read, including those of nested values. */
   finish(): void {
     this.#section?.finish();
     for (const value of this.#inner) value.finish();
@@ -165,7 +165,7 @@ export class Section {
     for (const key of keys) this.get(key);
   }
 
-  /** Reports these keys as losses, unless they are empty or say one of the words that change nothing. */
+  /** Reports these keys as unsupported, unless their value is empty or one of `harmless`. */
   refuse(keys: readonly string[], why: string, harmless: readonly string[] = []): void {
     for (const value of keys.map((key) => this.get(key))) {
       const { tree } = value;

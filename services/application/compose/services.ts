@@ -124,7 +124,7 @@ class Services {
     around.binds.finish();
   }
 
-  /** Nothing else is read of a service that is off, so it needs no files and no waivers. */
+  /** A disabled service is not read any further, so it needs no files and no waivers. */
   #isOn(service: Value): boolean {
     const { profiles } = this.#around;
     const own = service.peek("profiles").items();
@@ -182,7 +182,7 @@ class Services {
     }
   }
 
-  /** Reports one circle among services that wait for each other. */
+  /** Reports one dependency cycle among the services, if there is any. */
   #isWithoutCircles(): boolean {
     const circle = cycleFrom(this.#byTitle.values(), ({ waitsFor }) => waitsFor.map(({ on }) => on));
     const wish = circle?.[0]?.waitsFor.find(({ on }) => on === circle[1]);
@@ -309,7 +309,7 @@ class Services {
       const { image, ...built } = imageOf(service.section, `${application}-${service.name}`, declarations);
       const template = this.#template(service, image, hasOrder);
       const { value } = service.section;
-      // The scheduler's words for a value that was reported already would only confuse.
+      // Skip the scheduler's checks after an error, because they would report the same value in other words.
       if (value.report.mistakes.length === before)
         value.attempt(() => checkSpec({ ...template, name: "any" }));
       const own = service.section.get("x-godwit");

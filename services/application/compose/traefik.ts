@@ -1,6 +1,6 @@
 /**
- * Makes routes of Traefik's labels. What Godwit cannot honour may be what guards an application, so such a router
- * keeps its service and its hosts from being served. Labels are never a mistake in the file. Pure.
+ * Turns Traefik's labels into routes. An unsupported option may be an access control, so a router that has one
+ * keeps its service and its host names from being served. Labels never make the file invalid. Pure.
  */
 
 import type { Route } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -13,10 +13,10 @@ import { matchesOf } from "./traefik-rule.ts";
 
 type Labels = ReadonlyMap<string, Label>;
 
-/** Traefik's own configuration defines the entry points. One with another name may be for a private network. */
+/** The usual names of Traefik's entry points. An entry point with another name may be meant for a private network. */
 const SECURE_ENTRY = /^(https|(web[-_]?)?secured?)$/;
 const PLAIN_ENTRY = /^(http|web|(web[-_]?)?insecure)$/;
-/** The proxy redirects to HTTPS by itself, and no application depends on compression. */
+/** These middlewares can be dropped: the proxy redirects to HTTPS by itself, and no application depends on compression. */
 const DISPENSABLE = /^(redirectscheme|compress)(\.|$)/;
 const ROUTER_OPTION =
   /^(rule|rulesyntax|entrypoints|middlewares|service|priority|tls|tls\.certresolver|(tls\.domains|observability)\b.*)$/;

@@ -1,7 +1,7 @@
 /**
  * Finds out whether a converted file already runs as services of no application. Nothing in the cluster names a service's
- * file, and many files have a "db". A wrong yes would overwrite somebody's service, and a wrong no would start a
- * second one without the data, so a doubt is a refusal.
+ * file, and many files have a "db". A false match would overwrite somebody's service, and a missed match would start a
+ * second one without the data, so ambiguous cases are refused.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -60,18 +60,18 @@ async function applicationsIn(api: ApiClient) {
   }
 }
 
-/** With neither of these, the application is meant. */
+/** If neither field is set, the file is applied as an application. */
 interface Earlier {
-  /** These are to be applied in the application's place. */
+  /** The plain services to apply instead of the application. */
   readonly services?: Application;
-  /** Says why neither may be applied. */
+  /** Says why the case is ambiguous, so that nothing may be applied. */
   readonly doubt?: string;
 }
 
 export async function earlierServices(api: ApiClient, application: Application): Promise<Earlier> {
   const { name, origin, project } = application;
   if (origin === undefined || project !== undefined) return {};
-  // The API puts whatever names no project into the caller's only one.
+  // If the caller has only one project, the API uses it for requests that name none.
   const projects = projectsWith((await api.call("whoAmI", {})).grants, "run");
   const only = projects.length === 1 ? projects[0] : undefined;
   const ofServices = origin.project === DEFAULT_PROJECT && only ? only : origin.project;

@@ -30,7 +30,7 @@ function longForm(map: MapReader): Build {
   };
 }
 
-/** The result still needs `located`. */
+/** The result must still be passed through `located`. */
 export const buildOf = (map: MapReader): Build | undefined =>
   map.wordOrWithin(
     "build",

@@ -1,6 +1,6 @@
 /** Explains the keys of files, for the JSON schema and the reference. */
 
-/** The meanings are Markdown. Settings of containers have theirs in their declarations. */
+/** The texts are Markdown. Container settings are explained in their own declarations instead. */
 export const MEANINGS: Readonly<Record<string, string>> = {
   application: "the application's name; at least one of its documents gives it",
   project: "its project (default: your only one, or else the application's name)",

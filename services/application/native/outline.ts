@@ -48,7 +48,7 @@ class Recorder extends MapReader {
     return { keys: this.#keys, required: this.#required };
   }
 
-  /** Every method ends here. Those that want more than a text have set the schema before. */
+  /** All reading methods call this one. Those that expect something other than a text set `#schema` first. */
   override value(name: string, expected: string, _?: unknown, inner?: Outline): undefined {
     this.#keys.push({ name, path: `${this.#prefix}${name}`, expected, schema: this.#schema, inner });
     this.#schema = TEXT;
@@ -69,7 +69,7 @@ class Recorder extends MapReader {
     super.flag(key);
   }
   override durationMs(key: string): undefined {
-    // Only zero needs no unit.
+    // The only valid number without a unit is 0.
     this.#schema = { type: ["string", "integer"], maximum: 0 };
     super.durationMs(key);
   }

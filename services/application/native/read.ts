@@ -67,7 +67,7 @@ function parse(inputs: readonly Input[]): Parsed {
       else {
         const map = new MapReader(tree);
         parsed.documents.push({ ...documentOf(map), input });
-        // These keys hold what anchors name.
+        // Keys that begin with "x-" are ignored, so that they can hold YAML anchors.
         map.finish((key) => key.startsWith("x-"));
       }
     }

@@ -19,7 +19,7 @@ export interface Workload {
   readonly map: MapReader;
 }
 
-/** Comparing a name with more names than this takes too long. */
+/** With more names than this, no similar name is suggested, because the search would take too long. */
 const MAX_COMPARED = 200;
 
 function undefinedName(defined: Defined, kind: Kind, name: string, advice: string): string {

@@ -39,7 +39,7 @@ function unreadable(given: string, error: unknown): never {
   throw mistake(`${given} ${REASONS[code] ?? `cannot be read: ${code}`}`);
 }
 
-/** It throws a GodwitError that says what is wrong. No message contains a value. */
+/** Failures are thrown as GodwitError. No message contains a value. */
 export class Values {
   readonly #options: ReadOptions;
   #bytes = 0;

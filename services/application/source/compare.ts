@@ -11,13 +11,13 @@ import { shownPath } from "../compose/files.ts";
 import { type Edit, guessedBase, keyOf, type Listing, listingOf, merge, pathsToInspect } from "./merge.ts";
 import { scan } from "./scan.ts";
 
-/** Even the longest paths fit into one message to the agent. */
+/** With this many paths, even the longest fit into one message to the agent. */
 const PATHS_A_CALL = 200;
 const MAX_LISTING_BYTES = 2 ** 28;
 const NAMED = 5;
 /** The removal of fewer files than this needs no confirmation. */
 const MANY = 20;
-/** The agent has to read the files that it is asked about. */
+/** The timeout is long because the agent has to read the files that it is asked about. */
 export const PATIENCE_MS = 3_600_000;
 
 export interface Followed {
@@ -32,7 +32,7 @@ export interface SourcePlan extends Followed {
   readonly edits: readonly Edit[];
   /** Undefined means that the stored listing stays. */
   readonly next: readonly SourceFile[] | undefined;
-  /** The source is a single file that has changed. Programs read such a file when they start. */
+  /** True if the source is a single file that has changed, because programs read such a file only when they start. */
   readonly restarts: boolean;
   readonly refusal?: string | undefined;
   readonly notice?: string | undefined;
@@ -78,10 +78,10 @@ export async function compareSource(
   let refusal: string | undefined;
   if (conflicts.length > 0)
     refusal = `${some(conflicts)} changed both in ${shown} and in the volume ${name}: ${remedy}`;
-  // The folder of a database or of uploads is often empty in another checkout.
+  // Guard against mass deletion: the folder of a database or of uploads is often empty in another checkout.
   else if (isWritten && !overwrite && removed >= MANY && local.size < base.size / 2)
     refusal = `most of ${shown} is gone, so ${removed} files would be deleted from the volume ${name}: confirm that with --overwrite, or take the whole folder away to leave the volume alone`;
-  // An apply that was interrupted has made the edit, and not recorded it.
+  // An interrupted apply may have made the edit without recording it, so the stored listing is compared too.
   const isNew =
     edits.length > 0 || next.some((one) => known && known.get(keyOf(one))?.content !== one.content);
   return {

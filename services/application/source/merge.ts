@@ -1,6 +1,6 @@
 /**
  * Decides what `apply` does to a volume, from three listings: its source at the last apply (the base), its source now,
- * and the volume. What has not changed in the source is the containers' affair. Pure.
+ * and the volume. Files that are unchanged in the source stay as the containers have left them. Pure.
  */
 
 import { SourceFile } from "../../../proto/gen/godwit/v1/source.ts";
@@ -14,7 +14,7 @@ export const keyOf = ({ path }: Pick<SourceFile, "path">): string => path.toStri
 export const listingOf = (files: readonly SourceFile[]): Listing =>
   new Map(files.map((one) => [keyOf(one), one]));
 
-/** The content of a file in the base, if nobody has recorded it. */
+/** Stands for the content of a file in the base when that was never recorded. */
 const UNKNOWN = "unknown";
 
 export interface Edit {
@@ -23,11 +23,11 @@ export interface Edit {
 }
 
 export interface Merge {
-  /** These are in the order in which they can be made. */
+  /** The edits, in an order in which they can be applied. */
   readonly edits: readonly Edit[];
-  /** Both sides have changed these. */
+  /** The paths that have changed both in the source and in the volume. */
   readonly conflicts: readonly Buffer[];
-  /** These differ, and it is not known which side has changed them. */
+  /** The paths that differ, where it is unknown which side has changed. */
   readonly doubts: readonly Buffer[];
   /** The base for the next time, once the edits are made. */
   readonly next: readonly SourceFile[];
@@ -37,11 +37,11 @@ const fileAt = (listing: Listing, key: string): SourceFile =>
   listing.get(key) ?? SourceFile.create({ path: Buffer.from(key, "latin1") });
 const unknown = (file: SourceFile): SourceFile => ({ ...file, content: UNKNOWN, changedMs: 0 });
 
-/** Makes a base for a volume without one. It was filled with those files that have not changed since then. */
+/** Guesses the base of a volume that has none: local files that are unchanged since it was filled were copied as they are. */
 export const guessedBase = (local: Listing, filledAtMs: number): Listing =>
   listingOf([...local.values()].map((file) => (file.changedMs < filledAtMs ? file : unknown(file))));
 
-/** A colleague's checkout has other owners, but also other times. */
+/** Detects a chown. A different owner counts only with the same mtime, because in a colleague's checkout both differ. */
 const isGivenAway = (base: SourceFile, local: SourceFile): boolean =>
   base.modifiedMs === local.modifiedMs && (base.uid !== local.uid || base.gid !== local.gid);
 
@@ -55,13 +55,13 @@ function changedKeys(base: Listing, local: Listing): string[] {
   });
 }
 
-/** Returns the paths that `merge` has to know of the volume. */
+/** Returns the paths whose state in the volume `merge` needs. */
 export const pathsToInspect = (base: Listing, local: Listing): Buffer[] =>
   [...new Set(changedKeys(base, local).flatMap((key) => [...parentsOf(key), key]))].map((key) =>
     Buffer.from(key, "latin1"),
   );
 
-/** Many images give their folders to their own user when they start, and an edit must not take that back. */
+/** Keeps the volume's owner and mode unless the source has changed them, because many images chown their folders at start. */
 function withAttributes(was: SourceFile, now: SourceFile, present: SourceFile): SourceFile {
   if (kindOfContent(present.content) !== kindOfContent(now.content)) return now;
   const { gid, uid } = isGivenAway(was, now) ? now : present;

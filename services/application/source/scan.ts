@@ -12,7 +12,7 @@ import { keyOf, type Listing } from "./merge.ts";
 const MAX_FILES = 100_000;
 
 export interface Scanned {
-  /** The paths begin here. */
+  /** The listed paths are relative to this folder. */
   readonly folder: string;
   readonly isFile: boolean;
   readonly files: Listing;

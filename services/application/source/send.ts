@@ -1,4 +1,4 @@
-/** Makes the edits of a plan in its volume, and records what the source has had. */
+/** Applies a plan's edits to its volume, and records the listing of the source. */
 
 import { createReadStream, readlinkSync } from "node:fs";
 import { gzipSync } from "node:zlib";
@@ -12,7 +12,7 @@ import { PATIENCE_MS, type SourcePlan } from "./compare.ts";
 import type { Edit } from "./merge.ts";
 import { localPath } from "./scan.ts";
 
-/** A call has less than twice this, and must fit into a NATS message. */
+/** A call carries less than twice this many bytes, and must fit into a NATS message. */
 const PIECE_BYTES = 384 * 1024;
 const BYTES_OF_AN_EDIT = 512;
 

@@ -50,7 +50,7 @@ export class RelayLink {
     }
   }
 
-  /** Resolves when all of the input is on its way. What a lost connection has swallowed is sent again. */
+  /** Resolves when all of the input has been sent. Input that is lost with a connection is sent again. */
   async write(input: Buffer): Promise<void> {
     for (let from = 0; from < input.length; from += CHUNK_BYTES) {
       while (!this.#position.takesInput) await (this.#progress = Promise.withResolvers()).promise;

@@ -24,7 +24,7 @@ export interface Output {
   readonly bytes: Buffer;
 }
 
-/** The relay has the same three numbers. */
+/** These three constants must match those of agent/c/relay. */
 const HEADER_BYTES = 5;
 export const CHUNK_BYTES = 32 * 1024;
 const INPUT_WINDOW_BYTES = 256 * 1024;

@@ -8,7 +8,7 @@ import { say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { expectedAfter, type NameKind } from "./expected.ts";
 
-/** A person is waiting at a prompt. */
+/** The timeout is short because the user is waiting at a prompt. */
 const PATIENCE_MS = 2_000;
 
 const names = (items: readonly ({ readonly name: string } | undefined)[]): string[] =>

@@ -19,7 +19,7 @@ export interface Reading {
 interface Word {
   readonly text: string;
   readonly at: number;
-  /** It is empty for an operand. A flag that `run` lacks is undefined. */
+  /** Empty for an operand. An entry is undefined for a flag that `run` does not know. */
   readonly flags: readonly (Option | undefined)[];
 }
 
@@ -56,14 +56,14 @@ export function readOrder(args: readonly string[], options: readonly Option[]): 
   // No container has a name with these characters.
   if (has("name") || /[:/@]/.test(first.text)) return as("docker");
   const after = words.filter(({ at, flags }) => at > firstOperand && flags.length > 0);
-  // One plain word without any flag stays a name whose image is missing.
+  // A single plain word without flags is read as a container name, with the image missing.
   if (second === undefined && after.length === 0) return as(args.length === 1 ? "godwit" : "docker");
   const unknown = after.find(({ flags }) => flags.includes(undefined));
   const hasDashes = args.includes("--", firstOperand);
   if (second !== undefined && third === undefined && unknown === undefined && hasDashes) return as("godwit");
   if (leansToDocker) return as("unsure");
   if (second !== undefined && WITH_TAG.test(second.text)) return as("godwit");
-  // Two plain words stay a name and an image, whichever images exist. Earlier versions had no -d.
+  // Two plain words are a name and an image, for compatibility. Not so with -d, which earlier versions did not have.
   const hasShortDetach = words.some(({ at, text }) => at < firstOperand && /^-[A-Za-z]*d/.test(text));
   if (second !== undefined && third === undefined && after.length === 0 && !hasShortDetach)
     return as(COMMANDS.test(second.text) ? "unsure" : "godwit");
@@ -75,7 +75,7 @@ export function readOrder(args: readonly string[], options: readonly Option[]): 
 }
 
 /**
- * Decides by the images that exist. Whatever worked in earlier versions had an image as its second operand.
+ * Decides the order by which images exist. Command lines that earlier versions accepted have an image as second operand.
  * @param operands all words from the first operand on
  */
 export function settleOrder(
@@ -91,7 +91,7 @@ export function settleOrder(
     : "docker";
 }
 
-/** Nobody means these as images, although a registry may have one of that name. */
+/** These words are taken for commands, although a registry may have an image of that name. */
 const COMMANDS = /^(\.?\/.*|sh|ash|bash|zsh|env|id|ls|true|false|date|hostname|whoami|pwd|uname)$/;
 
 /** Returns a name for a container that was given none, such as "redis-3fa9c1". */

@@ -18,7 +18,7 @@ import { policyWord } from "../../../proto/settings/words.ts";
 /** Drops the prefix length: what remains is the address to connect to. */
 export const plainAddress = (address: string): string => address.split("/", 1)[0] ?? "";
 
-/** Whether the container's command is over, so that its exit code counts. One that makes room for another goes on. */
+/** Whether the container's command has ended, so that its exit code counts. A preempted container will run again. */
 export const hasEnded = ({ desired, hadEnded, state }: ContainerInfo): boolean =>
   state === "exited" ||
   state === "failed" ||

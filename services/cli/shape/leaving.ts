@@ -27,7 +27,7 @@ export const leavingDocument = (
   notices: status.notices,
 });
 
-/** For each way: the words before it is done, and after. */
+/** For each way of handling a container: the text while that is pending, and the text once it is done. */
 const WAYS: Readonly<Record<string, readonly [string, string]>> = {
   precopy: ["live move", "moved live"],
   postcopy: ["post-copy move", "moved by post-copy"],

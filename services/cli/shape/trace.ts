@@ -15,7 +15,7 @@ td div { min-width: 1px; height: 1em; }
 .source { background: #3b7dd8; }
 .target { background: #2f9e63; }`;
 
-/** The names of the steps come from hosts. */
+/** Escapes text for HTML. The names of the steps come from hosts, and are not trusted. */
 const text = (given: string): string =>
   oneLine(given).replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
 

@@ -139,7 +139,7 @@ const fillAll = (nodes: readonly Node[], scope: Scope): string =>
 
 /**
  * Returns a function that fills the template in. The word "json" stands for the whole value.
- * @throws GodwitError `invalid`, here for its syntax and there for an unknown field or function
+ * @throws GodwitError `invalid` for a syntax error. The returned function throws it for an unknown field or function.
  */
 export function compileTemplate(template: string): (value: unknown) => string {
   const nodes = parseTemplate(template === "json" ? "{{json .}}" : template);

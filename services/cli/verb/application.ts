@@ -108,7 +108,7 @@ async function find(
     return await findByFiles(api, given, reading);
   const named = await byName();
   const { application } = await readApplication(given, reading).catch((error: unknown) => {
-    // A folder without an application leaves no doubt.
+    // If the folder holds no application, the word is not ambiguous.
     if (error instanceof GodwitError) return { application: EMPTY_APPLICATION };
     throw error;
   });

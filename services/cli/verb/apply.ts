@@ -94,7 +94,7 @@ async function load(paths: readonly string[], options: ReadOptions): Promise<App
   );
 }
 
-/** Prints all refusals but a single one, which is the error's message. The first one decides the exit code. */
+/** A single refusal becomes the error's message; several are printed. The first decides the exit code. */
 function refusal({ refusals }: Plan): ExitWith {
   const [first, second] = refusals;
   const exitCode = first?.byRule === true ? EXIT.refused : EXIT.failed;

@@ -22,7 +22,7 @@ import { exitCodeOf, remarkOnEnd, untilEnded } from "./wait.ts";
 const RETRY_MS = 250;
 /** The command gives up when it cannot connect to a running container for this long. */
 const UNREACHABLE_MS = 60_000;
-/** Another attempt would get the same answer. */
+/** Errors with these codes are not retried, because the answer would be the same. */
 const FINAL: ReadonlySet<number> = new Set([
   GRPC.permissionDenied,
   GRPC.unauthenticated,

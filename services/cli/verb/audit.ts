@@ -92,10 +92,10 @@ export async function audit({ after, api: address, output, since, ...options }: 
   const host = hostname();
   const lineOf = (entry: Entry): string => {
     if (!("reason" in entry))
-      // Exports are chains, in which a call has no place before it has ended.
+      // Exports leave out calls that are still running, because each record's hash covers its result.
       return entry.number === 0 && output !== "table" ? "" : `${auditLine(output, entry, host)}\n`;
     if (output === "table") return `-- ${gapText(entry)}\n`;
-    // Programs read the other formats, and expect a record in each line. That a trail has a beginning is no news.
+    // Programs expect a record in each line, so gaps go to standard error. Expiry of the oldest records is not reported.
     if (entry.first > 1 || entry.reason !== "age") remark(`godwit: ${gapText(entry)}`);
     return "";
   };

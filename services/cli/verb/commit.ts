@@ -45,7 +45,7 @@ async function orSay(cleanUp: Promise<unknown>, command: string): Promise<void> 
   await cleanUp.catch(() => remark(`notice: could not clean up; run 'godwit ${command}'`));
 }
 
-/** Copies the present files and volumes through a snapshot, so that they are of one moment. */
+/** Copies the current files and volumes through a snapshot, so that they are consistent with each other. */
 async function copiedNow(
   api: ApiClient,
   request: Omit<CopySnapshotRequest, "name">,

@@ -64,7 +64,7 @@ function report({ kind, name, notes, result, source }: DefinitionOutcome): void 
   for (const note of notes) say(`  ${note}`);
 }
 
-/** Restores definitions, and says what becomes of each. Without an id, they are the newest of every cluster. */
+/** Restores definitions, and prints the outcome of each. Without an id, it uses the newest backup of every cluster. */
 async function bringBack(api: ApiClient, id: string): Promise<DefinitionOutcome[]> {
   await api.findLeader();
   const outcomes: DefinitionOutcome[] = [];

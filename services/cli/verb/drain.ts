@@ -39,7 +39,7 @@ export interface DrainOptions extends MoveManyOptions {
  */
 export interface MovingMany {
   readonly verb: "drain" | "evacuate" | "return";
-  /** The user has asked for waits of this length, by a deadline or for connections. */
+  /** The waiting time that the user has allowed, through a deadline or a wait for connections. */
   readonly grantedMs: number;
   /**
    * Opens the stream of status messages.
@@ -98,7 +98,7 @@ function tell({ notices }: DrainStatus): void {
   for (const notice of notices) remark(`notice: ${notice}`);
 }
 
-/** Says why nothing is on its way; undefined means that something is. */
+/** Says why no container is moving. Returns undefined if one is, or if no reason is known. */
 function waitOf({ notices, remaining }: DrainStatus): string | undefined {
   if (remaining.some(({ to }) => to !== "")) return undefined;
   const reasons = [...remaining.map(({ container, reason }) => `${container} (${reason})`), ...notices];

@@ -30,7 +30,7 @@ export async function* batchesOf(
 ): AsyncGenerator<Event[]> {
   const { filter, follow, sinceMs } = options;
   const last = { atMs: sinceMs, sequence: 0, shown: 0 };
-  /** This many events with the last sequence come again after the stream was reopened. */
+  /** The number of already shown events with the last sequence number that a reopened stream will repeat. */
   let again = 0;
   const open = (): ClientReadableStream<Event> => {
     again = last.shown;
@@ -42,7 +42,7 @@ export async function* batchesOf(
     if (sequence < last.sequence) return false;
     if (sequence === last.sequence && again > 0) {
       again -= 1;
-      // A gap may stand for more than the event whose place it has taken.
+      // A gap in place of a repeated event is still shown, because it may cover unseen events too.
       return gap?.events !== undefined;
     }
     last.shown = sequence === last.sequence ? last.shown + 1 : 1;

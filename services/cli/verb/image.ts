@@ -53,7 +53,7 @@ export async function pull(
   reportImport(image, options.output);
 }
 
-/** @param given Its paths start at the working directory. */
+/** @param given The build, with paths relative to the working directory. */
 export async function buildImage(
   name: string,
   given: Build,

@@ -145,7 +145,7 @@ export async function drainOnShutdown(
   if (deadline !== undefined && enabled !== true)
     throw new GodwitError("invalid", "--deadline goes with 'on': godwit drain-on-shutdown on --deadline 10m");
   using api = await connectApi(options.api);
-  // The API reads 0 as no wish, so that is sent as the smallest deadline, which is refused with the limits.
+  // The API reads 0 as unset, so a deadline of 0 is sent as 1 s. The API refuses that, and names the valid range.
   const deadlineSeconds =
     deadline === undefined ? 0 : Math.min(2 ** 31, Math.max(1, Math.ceil(deadline / 1_000)));
   if (enabled !== undefined) await api.call("setShutdownDrain", { enabled, deadlineSeconds });

@@ -185,7 +185,7 @@ async function logInAndStore(address: string | undefined, options: LoginOptions)
     using locked = await lockContext(name, process.env);
     locked.write({ api, ca, user, token, login });
   }
-  // Logging in again to a context that is named does not switch clusters.
+  // Logging in again to a context chosen by --context or GODWIT_CONTEXT does not make it the current one.
   const isCurrent = known === undefined || !process.env["GODWIT_CONTEXT"];
   if (isCurrent) await setCurrent(name, process.env);
   say(`logged in to ${name} as ${user}: ${grantsText(grants)}`);

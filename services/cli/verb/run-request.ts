@@ -78,7 +78,7 @@ async function hasVolume(api: ApiClient, spec: ContainerSpec, name: string): Pro
   return namesakes.some(({ volume }) => volume?.project === (project || DEFAULT_PROJECT));
 }
 
-/** Like Docker, this gives a volume that does not exist yet a size, with which it is created. */
+/** As in Docker, a missing volume is created. This gives its mount the size that is needed for that. */
 async function withNewVolumes(api: ApiClient, spec: ContainerSpec): Promise<ContainerSpec> {
   const volumes = spec.volumes.map(async (mount) => {
     if (!isVolume(mount) || mount.sizeBytes > 0 || (await hasVolume(api, spec, mount.name))) return mount;

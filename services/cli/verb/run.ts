@@ -56,7 +56,7 @@ export async function run(given: RunArguments, flags: RunFlags): Promise<void> {
   });
 }
 
-/** The image is looked for only after the cluster has missed it, so that a usual `run` takes one call. */
+/** The image is looked for only after the cluster has reported it missing, so that a usual `run` takes one call. */
 async function create(api: ApiClient, spec: ContainerSpec, pull: RunFlags["pull"]): Promise<ContainerInfo> {
   const pulled = (again: boolean): Promise<unknown[]> =>
     waitInterruptibly(
@@ -83,7 +83,7 @@ async function create(api: ApiClient, spec: ContainerSpec, pull: RunFlags["pull"
 async function runAttached(api: ApiClient, recorded: ContainerInfo): Promise<void> {
   const remove = async (): Promise<void> => {
     if (recorded.spec?.autoRemove !== true) return;
-    // The scheduler removes it in any case. This only frees its name before a script's next command.
+    // The scheduler removes the container in any case. This only frees its name before a script's next command.
     await api
       .call("removeContainer", { nameOrId: recorded.id, force: true })
       .then(() => gone(api, recorded, AbortSignal.timeout(REMOVAL_MS), () => undefined))
@@ -104,7 +104,7 @@ async function runAttached(api: ApiClient, recorded: ContainerInfo): Promise<voi
   throw new ExitWith(exitCodeOf(end));
 }
 
-/** Says what has become of a new container. One that does not start stays, with its output. */
+/** Prints the outcome for a new container. A container that fails to start is kept, with its output. */
 export async function reportRun(
   api: ApiClient,
   recorded: ContainerInfo,
@@ -118,7 +118,7 @@ export async function reportRun(
   await remarkOnVolumes(api, sized);
   try {
     await report();
-    // Scripts read the standard output.
+    // The addresses go to standard error, because scripts read standard output.
     for (const line of addressLines(name ?? recorded.id, recorded.spec?.routing)) remark(line);
   } catch (error) {
     const names = sized.map((mount) => mount.name).join(", ");

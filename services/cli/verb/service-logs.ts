@@ -50,7 +50,7 @@ async function printFailure(api: ApiClient, name: string, options: Options): Pro
   else if (failure?.container) remark(noOutputText(failure.container, output));
 }
 
-/** Returns false if its host cannot be asked, which must not hide the output of the other replicas. */
+/** Returns false if the replica's log cannot be read, which must not hide the output of the other replicas. */
 async function printOne(
   api: ApiClient,
   { id, spec }: ContainerInfo,

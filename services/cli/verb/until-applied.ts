@@ -28,7 +28,7 @@ interface Outcome {
   readonly failure: string | undefined;
 }
 
-/** Returns false after a rollback to what the service's containers were before. */
+/** Returns false if the service was rolled back to its earlier container settings. */
 function isAsApplied({ spec }: ServiceInfo, change: ServiceChange): boolean {
   const written = (template: ContainerSpec | undefined): string =>
     template === undefined ? "" : JSON.stringify([containerFields(template), template.imageDigest]);

@@ -1,4 +1,4 @@
-/** Applies pasted or chosen files. The button for that appears only below their diff, and goes with any edit. */
+/** Applies pasted or chosen files. The button for that appears only below their diff, and disappears after any edit. */
 
 import { type ComponentChildren, h } from "preact";
 import { useRef, useState } from "preact/hooks";

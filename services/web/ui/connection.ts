@@ -35,7 +35,7 @@ const LOST: Failure = { code: "unavailable", message: "the connection to the clu
 export class Connection {
   /** When the cluster last answered any call, by Date.now(). */
   answeredAtMs = 0;
-  /** The cluster asks for this much more time between repeated calls while many are watching. */
+  /** The extra delay between polls that the cluster asks for while many browsers are watching. */
   pauseMs = 0;
   readonly #login: Login;
   readonly #onRefused: (why: string) => void;

@@ -1,4 +1,4 @@
-/** Lets the parts of the web UI ask the cluster. */
+/** Hooks through which the web UI's views call the cluster. */
 
 import { type ComponentChildren, createContext } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
@@ -62,7 +62,7 @@ export function usePolled<C extends Exclude<UiCall, "exec">>(
           if (isWanted) setPolled((before) => ({ ...before, error: messageOf(error) }));
         }
         clearTimeout(silence);
-        // With equal pauses, all browsers that one delay has held up would go on asking at the same moment.
+        // Add jitter, or all browsers that one delay has held up would keep polling at the same moment.
         const waitMs =
           (last === undefined ? 1_000 : pauseMs(last.answer) + connection.pauseMs) *
           (0.75 + Math.random() / 2);

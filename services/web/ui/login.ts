@@ -3,7 +3,7 @@
 import { messageOf } from "../../../shared/error.ts";
 import { LOGOUT_PATH, REFRESH_PATH, type Refreshed, type RefreshRequest } from "../protocol.ts";
 
-/** Both last as long as the tab. */
+/** Both entries are in session storage, and so last as long as the tab. */
 const TOKEN_KEY = "godwit-token";
 const RENEWAL_KEY = "godwit-renewal";
 const CHECK_MS = 1_000;
@@ -14,7 +14,7 @@ const RELOAD_MS = 3_000;
 
 interface Renewal {
   readonly id: string;
-  /** It is absent until the first refresh, for which the server has left it in a cookie. */
+  /** Absent until the first refresh, which uses the token that the server has left in a cookie. */
   readonly refreshToken?: string;
   readonly dueAtMs: number;
 }
@@ -109,7 +109,7 @@ export class Login {
       if (answer.status === 401 || answer.status === 204) return this.#keep(undefined);
       if (!answer.ok) throw new Error(text);
       const { idToken, lifetimeMs, refreshToken: next } = JSON.parse(text) as Refreshed;
-      // Half time leaves room for retries, and for the slow timers of a tab in the background.
+      // Refreshing at half the lifetime leaves room for retries, and for the slow timers of a background tab.
       this.#keep({ id, refreshToken: next, dueAtMs: Date.now() + lifetimeMs / 2 });
       sessionStorage.setItem(TOKEN_KEY, (this.token = idToken));
       this.onRenewed();

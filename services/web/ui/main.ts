@@ -41,7 +41,7 @@ const PANELS = new Map<string, { behind: string; show: FunctionComponent<{ name:
   ["volume", { behind: "volumes", show: VolumePanel }],
 ]);
 
-/** Returns the login that the address brings, in place of `former`. */
+/** Returns the login that is passed in the URL, which replaces `former`. */
 function loginFromAddress(former: Login | undefined): Login | undefined {
   if (!location.hash.startsWith("#token=")) return undefined;
   const token = location.hash.slice("#token=".length);

@@ -9,11 +9,11 @@ import { harmless } from "../../../shared/text/harmless.ts";
 import { type Polled, usePolled, useVisit } from "./hooks.ts";
 import { lines, stateWord } from "./widgets.ts";
 
-/** The answer has every route, so many routes are asked for less often. An empty project means all. */
+/** The answer lists every route, so polling slows down when there are many. An empty project means all projects. */
 export const useRoutes = (project: string): Polled<ListRoutesResponse> =>
   usePolled(useVisit().connection, "listRoutes", { project }, ({ routes }) => 5_000 + 50 * routes.length);
 
-/** The site belongs to a tenant, so it gets neither this page's window nor its address. */
+/** The linked site is not trusted, so it gets neither `window.opener` nor a referrer. */
 export const routeLink = ({ health, url }: RouteInfo): ComponentChildren =>
   h("span", null, h("a", { href: url, target: "_blank", rel: "noreferrer" }, url), " ", stateWord(health));
 

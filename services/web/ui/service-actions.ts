@@ -1,4 +1,4 @@
-/** The buttons that scale, restart, sleep, wake and back up a service. What removes containers asks first. */
+/** The buttons that scale, restart, sleep, wake and back up a service. Actions that remove containers ask first. */
 
 import { type ComponentChildren, h } from "preact";
 import { useState } from "preact/hooks";
@@ -11,7 +11,7 @@ import { button, count, question, status } from "./widgets.ts";
 
 const FILES = "Volumes stay; files outside them are lost.";
 
-/** One container's failure does not keep the others from their turn. */
+/** If the action fails for one container, it still runs for the others. */
 const forEach =
   (containers: readonly ContainerInfo[], done: string, workOn: (container: ContainerInfo) => Work): Work =>
   async (tell) => {

@@ -74,7 +74,7 @@ function containers({ containers: all }: ServiceInfo): ComponentChildren {
 
 export function ServicePanel({ name: wanted }: { name: string }): ComponentChildren {
   const { connection, may } = useVisit();
-  // The answer has every container, so a large service is asked for less often.
+  // The answer lists every container, so a large service is polled less often.
   const { answer: service, error } = usePolled(
     connection,
     "inspectService",
