@@ -14,7 +14,7 @@ const MAX_SOCKET_PATH_BYTES = 107;
 
 export const wrong = (message: string): GodwitError => new GodwitError("invalid", message);
 
-/** @param prefix stands before the error's message */
+/** @param prefix is prepended to the error's message */
 export function refuseUnknown(settings: object, known: readonly string[], prefix = ""): void {
   const name = Object.keys(settings).find((one) => !known.includes(one));
   if (name === undefined) return;
@@ -26,7 +26,7 @@ export function refuseUnknown(settings: object, known: readonly string[], prefix
 export class Fields {
   readonly #fields: ReadonlyMap<string, unknown>;
   readonly #prefix: string;
-  /** @param prefix stands before the names in errors */
+  /** @param prefix is prepended to the names in errors */
   constructor(fields: ReadonlyMap<string, unknown>, prefix = "") {
     this.#prefix = prefix;
     this.#fields = fields;

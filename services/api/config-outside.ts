@@ -101,7 +101,7 @@ export function parsePower(value: unknown): PowerConfig {
     const [program] = words;
     if (program === undefined)
       throw wrong(`power.${name} is missing: give a program and its arguments as a list`);
-    // A host chooses its own name.
+    // A host chooses its own name, so the name must not select the program.
     if (program.includes(NODE_PLACEHOLDER))
       throw wrong(`power.${name} may have ${NODE_PLACEHOLDER} only in the program's arguments`);
     checkAbsolute(`power.${name}`, program);

@@ -1,6 +1,6 @@
 /**
  * Finds containers, migrations, nodes and images by the names that people give. Calls that change what they
- * find must not pass any options. Only calls that read may pass `byPrefix`; services/cli/changing-verbs.test.ts
+ * find must not pass any options. Only calls that read may pass `byPrefix`; services/cli/changing-verbs.integration.test.ts
  * tests every call of the API for that. Things that the caller may not see are not found.
  */
 

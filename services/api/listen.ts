@@ -44,7 +44,7 @@ export async function bind(
   }
   if (tls !== undefined) return await listenOn(await tlsServer(take, tls), address, stack);
   if (address.host !== "localhost") return await listenOn(plainServer(take), address, stack);
-  // Clients take the name for either of its addresses, but a machine may have no IPv6.
+  // Clients may resolve "localhost" to 127.0.0.1 or ::1. The second is optional, because a machine may have no IPv6.
   const first = plainServer(take);
   await listenOn(first, { ...address, host: "127.0.0.1" }, stack);
   const { port } = first.address() as AddressInfo;
@@ -57,7 +57,7 @@ type Take = (socket: Socket, isGrpc: boolean) => void;
 const plainServer = (take: Take): NetServer =>
   createPlainServer({ noDelay: true }, (socket) => byFirstWord(socket, take));
 
-/** Where no handshake has named a protocol, a gRPC client is known by the first word of HTTP/2. */
+/** Without ALPN, a gRPC client is recognised by the first word of the HTTP/2 preface. */
 function byFirstWord(socket: Socket, take: Take): void {
   const onReadable = (): void => {
     const word = socket.read(HTTP2_WORD.length) as Buffer | null;

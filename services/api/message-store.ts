@@ -23,7 +23,7 @@ interface Place {
   readonly holds: string;
 }
 
-/** Returns a handler of errors that lets these answers of JetStream pass. */
+/** Returns an error handler that ignores these JetStream errors. */
 const unless =
   (...codes: number[]) =>
   (error: unknown): undefined => {
@@ -77,7 +77,7 @@ export class MessageStore {
     return names ?? [];
   }
 
-  /** Resolves when the piece is on disk. A repetition stores nothing. */
+  /** Resolves when the piece is on disk. A retry stores no duplicate. */
   async put(name: string, piece: Uint8Array): Promise<void> {
     await jetstream(this.#connection)
       .publish(this.#subjectOf(name), piece, { expect: { lastSubjectSequence: 0 }, timeout: ATTEMPT_MS })
@@ -93,7 +93,7 @@ export class MessageStore {
       const piece = found?.data;
       return piece !== undefined && isIntact(piece) ? piece : undefined;
     };
-    // Any server answers the fast way, but only the stream's leader knows for certain that a message is missing.
+    // Any server answers a direct get, but only the stream's leader knows for certain that a message is missing.
     return (
       intact(await direct.getMessage(stream, query).catch(() => undefined)) ??
       intact(

@@ -57,7 +57,7 @@ export class PowerCommands implements PowerSwitch {
       .on("data", (text: string) => (said = (said + text).slice(-SAID_CHARACTERS)));
     const closed = once(child, "close").catch(() => undefined); // the wait for its exit reports the same error
     const [code, signal] = (await once(child, "exit")) as [number | null, string | null];
-    // Nothing that it has left in the background may switch the host later.
+    // Kill the command's background processes, so that none can switch the host later.
     if (child.pid !== undefined) killGroup(child.pid);
     await Promise.race([closed, delay(LAST_WORDS_MS)]);
     child.stderr.destroy();

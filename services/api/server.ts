@@ -90,7 +90,7 @@ export interface ApiOptions {
   readonly provider?: Provider | undefined;
   readonly sealKey?: string | undefined;
   readonly audit?: Retention | undefined;
-  /** Called after each call, and for each stranger that is refused, whose call is "unknown". */
+  /** Called after each call. A refused unauthenticated call is reported under the name "unknown". */
   readonly onCall?: ((call: string, result: string, ms: number) => void) | undefined;
   readonly onLimited?: OnLimited | undefined;
 }

@@ -16,7 +16,7 @@ export type Explained = Readonly<
   Record<"jobs" | "nodes" | "routes" | "schedulers" | "services", ReadonlySet<string>>
 >;
 
-/** @param containers those that may be waiting for a node */
+/** @param containers the containers that may be waiting for a node */
 export function warningsOf(
   scheduler: Pick<Scheduler, "ingress" | "jobs" | "placement" | "services" | "state">,
   containers: readonly StateContainer[],

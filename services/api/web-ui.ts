@@ -15,7 +15,7 @@ const LIMITS = { maxOldGenerationSizeMb: 1_024 };
 
 type Config = Pick<ApiConfig, "oidc" | "tls" | "webListen" | "webTls">;
 
-/** @param addresses those of this API */
+/** @param addresses the addresses of this API */
 export async function startWebUi(
   { oidc, tls, webListen, webTls }: Config,
   addresses: readonly string[],

@@ -1,7 +1,7 @@
 /**
- * Finds the API's address where no context is used: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA, else the cluster
- * that `godwit dev up` recorded, else the API on this control machine. If the named API is not up, that is an error:
- * the command never falls back to another cluster.
+ * Finds the API's address where no context is used: --api, else $GODWIT_API, else the cluster in the folder $GODWIT_DEV_DATA,
+ * else the cluster that `godwit dev up` recorded, else the API on this control machine. If the named API is not up, that is an
+ * error: the command never falls back to another cluster.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";

@@ -59,12 +59,12 @@ export function requestMetadata(): Metadata {
 export class ApiClient implements Disposable {
   /** The file of the certificate that this client shows, if it has one. */
   readonly certFile: string | undefined;
-  /** It is told why the API makes a call wait. */
+  /** Called with the reason when the API makes a call wait. */
   onWaiting: ((reason: string) => void) | undefined;
   /** Keeps a stored login fresh. The client owns it. */
   renewal: Renewal | undefined;
   readonly #endpoints: Endpoint[];
-  /** The API recognises this client's open calls by it, when a new token arrives. */
+  /** When a new token arrives, the API finds this client's open calls by this id. */
   readonly #id = randomBytes(16).toString("hex");
   #env: Environment;
   #newerToken: string | undefined;
@@ -129,7 +129,7 @@ export class ApiClient implements Disposable {
           continue;
         }
         const gone = isCallFailure(error) && error.code === GRPC.notFound && method.startsWith("remove");
-        // A misspelt token would otherwise count as revoked whenever the first scheduler is down.
+        // A retried removal that finds nothing has succeeded. Access is exempt, or a misspelt token would count as revoked.
         if (ambiguous && gone && method !== "removeAccess") return Buffer.alloc(0);
         if (!isUnreachable(error) || performance.now() > giveUpMs) throw error;
         const elsewhere = leaderElsewhere(error);
@@ -200,7 +200,7 @@ export class ApiClient implements Disposable {
     for (const { stub } of this.#endpoints) stub.close();
   }
 
-  /** Turns to a scheduler that takes the connection if the present one is slow to, since its machine may be off. */
+  /** Switches to another scheduler if the present one is slow to accept the connection, since its machine may be off. */
   async #reachOne(): Promise<void> {
     if (this.#endpoints.length === 1) return;
     const present = this.#at;

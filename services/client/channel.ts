@@ -38,7 +38,7 @@ function addressOf(target: string): string | undefined {
 
 export const channelOptions = (target: string): ChannelOptions => ({
   "grpc.max_receive_message_length": MAX_ANSWER_BYTES,
-  // With HTTP/2's 64 KiB, the API and this side take turns on a long list, and a download crawls over a long distance.
+  // HTTP/2's default window of 64 KiB stalls the sender of a long list, and slows downloads on links with high latency.
   "grpc-node.flow_control_window": 4 * 2 ** 20,
   // Notices a host that vanished, or a laptop that slept, while a stream is followed.
   "grpc.keepalive_time_ms": 5_000,

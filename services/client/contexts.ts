@@ -159,7 +159,7 @@ export const loggedOut = (name: string): GodwitError =>
     `you are not logged in to ${name}; run 'godwit login --context ${name}'`,
   );
 
-/** Returns the variables that stand for a context. Those in `env` win, and the stored login is then left out. */
+/** Returns a context as environment variables. Credentials in `env` take precedence, and the stored login is then left out. */
 export function variablesOf(name: string, env: Environment): { env: Environment; context: Context } {
   const stored = readContext(name, env);
   const base = { ...env, GODWIT_API: stored.api, GODWIT_TLS_CA: env["GODWIT_TLS_CA"] || stored.ca };

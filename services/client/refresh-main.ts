@@ -17,7 +17,7 @@ async function refreshContext(name: string): Promise<void> {
   const { login } = context;
   if (login?.refreshToken === undefined || !isDue(login)) return;
   const provider = await discover(login);
-  // A full or read-only disk must show before the old token is spent.
+  // This write detects a full or read-only disk before the old refresh token is spent.
   locked.write(context);
   const receivedAtMs = Date.now();
   const keep = (refreshToken: string): void =>

@@ -20,7 +20,7 @@ import { Network } from "../../proto/gen/godwit/v1/network.ts";
 import { ENTRY_ADDRESS, LAN_RANGE } from "./plan.ts";
 import { START_TIMEOUT_MS } from "./wait.ts";
 
-/** Limit for questions that the caller repeats. A change is asked for once, and waits as long as a busy machine needs. */
+/** Timeout for reads, which the caller retries. A change is sent once, and waits as long as a busy machine needs. */
 const QUESTION_TIMEOUT_MS = 5_000;
 
 /** File with the address of the API that the CLI uses when it is told none. */

@@ -27,7 +27,7 @@ interface Capacity {
   readonly agentSettings?: { readonly enforceCapacity: true };
 }
 
-/** Turns the flags of `dev up` into its options. Containers could hardly be started or moved with less than it accepts. */
+/** Turns the flags of `dev up` into its options. Below the minimum values, containers could hardly be started or moved. */
 export function parseCapacity(flags: CapacityFlags): Capacity {
   const parsed = (
     flag: keyof CapacityFlags,

@@ -152,7 +152,7 @@ export class DevCluster implements AsyncDisposable {
   /**
    * Makes a machine fall silent without closing a socket, or lets it speak again. The n-th host stands for the machine of
    * the n-th scheduler and nats-server, if there are several of those.
-   * @returns the names of the machine's parts
+   * @returns the names of the host and of the daemons that were paused or resumed
    */
   async setSilent(node: string, isSilent: boolean): Promise<string[]> {
     const host = this.node(node);

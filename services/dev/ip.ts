@@ -59,7 +59,7 @@ export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Pro
   }
 }
 
-/** Makes the control namespace the hosts' router to its interface tap0, and leads what comes from there to the entry address. */
+/** Makes the control namespace route the hosts' traffic out through tap0, and forward inbound traffic to the entry address. */
 export async function routeOutwards({ controlNetns }: ClusterPlan): Promise<void> {
   const rules = `table ip uplink
     delete table ip uplink

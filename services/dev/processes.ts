@@ -130,7 +130,7 @@ export function launchApi(
   return launch(name, join(plan.logsDir, `${name}.log`), { ...order, environment, argv });
 }
 
-/** Resolves when it works. */
+/** Resolves when the uplink is ready. */
 export async function startUplink(plan: ClusterPlan, record: DevRecord, signal?: AbortSignal): Promise<void> {
   const argv = [process.execPath, join(import.meta.dirname, "uplink.ts"), plan.dataDir];
   const order = { ...control(plan, record), place: { kind: "machine" as const }, argv };

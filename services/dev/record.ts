@@ -53,7 +53,7 @@ export interface DevRecord {
 }
 
 /**
- * Returns the only spelling of a folder's path: absolute, with symbolic links resolved. The
+ * Returns the canonical form of a folder's path: absolute, with symbolic links resolved. The
  * folder may not exist yet.
  */
 export function canonicalDataDir(path: string): string {
@@ -126,7 +126,6 @@ export function writeRecord(record: DevRecord): void {
   replaceFileSync(path, `${JSON.stringify(record, null, 2)}\n`, "unsynced");
 }
 
-/** Reads the record, changes it and writes it back. */
 export function updateRecord(dataDir: string, change: (record: DevRecord) => DevRecord): DevRecord {
   const record = readRecord(dataDir);
   if (record === undefined) throw new GodwitError("not-found", `there is no cluster in ${dataDir}`);

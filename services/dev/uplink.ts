@@ -38,7 +38,7 @@ async function startSlirp({ controlNetns, uplinkSocketPath }: ClusterPlan): Prom
     "--enable-seccomp",
   ];
   const place = ["--netns-type=path", `/run/netns/${controlNetns}`, "tap0"];
-  // It ends when this process does, and the other way round.
+  // slirp4netns exits when this process does, and the other way round.
   const slirp = spawn(
     "slirp4netns",
     [...flags, "--ready-fd=3", "--exit-fd=0", `--api-socket=${uplinkSocketPath}`, ...place],

@@ -1,4 +1,4 @@
-/** Lets the command ask the agent of this machine about its leaving. */
+/** Lets the CLI ask this machine's agent about the node's leaving. */
 
 import { readAgentConfig } from "../../agent/config.ts";
 import { askOwnAgent, type Question } from "../../proto/contract/leaving-socket.ts";

@@ -1,4 +1,4 @@
-/** Orders the machines of an upgrade, and finds what another release of CRIU would get in the way of. Pure. */
+/** Orders the machines of an upgrade, and finds the moves that different CRIU releases would prevent. Pure. */
 
 import { canRestore, compareCriu } from "../../proto/contract/criu-release.ts";
 import type { NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
@@ -28,7 +28,7 @@ export interface Plan {
   readonly notices: readonly string[];
 }
 
-/** Dumps go to a newer CRIU since Godwit 0.3. */
+/** Godwit 0.3 and later can restore a dump with a newer CRIU than the one that wrote it. */
 const knowsOlderDumps = (version = "0.1"): boolean => !/^0\.[12](\D|$)/.test(version);
 
 /**
@@ -75,7 +75,7 @@ class Versions {
   }
 }
 
-/** Plays the upgrade through, and returns the first evacuation or return that a CRIU would refuse. */
+/** Simulates the upgrade, and returns the first evacuation or return that a CRIU would refuse. */
 function obstaclesOf(upgrade: Upgrade, order: readonly string[]): string[] {
   const versions = new Versions(upgrade);
   const open = upgrade.nodes.filter(({ schedulable, state }) => schedulable && state === "ready");

@@ -1,6 +1,6 @@
 /**
  * Makes the calls of a project wait while it is over its limits, so that it cannot take the API from the others. The
- * rate is a token bucket. The names in a project take turns, so a runaway script does not lock its own team out.
+ * rate is a token bucket. The callers in a project take turns, so a runaway script does not lock its own team out.
  */
 
 import { GodwitError } from "../../../shared/error.ts";
@@ -23,7 +23,7 @@ type Kind = "openCalls" | "openStreams";
 const FLAGS = { callRate: "--call-rate", openCalls: "--open-calls", openStreams: "--open-streams" };
 const UNITS = { callRate: "calls a second", openCalls: "open calls", openStreams: "open streams" };
 
-/** @param project is empty for a name without a project */
+/** @param project is empty for a caller without a project */
 export type OnLimited = (project: string, result: "delayed" | "refused", waitedMs: number) => void;
 
 interface Options {
@@ -52,12 +52,12 @@ export const weightOf = (answer: unknown): number =>
   Object.values(answer ?? {}).reduce<number>((sum, one) => sum + (Array.isArray(one) ? one.length : 0), 0) /
   ENTRIES_A_CALL;
 
-/** The calls of those who have roles in the same projects, or of one name that has no project. */
+/** Limits the callers who have roles in the same projects, or one caller who has no project. */
 class Account {
   readonly #projects: readonly string[];
   readonly #options: Options;
   readonly #open = { openCalls: 0, openStreams: 0 };
-  /** Each name has a queue for each kind. The queue whose turn it is comes first. */
+  /** Each caller has a queue for each kind of call. The queue whose turn it is comes first. */
   readonly #queues = new Map<string, Set<Waiter>>();
   /** The time at which the rate will have paid for all calls so far. */
   #paidAtMs = -Infinity;
@@ -231,7 +231,7 @@ export class CallLimiter {
     for (const account of this.#accounts.values()) account.admit();
   }
 
-  /** Those who look after the hosts have no limits, because they must get through when the cluster is in trouble. */
+  /** Callers with the right "hosts" have no limits, because they must get through when the cluster is in trouble. */
   #accountOf({ grants, name }: Who): Account | undefined {
     if (hasRight(grants, "hosts")) return undefined;
     const projects = projectsWith(grants, "view").filter(Boolean).sort();

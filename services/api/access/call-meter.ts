@@ -1,6 +1,6 @@
 /**
  * Charges a project for the work that its calls cause, because one call can cost a thousand times as much as another. The
- * account is carried beside the calls. Callers without limits, and the API's own background work, have none.
+ * account is in an AsyncLocalStorage. Callers without limits, and the API's own background work, have none.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";

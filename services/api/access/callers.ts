@@ -21,7 +21,7 @@ import { type Credential, credentialOfToken, type Standing, standingOf, subjectO
 import type { Provider } from "./provider.ts";
 import { isTicket, type Tickets } from "./tickets.ts";
 
-/** The one who has made one call. */
+/** The caller of one call. */
 export interface Caller extends Standing {
   readonly name: string;
   readonly from: string;
@@ -62,7 +62,7 @@ export class Callers {
     this.#options = options;
   }
 
-  /** Refuses strangers, for health checks and reflection too. They may only ask how to log in. */
+  /** Refuses unauthenticated callers, for health checks and reflection too. They may only ask how to log in. */
   readonly interceptor =
     (door: Door): ServerInterceptor =>
     ({ path }, call) =>
@@ -110,7 +110,7 @@ export class Callers {
     for (const caller of this.#open) this.#review(caller);
   }
 
-  /** Lists the users and certificates that have called lately, by which a revocation recognises a misspelt name. */
+  /** Lists the users and certificates that have called lately. A revocation uses the list to detect a misspelt name. */
   get seen(): string[] {
     return [...this.#seen];
   }
@@ -164,7 +164,7 @@ export class Callers {
     }
   }
 
-  /** A token always counts, whatever else the connection would allow. The web UI relies on that. */
+  /** A token takes precedence over the socket and the certificate. The web UI relies on that. */
   async #credentialOf(
     door: Door,
     call: ServerInterceptingCallInterface,
@@ -188,7 +188,7 @@ export class Callers {
     return this.#credentialOfCertificate(call.getAuthContext().sslPeerCertificate);
   }
 
-  /** The web UI and the HTTP thread follow a standby to the leader's socket, where version 0.1 takes anybody for root. */
+  /** The web UI and the HTTP thread follow a standby's redirect to the leader's socket, where 0.1 treats all callers as root. */
   #checkLeaderKnowsTokens(): void {
     const { scheduler } = this.#options;
     if (!scheduler.leads && scheduler.schedulers().some((one) => one.role === "leader" && !one.version))

@@ -1,5 +1,5 @@
 /**
- * Makes names a project's own. Somebody who may only run things in some projects says "web" and gets "web.shop", so that
+ * Scopes names to projects. Somebody who may only run things in some projects says "web" and gets "web.shop", so that
  * each team can have a "web". Those who may run things everywhere get the plain name that they ask for.
  */
 
@@ -23,7 +23,7 @@ function ownerOf(names: Names, kind: Kind, name: string): string | undefined {
   return state[`${kind}s`][name]?.project;
 }
 
-/** Returns the full name of what the project has under this name, or else the one that it would get. */
+/** Returns the full name of the project's resource with this name, or else the full name that a new resource would get. */
 export function fullName(names: Names, kind: Kind, given: string, inProject: string): string {
   if (given === "" || given.split(".", 3).length > 2) return given;
   const [plain, project] = [shortName(given), projectInName(given) ?? (inProject || DEFAULT_PROJECT)];
@@ -38,7 +38,7 @@ export const ownImageName = (given: string, project: string | undefined): string
   project === undefined || may("run") || given.startsWith(`${project}/`) ? given : `${project}/${given}`;
 
 /**
- * Replaces the names by which a specification refers to other things. An update leaves those alone that it had before.
+ * Expands the names by which a specification refers to other resources. An update keeps the references that it had before.
  * @param isTemplate only the shared volumes of a service's template have names of their own
  */
 export function withFullNames(

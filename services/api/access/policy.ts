@@ -7,7 +7,7 @@ import { READING_CALLS } from "../../../proto/gen/godwit/v1/idempotency.ts";
 export type CallName = keyof typeof GodwitService;
 
 export interface Need {
-  /** Undefined means that any known caller may. */
+  /** Undefined means that any authenticated caller may make the call. */
   readonly right: Right | undefined;
   /**
    * If true, the right in any one project opens the call, and its handler must check what it shows or changes; see
@@ -25,7 +25,7 @@ export type Handlers = { readonly [C in CallName]?: readonly [Need, GodwitServer
 
 const says = (request: unknown, flag: string): boolean => Reflect.get(Object(request), flag) === true;
 
-/** Plans of drains, and following one, change nothing. The plan of a move is left out: it freezes the container. */
+/** A drain's dry run, and following a drain, change nothing. A move's dry run is not listed: it freezes the container. */
 const onlyLooks = (call: CallName, request: unknown): boolean =>
   (call === "drain" || call === "returnNode") && (says(request, "dryRun") || says(request, "follow"));
 

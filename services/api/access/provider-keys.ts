@@ -41,7 +41,7 @@ export class ProviderKeys {
     this.#config = config;
   }
 
-  /** Reads the keys of an earlier run, and keeps them and their file up to date. It does not wait for the provider. */
+  /** Loads the keys that are cached on disk, and keeps them and their file up to date. It does not wait for the provider. */
   async keepIn(path: string, warn: (error: unknown) => void): Promise<Disposable> {
     this.#store = (stored) => replaceFile(path, JSON.stringify(stored), "synced").catch(warn);
     try {

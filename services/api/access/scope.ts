@@ -1,5 +1,5 @@
 /**
- * Limits a handler to the projects of its caller. The caller is carried beside the calls, so that the checks happen
+ * Limits a handler to the projects of its caller. The caller is in an AsyncLocalStorage, so that the checks happen
  * where things are looked up, in the same moment. The API's own background work has no caller and no limits.
  *
  * An undefined project stands for the whole cluster.
@@ -63,7 +63,7 @@ export function projectFor(given: string, right = presentScope().right, name = "
 /** Lists the projects in which the caller has roles of their own. Only there does "web" stand for "web.shop". */
 export const ownProjects = (): string[] => projectsWith(presentScope().grants, "view").filter(Boolean);
 
-/** Returns the one of the caller's own names that exists, or else the name as it was given. */
+/** Returns the name in `own` that exists, or `given` if none does. Throws if several exist. */
 export function ownAmong(given: string, own: readonly string[], exists: (name: string) => boolean): string {
   const [first = given, ...others] = own.filter(exists);
   if (others.length === 0) return first;

@@ -34,7 +34,7 @@ const privilegesOf = (spec: Spec): string[] => {
         ({ hostPort, lastHostPort }) =>
           `publishing port ${hostPort}${lastHostPort ? `-${lastHostPort}` : ""}`,
       ),
-    // The programs of a host trust what answers there.
+    // The programs of a host trust whatever listens on its loopback address.
     ...ports
       .filter(isLoopbackPort)
       .map((port) => `publishing ports ${port.hostPort}-${lastHostPortOf(port)} at ${LOOPBACK}`),
@@ -49,7 +49,7 @@ const privilegesOf = (spec: Spec): string[] => {
   ];
 };
 
-/** A team may keep what an operator of the cluster has given to its container. */
+/** Checks only added privileges, so a team may keep those that an operator of the cluster has given to its container. */
 export function checkPrivileges(spec: Spec, before: Spec): void {
   const had = privilegesOf(before);
   const added = privilegesOf(spec).find((one) => !had.includes(one));

@@ -18,7 +18,7 @@ import type { StateContainer } from "../view/container.ts";
 import { formerNames, isAnonymous } from "./leftovers.ts";
 import type { Wanted, Component, WantedVolume } from "./wanted.ts";
 
-/** Nothing here is meant to last, and most images have links among these. */
+/** These paths get no volume: their files are temporary, and most images have symbolic links among them. */
 const TRANSIENT = /^(\/var)?\/(run|lock)(\/|$)|^\/(dev|proc|sys)(\/|$)/;
 
 function imagePaths(state: DeepReadonlyState, { global, likeCompose, template }: ServiceSpec): string[] {
@@ -47,13 +47,13 @@ function withImageVolumes(state: DeepReadonlyState, spec: ServiceSpec): ServiceS
   return {
     ...spec,
     template: { ...template, volumes: [...template.volumes, ...mounts] },
-    // The new container needs the volume of the old one.
+    // The new container cannot start first, because it needs the volume of the old one.
     update:
       update?.order === UpdateOrder.START_FIRST ? { ...update, order: UpdateOrder.UNSPECIFIED } : update,
   };
 }
 
-/** Says where the container has the files that belong into the volume `target`, unless they are there. */
+/** Finds the container's files that must be copied into the volume `target`. Returns undefined if there is nothing to copy. */
 function earlierFiles(
   state: DeepReadonlyState,
   container: StateContainer,

@@ -1,4 +1,4 @@
-/** Brings the cluster to an application, each component before those that need it. Every step can be repeated. */
+/** Makes the cluster match an application, with components in dependency order. Every step is idempotent. */
 
 import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
@@ -100,7 +100,7 @@ async function setQuota(pass: Pass): Promise<void> {
 
 type Ranges = Pick<Network, "range" | "range6">;
 
-/** A network whose file names no range keeps the one that it has got. */
+/** A network keeps its IPv4 range if the file names none. */
 const rangeChanges = (before: Ranges | undefined, after: Ranges) =>
   (["range", "range6"] as const)
     .map((name) => ({ name, before: before?.[name] ?? "", after: after[name] }))
@@ -119,7 +119,7 @@ async function removeIfOutdated({ target }: Pass, component: Component<Applicati
   }
 }
 
-/** An admin who applies the file thereby lets its project into another project's network. */
+/** If an admin applies the file, another project's network is shared with the application's project. */
 async function joinNetwork(pass: Pass, component: Component): Promise<void> {
   const { project } = pass.wanted;
   const network = pass.target.state().networks[component.name];
@@ -149,7 +149,7 @@ async function createNetwork(
   });
 }
 
-/** The plan says of a secret only whether it changes. */
+/** The plan shows only whether a secret changes, never its value. */
 async function setValue(pass: Pass, component: Component<ApplicationValue>): Promise<void> {
   if (component.external) return;
   const { means, target, wanted } = pass;

@@ -19,12 +19,12 @@ interface Workload {
   readonly template: StateContainer["spec"];
 }
 
-/** See anonymous.ts. That of a single replica is shared, so that `volumes_from` can have it. */
+/** See anonymous.ts. The anonymous volume of a single replica is shared, so that `volumes_from` can mount it. */
 export const isAnonymous = (service: string, mount: VolumeMount): boolean =>
   isOwnVolume(mount) ||
   (isVolume(mount) && shortName(mount.name) === nameOfPath(shortName(service) + mount.path));
 
-/** Returns what two services have in common only on purpose: names, routes, addresses, and volumes to write to. */
+/** Lists the resources that two services never share by accident: names, routes, addresses, and writable volumes. */
 const claimsOf = ({ name, template }: Workload): string[] => [
   ...[shortName(name), ...(template?.networking?.aliases ?? [])].map((one) => `name ${one}`),
   ...(template?.routing?.routes ?? []).map((route) => `route ${routeKey(route)}`),
@@ -38,7 +38,7 @@ const collide = (a: Workload, b: Workload): boolean =>
   claimsOf(a).some((claim) => claimsOf(b).includes(claim)) ||
   a.template?.ports.some((port) => b.template?.ports.some((other) => portsOverlap(port, other))) === true;
 
-/** The scheduler has put the image's entrypoint before the old command. */
+/** Compares only the ends of the commands, because the scheduler has put the image's entrypoint before the old one. */
 function isTwin(old: Workload, newcomer: Workload): boolean {
   const words = newcomer.template?.command.length ?? 0;
   const [before, after] = [old, newcomer].map((one) => ({
@@ -63,7 +63,7 @@ function unwanted(state: DeepReadonlyState, wanted: Wanted): ApplicationPart[] {
 const servicesAmong = (state: DeepReadonlyState, components: readonly ApplicationPart[]): Workload[] =>
   components.flatMap(({ kind, name }) => (kind === "service" && state.services[name]?.spec) || []);
 
-/** Maps the name of each new service to that of the leftover which it fits, unless either fits another too. */
+/** Maps each new service's name to the name of the leftover that it matches. Ambiguous matches are left out. */
 function pairs(state: DeepReadonlyState, wanted: Wanted, fits: typeof isTwin): Map<string, string> {
   const leftovers = servicesAmong(state, unwanted(state, wanted));
   const all = wanted.services
@@ -76,7 +76,7 @@ function pairs(state: DeepReadonlyState, wanted: Wanted, fits: typeof isTwin): M
   );
 }
 
-/** These include services that were edited while they were renamed, whose old ones only `--prune` removes. */
+/** Maps new names to old ones. If a service was edited as well as renamed, only `--prune` removes the old service. */
 export const formerNames = (state: DeepReadonlyState, wanted: Wanted): Map<string, string> =>
   new Map([
     ...pairs(

@@ -26,7 +26,7 @@ export function versionOf(
   return projectOfSpec(workload?.spec?.template) === project ? workload?.version : undefined;
 }
 
-/** Returns true if the application takes the component over from nobody. Throws if it must not have it. */
+/** Returns true if the application adopts an existing component that has no owner. Throws if it may not own the component. */
 export function isAdopted(
   state: DeepReadonlyState,
   wanted: Application,

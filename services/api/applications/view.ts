@@ -2,7 +2,7 @@
 
 import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
 
-/** The first line that a component fits gives the application its state. */
+/** The first row that matches any component's state gives the application its state. */
 const STATES: readonly (readonly [application: string, components: readonly string[]])[] = [
   ["failed", ["paused", "rolled-back", "rolling-back", "failed"]],
   ["incomplete", ["missing"]],

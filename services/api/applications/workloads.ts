@@ -21,7 +21,7 @@ import { wavesOf } from "./waves.ts";
 
 type Workload = { readonly template: ContainerSpec | undefined };
 
-/** Lists the images that the client has to add, and goes on as if it had added them and built its own again. */
+/** In a dry run, lists the images that the client must add, and continues as if they had been added or rebuilt. */
 export function assumeImages(pass: Pass): void {
   const { dryRun, wanted } = pass;
   if (dryRun === undefined) return;
@@ -40,7 +40,7 @@ export function assumeImages(pass: Pass): void {
   }
 }
 
-/** Nobody knows yet which ports an image exposes that is still to be pulled. */
+/** Turns `publishExposed` off for an image that is still to be pulled, because its ports are not known yet. */
 function withKnownPorts<T extends Workload>({ changes }: Pass, spec: T): T {
   const isPulled = changes.some(({ kind, name }) => kind === "image" && name === spec.template?.image);
   return isPulled ? { ...spec, template: { ...spec.template, publishExposed: false } } : spec;

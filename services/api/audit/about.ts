@@ -50,7 +50,7 @@ class Description {
     this.#allowance = allowance;
   }
 
-  /** At the top, a false flag or a zero may be the point of a call, as in schedulable=false. These come last. */
+  /** Shows false and zero in top-level fields, after the others: they may be the point of a call, as in schedulable=false. */
   ofRequest(type: DescMessage, request: Fields): string[] {
     const [on, off]: [string[][], string[][]] = [[], []];
     const { before, after } = request;

@@ -140,7 +140,7 @@ export class AuditArchive {
     return true;
   }
 
-  /** @param revision that of the index from which the page was made */
+  /** @param revision the revision of the index from which the page was made */
   async #commit(page: AuditPage, revision: number): Promise<void> {
     const { scheduler, store } = this.#options;
     const { bytes, segment } = segmentOf(page, revision + 1);
@@ -156,7 +156,7 @@ export class AuditArchive {
     const digests = new Map(segments.map((one) => [one.revision, one.digest]));
     this.#leftovers = this.#leftovers.filter((key) => digests.get(key.revision) !== key.digest);
     const unused = this.#leftovers.filter((key) => key.revision <= revision);
-    // A backup that begins after this question copies a log that names none of these.
+    // A backup that begins after this check is safe: its copy of the log refers to none of these segments.
     if (unused.length === 0 || (await store.isHeld())) return;
     for (const key of unused) await store.remove(key);
     this.#leftovers = this.#leftovers.filter((key) => key.revision > revision);

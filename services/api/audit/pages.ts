@@ -28,7 +28,7 @@ export function pageful(records: readonly AuditRecord[]): AuditRecord[] {
   return records.slice(0, filling < 0 ? undefined : filling + 1);
 }
 
-/** Makes the page that follows a number. Records are missing before it if version 0.2 has dropped them. */
+/** Makes the page that follows record `number`. It begins with a gap if version 0.2 has dropped records. */
 export function pageAfter(number: number, records: AuditRecord[]): AuditPage {
   const [next] = records;
   if (next === undefined || next.number <= number + 1) return { records, gaps: [] };
@@ -50,7 +50,7 @@ export function rewritten(pages: readonly AuditPage[], { keepBytes, sinceMs }: R
   }
   const joined: AuditGap[] = [];
   for (const one of gaps.sort((a, b) => a.first - b.first)) {
-    // Old gaps forget their names and reasons, so that they all become one.
+    // Expired gaps lose their names and reasons, so that they merge into one gap.
     const gap = one.untilMs < sinceMs ? { ...one, reason: "age", names: [] } : one;
     const both = joinedGaps(joined.at(-1), gap);
     if (both === undefined) joined.push(gap);

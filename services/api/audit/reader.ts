@@ -12,7 +12,7 @@ const READ_AHEAD = 8;
 
 type Source = Pick<AuditArchive, "read" | "trail">;
 
-/** The first segment is read for every name, because it has the gap by age, which names nobody. */
+/** A filter by caller never skips the first segment, because it has the gap of expired records, which lists no callers. */
 const mayMatch = ({ first, last, newestMs, usage }: Segment, range: Range): boolean =>
   last > range.afterNumber &&
   first <= range.untilNumber &&
@@ -68,7 +68,7 @@ async function* pagesOf(
   const newest = (): number => lastNumber(source.trail);
   if (afterNumber > newest()) yield encoded(AuditPage, { records: [], gaps: [], endsAt: newest() });
   for await (const _ of follow(scheduler, signal, newest, { key: String, last: () => !request.follow })) {
-    // Both are taken in the same moment, so each call is listed once, as open or as ended.
+    // The range and the open calls are read in the same tick, so each call is listed once, as open or as ended.
     const range = { ...request, afterNumber, untilNumber: newest() };
     let open = request.follow ? [] : [...source.trail.open];
     yield* pagesIn(source, range);

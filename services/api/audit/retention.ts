@@ -1,6 +1,6 @@
 /**
- * Decides which records the archive drops. A name loses records only by age, or when it has more than its share. The
- * share shrinks only if the whole archive is full, and those who have the most give way first. Pure.
+ * Decides which records the archive drops. A caller loses records only by age, or when it has more than its share. The
+ * share shrinks only if the whole archive is full, and the callers with the most bytes lose records first. Pure.
  */
 
 import type { Segment } from "../../../proto/contract/audit-trail.ts";

@@ -36,7 +36,7 @@ export class SegmentStore {
     });
   }
 
-  /** Resolves when the page is on disk. A repetition stores nothing. */
+  /** Resolves when the page is on disk. A retry stores no duplicate. */
   put(key: SegmentKey, page: Uint8Array): Promise<void> {
     return this.#messages.put(nameOf(key), page);
   }
@@ -50,7 +50,7 @@ export class SegmentStore {
     return this.#messages.remove(nameOf(key));
   }
 
-  /** Whether a backup is copying the streams. One that is too busy to answer counts too. */
+  /** Returns whether a backup is copying the streams. A backup that is too busy to answer counts too. */
   isHeld(): Promise<boolean> {
     return this.#connection.request(AUDIT_HOLD_SUBJECT, Empty, { timeout: 500 }).then(
       () => true,

@@ -16,11 +16,11 @@ import { aboutOf, cut } from "./about.ts";
 const RETRY_MS = 1_000;
 const FLUSH_MS = 2_000;
 const MAX_ERROR_LENGTH = 300;
-/** Refusals cost their caller nothing. Without this limit, they would soon push its own deeds out of its share. */
+/** Denied calls cost their caller nothing. Without this limit, it could use them to push its other records out of its share. */
 const DENIALS_A_MINUTE = 30;
 /** The records of one name may take this much of the schedulers' memory while they wait for the archive. */
 const MAX_WAITING_BYTES = 8 * 2 ** 20;
-/** Beside a scheduler of 0.2, all records stay in memory, so they must be short. */
+/** While a scheduler runs version 0.2, all records stay in memory, so they must be short. */
 const ABOUT_BYTES_WITHOUT_ARCHIVE = 2_000;
 
 type Writing = Pick<Scheduler, "access" | "leads" | "state">;
@@ -28,7 +28,7 @@ type Writing = Pick<Scheduler, "access" | "leads" | "state">;
 export type Call = Pick<AuditRecord, "about" | "call" | "from" | "who">;
 
 export interface OpenCall {
-  /** Resolves when the beginning is in the log. */
+  /** Resolves when the start of the call is recorded in the log. */
   readonly stored: Promise<void>;
   /** Notes that the call has proposed a change. */
   readonly onChange: () => void;
@@ -82,7 +82,7 @@ export class AuditWriter {
         const withdrawn = isRefusal && !this.#countDenial(call.who) ? true : undefined;
         if (!isKept) return;
         const ending = this.#end({ id, ...outcome, withdrawn }).catch((failure: unknown) => {
-          // The log has come back without the beginning. After an election, the record may have been closed instead.
+          // If the call's start never reached the log, write a whole record. After an election, it may have been closed instead.
           const isMissing = isUnsure && GodwitError.from(failure).code === "not-found";
           if (!isMissing || this.#scheduler.state().epoch !== epoch) throw failure;
           return this.#record({ ...call, ...outcome, id });

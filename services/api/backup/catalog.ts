@@ -68,7 +68,7 @@ export function partsById({ snapshots }: Listing): Map<string, ResticSnapshot[]>
   return Map.groupBy(own, (one) => valueOf(one, "backup"));
 }
 
-/** Returns them with the newest first. */
+/** Returns the verdicts, the newest first. */
 const verdictsAmong = (parts: readonly ResticSnapshot[]): ResticSnapshot[] =>
   parts
     .filter((part) => partOf(part) === VERDICT)

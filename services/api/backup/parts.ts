@@ -20,7 +20,7 @@ export async function* manifestOf(spec: ContainerSpec, sums: BackupManifest["sum
 export class BackupReader {
   /** Counts what has been read. */
   bytes = 0;
-  /** The first damage that was met. The consumers of the parts put errors into words of their own. */
+  /** The first damage that was found. It is kept here because the consumers of the data wrap errors in their own. */
   damage: Damage | undefined;
   readonly id: string;
   readonly #read: (part: string) => AsyncIterable<Buffer>;

@@ -53,7 +53,7 @@ export class Repository {
     await this.#restic.run(["init"], signal);
   }
 
-  /** Removes the locks of restic processes that have died. If one stays that is in the way, the next step names it. */
+  /** Removes the locks of restic processes that have died. If a remaining lock blocks the next step, that step reports it. */
   async unlock(signal: AbortSignal): Promise<void> {
     await this.#restic.run(["unlock"], signal).catch(() => signal.throwIfAborted());
   }
@@ -153,7 +153,7 @@ export class Repository {
     }
   }
 
-  /** Damage is there at every reading, while an outage of the store may have ended just now. */
+  /** Retries a read to tell damage, which fails every time, from an outage of the store that has just ended. */
   async #failsAgain(args: readonly string[], signal: AbortSignal): Promise<boolean> {
     try {
       for await (const _ of this.#restic.output(args, signal));
@@ -200,7 +200,7 @@ export class Repository {
   /**
    * Deletes backups, and the parts that interrupted ones have left. Returns the backups that stay.
    * @param choose returns the ids of the backups to delete
-   * @param pruneEveryMs If room was freed less than this long ago, a later removal frees that of these backups.
+   * @param pruneEveryMs If the last prune was less than this long ago, pruning is left to a later removal.
    */
   async remove(
     choose: (catalog: Catalog) => readonly string[],
@@ -214,7 +214,7 @@ export class Repository {
     const { manifests, others } = doomedIn(listing, ids, nowMs);
     // The manifests go first, so that an interruption leaves no backup that is listed and lacks a part.
     if (manifests.length > 0) await this.forget(manifests, false, signal);
-    // restic frees no room while it cannot tell what an unreadable snapshot needs.
+    // restic cannot prune while a snapshot is unreadable, because it cannot tell which data that snapshot needs.
     const prunes =
       others.length > 0 &&
       listing.unreadable.length === 0 &&

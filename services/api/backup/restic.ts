@@ -1,15 +1,15 @@
-/** Runs restic, and turns its failures into their reasons. */
+/** Runs restic, and extracts the reason when it fails. */
 
 import { text } from "node:stream/consumers";
 import { GodwitError } from "../../../shared/error.ts";
 import { outputOf, runWithInput } from "../../../shared/programs/piped-command.ts";
 import type { BackupConfig } from "../config.ts";
 
-/** restic has no limit of its own for a server that accepts a connection and then says nothing. */
+/** restic has no timeout of its own for a server that accepts a connection and then sends nothing. */
 const SILENT_MS = 900_000;
 export const LONGEST_REWRITE_MS = 6 * 3_600_000;
 
-/** restic asks whether there is a repository whatever kept it from reading one, so only these words mean that there is none. */
+/** restic suggests a missing repository after any failure to open one. Only these messages mean that it really is missing. */
 const NO_REPOSITORY =
   /unable to open (config file|repo).*(no such file|(specified key|specified bucket|file|<config\/>) does not exist)/;
 
@@ -83,7 +83,7 @@ export class Restic {
     return text(this.output(args, signal, patienceMs));
   }
 
-  /** If `input` fails, restic is killed before it sees an end. */
+  /** If `input` fails, restic is killed before it sees EOF, so that it stores no truncated data. */
   async feed(args: readonly string[], input: AsyncIterable<Buffer>, given: AbortSignal): Promise<void> {
     using watch = watchdog(given, SILENT_MS);
     async function* watched(): AsyncGenerator<Buffer> {

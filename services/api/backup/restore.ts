@@ -46,7 +46,7 @@ export async function withImageOf(
   }
 }
 
-/** Adds an image under a name that is free or has it already. That of an earlier restore may be the last copy of its files. */
+/** Numbers the name if another image has it: the image of an earlier restore may be the last copy of its files. */
 export async function addRestoredImage(
   scheduler: Copying["scheduler"],
   project: string | undefined,

@@ -62,7 +62,7 @@ export async function takeBackup(
   } finally {
     await volumes.dropSnapshots(own, DURING_BACKUP).catch(() => undefined); // the next backup tries again
   }
-  // If files were replaced meanwhile, nobody knows which the backup has. It must not make those of either expire.
+  // If the files were replaced meanwhile, the backup may have either version. A unique identity keeps it from expiring others.
   if (identity() !== backup.identity) backup.identity += `+${backup.id}`;
   await write(IMAGE, exportImage(base, layers, signal));
   await repository.write(backup, MANIFEST, manifestOf({ ...spec, volumes: mounts }, sums), signal);

@@ -52,7 +52,7 @@ export class Upkeep {
     return new BackupReader(this.#repository, id, signal, false);
   }
 
-  /** Returns the backup with the result. Throws if there is none, as when no node has room for a volume. */
+  /** Returns the backup with its verdict. Throws if no verdict was reached, as when no node has room for a volume. */
   async verify(backup: BackupInfo, reader: BackupReader, signal: AbortSignal): Promise<BackupInfo> {
     await verifyBackup(this.#copying, reader, signal).catch((error: unknown) => {
       if (reader.damage === undefined) throw error;

@@ -13,13 +13,13 @@ import { withImageOf } from "./restore.ts";
 /** The volume stays an unfinished import, so nobody can use or read it. */
 const SCRATCH = /^verify-[0-9a-f]{12}$/;
 
-/** Describes a member without what depends on the run of tar, such as the name under which it files a sparse file. */
+/** Describes a tar member without the fields that vary between runs of tar, such as the internal name of a sparse file. */
 function described({ block: _block, pax, ...fields }: TarHeader): string {
   const attributes = Object.entries(pax).filter(([key]) => /^(SCHILY\.|mtime$)/.test(key));
   return JSON.stringify([fields, attributes.map(String).sort()]);
 }
 
-/** Sums up the names, attributes and contents of the files in a tar. */
+/** Hashes the names, attributes and contents of the files in a tar. */
 export class FilesSum {
   readonly #hash = createHash("sha256");
   readonly #scanner = new TarScanner("the backup", Infinity);
@@ -73,7 +73,7 @@ export async function verifyBackup(
         restored.add(data);
       }
     } finally {
-      await removeScratch(copying).catch(() => undefined); // the leader looks for what stays
+      await removeScratch(copying).catch(() => undefined); // the leader removes leftovers later
     }
     if (stored.end() !== restored.end())
       throw (reader.damage = new Damage(

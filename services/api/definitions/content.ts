@@ -26,7 +26,7 @@ export function replicaNames(service: string, count: number, isTaken: (name: str
   return names;
 }
 
-/** Leaves out what the cluster has chosen itself, and changes with every new member. */
+/** Clears the fields that the cluster assigns itself, because `next` changes with every new member. */
 export const definedNetwork = (network: DeepReadonlyState["networks"][string]): Network =>
   Network.fromPartial({ ...(network as Network), number: 0, next: 0, createdAtMs: 0 });
 
@@ -93,7 +93,7 @@ export const countsOf = ({ jobs, networks, projects, secrets, services }: Defini
 /**
  * Groups the backups by cluster, each with the newest first. An earlier group wins where two have the same name.
  * Definitions made in a hurry after a disaster must not hide the lost cluster's. So clusters that this one has not taken over
- * come first, and what it has stored before it took one over comes last. Otherwise the newer one comes first.
+ * come first, and its own backups from before a takeover come last. Otherwise the newer backup comes first.
  */
 export function byPrecedence<T extends Pick<DefinitionsInfo, "series" | "own" | "takenAtMs">>(
   stored: readonly T[],

@@ -49,7 +49,7 @@ export function backupsByReplica<B extends Taken>(
 /**
  * Returns the node for the next replica's volumes. They decide where it runs, and placement does not see its siblings
  * yet, so the service's rules for spreading are followed here.
- * @param fitting the best first
+ * @param fitting the candidate nodes, the best first
  * @param used the node of each earlier replica
  */
 export function emptiestNode(

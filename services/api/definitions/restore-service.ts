@@ -52,7 +52,7 @@ interface Work extends Restoring {
   readonly nodes: string[];
 }
 
-/** An image may have come back under another name, and the versions of secrets are counted anew. */
+/** Clears the fields that a restore may change: an image may get another name, and the versions of secrets start again. */
 export const plainTemplate = (template: ContainerSpec | undefined): Partial<ContainerSpec> => ({
   ...template,
   image: "",
@@ -201,7 +201,7 @@ async function restoreReplica(work: Work, name: string, backup: BackupInfo, runs
   return `${name} begins with ${source}${hasFiles ? "" : ", without its own files, which are of another image"}${but}`;
 }
 
-/** Containers that had the name of a replica come first, so that the service passes over their names again. */
+/** Restores standalone containers that were named like replicas. They come first, so that the service skips those names again. */
 async function restoreNamesakes(restoring: Restoring, { namesakes }: SavedService): Promise<string[]> {
   const notes: string[] = [];
   for (const name of namesakes) {

@@ -38,7 +38,7 @@ interface Keys {
 }
 /** How to restore one definition. */
 interface Step {
-  /** Undefined means that the cluster has none of this name. */
+  /** Whether the cluster's definition equals the saved one. Undefined means that the cluster has none of this name. */
   readonly isSame: boolean | undefined;
   /** Returns notes for the user, if there are any. */
   create(): Promise<string[] | void>;

@@ -1,6 +1,6 @@
 /**
  * Seals secrets for the backup repository. A cluster that replaces a lost one has another sealKey, and only the
- * repository's password is known to both, so the key follows from that.
+ * repository's password is known to both, so the key is derived from that password.
  */
 
 import { createHmac, scrypt } from "node:crypto";
@@ -34,7 +34,7 @@ export function valueOf(key: string | undefined, secret: Secret): Buffer | undef
   }
 }
 
-/** A secret that does not open keeps its name, so that a restore can say that it is missing. */
+/** A secret that cannot be decrypted keeps its name, so that a restore can report it as missing. */
 export function resealed(secret: Secret, from: string | undefined, to: string): Secret {
   const value = valueOf(from, secret);
   return { ...secret, sealed: value === undefined ? Buffer.alloc(0) : seal(to, secret, value) };

@@ -111,8 +111,8 @@ export class DefinitionStore {
   }
 
   /**
-   * Deletes definitions of one cluster, and the images that its others do not need. An unreadable snapshot may need any.
-   * @param freesRoom false leaves that to the next deletion of a backup
+   * Deletes definitions of one cluster, and the images that no longer have a user. If a snapshot is unreadable, all images stay.
+   * @param freesRoom false leaves pruning to the next deletion of a backup
    */
   async remove(
     shelf: Shelf,
@@ -127,7 +127,7 @@ export class DefinitionStore {
       (one) => shelf.isWhole && valueOf(one, "series") === series && !needed.has(valueOf(one, "image")),
     );
     const snapshots = doomed.map(({ snapshot }) => snapshot);
-    // The images go last, so that an interruption leaves no definitions without theirs.
+    // The images go last, so that an interruption leaves no definitions without their images.
     if (images.length > 0) await this.#repository.forget(snapshots, false, signal);
     await this.#repository.forget(images.length > 0 ? images : snapshots, freesRoom && shelf.isWhole, signal);
   }

@@ -47,7 +47,7 @@ export function connectErrorOf(thrown: unknown): ConnectError {
 function tokenOf(headers: Headers, peer: Peer): string {
   const header = headers.get("authorization");
   if (header === null) {
-    // A browser shows its certificate for any page that asks it to.
+    // Ignore a browser's certificate, because the browser presents it for requests from any site (CSRF).
     if (!headers.has("origin") && !headers.has("sec-fetch-site")) return peer.ticket;
     throw new GodwitError("unauthenticated", "a browser must send the header 'Authorization: Bearer TOKEN'");
   }
@@ -69,7 +69,7 @@ function metadataOf(headers: Headers): Metadata {
 export class Forwarder implements Disposable {
   readonly #method: DescMethod;
   readonly #path: string;
-  /** It is undefined for the other services, which every scheduler answers by itself. */
+  /** Undefined for a method outside GodwitService. Every scheduler answers those by itself. */
   readonly #definition: MethodDefinition<unknown, unknown> | undefined;
   readonly #api: ApiClient;
   readonly #metadata: Metadata;
@@ -85,7 +85,7 @@ export class Forwarder implements Disposable {
     this.#api = new ApiClient([apiAddress(place.api, env)], env, peer.address);
   }
 
-  /** Call this before a stream. It also refuses strangers. */
+  /** Call this before a stream. It also refuses unauthenticated callers. */
   async findLeader(): Promise<void> {
     await this.#api.findLeader().catch((error: unknown) => this.#fail(error));
   }

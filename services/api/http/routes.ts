@@ -26,7 +26,7 @@ import { errorResponse, JSON_OPTIONS, jsonResponse, limited } from "./json.ts";
 import { isPlainType, plainStream } from "./plain-streams.ts";
 
 const DOCUMENT = "/openapi.json";
-/** A larger body is read only when the API knows the caller, so that strangers cannot fill the memory. */
+/** A larger body is read only after authentication, so that anonymous clients cannot fill the memory. */
 const SMALL_BYTES = 16 * 1024;
 
 const generated = (name: string): Buffer =>
@@ -96,7 +96,7 @@ async function respond(
   const isUnary = method.methodKind === "unary";
   if (!isUnary && request.method === "POST" && isPlainType(type))
     return await plainStream(method, forwarder, { body, signal, type });
-  // Connect would refuse a declared length in its own words, before `limited` has seen the body.
+  // Connect would reject a large Content-Length with its own error, before `limited` has seen the body.
   if (Number(header.get("content-length")) > MAX_REQUEST_BYTES) header.delete("content-length");
   const response = await handler({
     ...request,

@@ -15,7 +15,7 @@ const PROGRAMS = {
 
 /**
  * Yields the uncompressed data. Errors of `source` are passed on.
- * @throws an Error with the program's own words when the data is damaged; GodwitError `unavailable` when the program is
+ * @throws an Error with the program's message when the data is damaged; GodwitError `unavailable` when the program is
  * not installed
  */
 export async function* decompressWith(

@@ -80,7 +80,7 @@ export class ImageRemoval {
       throw new GodwitError("refused", `image ${name} is used by ${user.spec?.name}: remove that first`);
   }
 
-  /** The target of a move drops its half of a removed container a moment after the log has forgotten that. */
+  /** Waits for hosts to clean up: a move's target deletes its partial copy shortly after the container has left the log. */
   async #untilHostsAreTidy(): Promise<void> {
     const isTidying = (): boolean =>
       Object.entries(this.#scheduler.state().nodes).some(

@@ -24,7 +24,7 @@ export const hostedTar = (source: LayerSource): AsyncIterable<Buffer> =>
  * Reads the whole layer once, and checks that every entry is harmless and that the content has the digest
  * that the image promises. The result has the digest of the layer as hosts get it, which differs from the
  * promised one only if something had to be changed.
- * @param watch called with what the layer has
+ * @param watch callbacks for the layer's members, device nodes and notices
  */
 export async function inspectLayer(
   source: LayerSource,

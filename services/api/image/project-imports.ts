@@ -87,7 +87,7 @@ export class ProjectImports {
     arrival.layers = layers;
   }
 
-  /** An archive may repeat layers that the project has, so it is measured against the whole limit and not the rest. */
+  /** Checks an archive against the whole quota, not the remaining quota, because it may repeat layers that the project has. */
   #spool(arrival: Arrival, bytes: number): void {
     const { project = "" } = arrival;
     const mostBytes = this.#scheduler.state().projects[project]?.imageBytes ?? 0;

@@ -25,7 +25,7 @@ export interface PieceSource {
 }
 
 /**
- * Divides the hosts among the schedulers that are heard. A queue group would hand questions to a silent member for
+ * Divides the hosts among the responsive schedulers. A queue group would hand requests to an unresponsive member for
  * minutes. Schedulers of other versions divide all hosts among themselves.
  */
 export function isServedBy(

@@ -46,7 +46,7 @@ const CHOOSE_POOL = {
 const proxyTo = ({ address, port }: Target) => ({
   handler: "reverse_proxy",
   upstreams: [{ dial: `[::ffff:${address}%{pool}]:${port}` }],
-  // A later close would wake a sleeper, or cross the application's own.
+  // The idle timeout is short, because a later close would wake a sleeper, or race with the application's own close.
   transport: {
     protocol: "http",
     compression: false,
@@ -95,8 +95,8 @@ export function caddyConfig(settings: IngressSettings, sites: Sites): string {
       headers: { Location: ["https://{http.request.host}{http.request.uri}"] },
     }),
   };
-  // Caddy would serve a certificate in its cache for every name that it has, also for another project's, and refuse the
-  // whole configuration if it cannot read one. What it fetches for a handshake concerns only that host.
+  // Caddy fetches an uploaded certificate per handshake, which affects only that host. A cached certificate would be served
+  // for all of its names, even another project's, and an unreadable one would make Caddy refuse the whole configuration.
   const uploaded = [...sites.uploaded.keys()].filter(isPlainHost).sort();
   const keys = uploaded.map((host) => ({
     match: [{ path: [`/${host}`] }],
@@ -110,7 +110,7 @@ export function caddyConfig(settings: IngressSettings, sites: Sites): string {
   }));
   const writer = { output: "file", filename: `/run/${storeOf(settings)}.log`, roll_size_mb: 4, roll_keep: 1 };
   return JSON.stringify({
-    // Caddy reloads only if the text has changed, which a new root in the same file must do too.
+    // Caddy reloads only if the text has changed. This hash forces a reload when the same file has a new root certificate.
     "@id": hash("sha256", settings.acmeRoot),
     admin: { listen: `unix/${ADMIN_SOCKET}`, config: { persist: false } },
     storage: { module: "file_system", root: `/data/${storeOf(settings)}` },

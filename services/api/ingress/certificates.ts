@@ -7,10 +7,10 @@ import type { RouteCertificate } from "../../../proto/gen/godwit/v1/ingress.ts";
 
 const LONGEST_NOTICE_MS = 14 * 86_400_000;
 const MAX_CHAIN = 10;
-/** Go's TLS has only these. */
+/** Go's TLS supports only these kinds of keys. */
 const KEY_KINDS = ["rsa", "ed25519", "prime256v1", "secp384r1", "secp521r1"];
 
-/** Throws unless there is at least one, and all are valid. */
+/** Throws unless the PEM has at least one certificate, and all are valid. */
 export function certificatesIn(pem: string): [X509Certificate, ...X509Certificate[]] {
   const [first, ...rest] = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
   if (first === undefined) throw new Error("it has no certificate in PEM");

@@ -25,7 +25,7 @@ import { type Findings, findingsIn, LOAD, LOOK } from "./scripts.ts";
 import { type CheckedSites, sitesOf } from "./sites.ts";
 
 const ROUND_MS = 250;
-/** The pause between two looks doubles from the first to the longest, and begins anew with each change. */
+/** The polling interval doubles from the first value up to the longest, and is reset by each change. */
 const [FIRST_PAUSE_MS, LONGEST_PAUSE_MS] = [500, 30_000];
 const SESSION_MS = 30_000;
 const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
@@ -49,7 +49,7 @@ export class IngressKeeper {
   readonly #connection: NatsConnection;
   readonly #sealKey: string | undefined;
   #wanted: Wanted | undefined;
-  /** The last look has found this. It holds only for the proxy with this id. */
+  /** The result of the last poll. It is valid only for the proxy with this id. */
   #seen: { readonly id: string; findings?: Findings; failure?: string } = { id: "" };
 
   constructor(scheduler: Scheduler, connection: NatsConnection, sealKey: string | undefined) {
@@ -114,7 +114,7 @@ export class IngressKeeper {
         this.#seen = { id, findings: await this.#converge(id, wanted, signal) };
         failures = 0;
       } catch (error) {
-        // A start or a move explains a failure or two.
+        // A poll or two may fail just because the proxy is starting or moving.
         if (++failures > 2) {
           this.#seen.failure = messageOf(error);
           logger.warn({ reason: messageOf(error) }, "cannot configure the proxy; trying again");
@@ -143,7 +143,7 @@ export class IngressKeeper {
     return await look();
   }
 
-  /** Returns the script's output. A session does not begin during a move, so it holds none up. */
+  /** Returns the script's output. An exec session does not begin during a move, so it does not delay the move. */
   async #run(
     id: string,
     script: string,

@@ -37,7 +37,7 @@ function certificateProblem(situation: Situation, host: string, nowMs: number): 
   return sites.faults.get(host) ?? problems.filter(Boolean).join("; ");
 }
 
-/** A service is as well as its best replica. Without a health check, nobody knows whether a container listens. */
+/** A service is as healthy as its best replica. Without a health check, nobody knows whether a container listens. */
 function healthOf(state: DeepReadonlyState, containers: readonly StateContainer[]): string {
   const each = containers.map((one) => {
     const condition = stateOf(state, one);

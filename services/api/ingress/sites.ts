@@ -16,10 +16,10 @@ export interface CheckedSites extends Sites {
   readonly faults: ReadonlyMap<string, string>;
 }
 
-/** The sites are made anew after each entry of the log, so each sealed value is parsed only once. */
+/** Caches the parsed secrets, because the sites are rebuilt after each entry of the log. */
 const parsed = new WeakMap<object, KeyPair | string>();
 
-/** A string is the reason why there is none. */
+/** Returns the route's key pair, or a string that says why its secret is unusable. */
 function keyPairOf(
   state: DeepReadonlyState,
   route: ServedRoute,

@@ -104,7 +104,7 @@ export class OutputKeeper {
     await scheduler.jobs.noteOutput({ name: job, containerId: id, output });
   }
 
-  /** Lets those who are reading the log reach its kept end, because the lines before that go with the container. */
+  /** Waits until readers reach the stored tail of the output, because earlier lines are deleted with the container. */
   async #untilRead(id: string, offset: number): Promise<void> {
     const isBehind = (): boolean =>
       this.#parts.readers.entries().some(([{ next = 0 }, of]) => of === id && next < offset);

@@ -42,7 +42,7 @@ export function tailStart(data: Buffer, count: number): number {
   return start;
 }
 
-/** Returns a test that says whether a stored piece is still needed. The newest output of each project is. */
+/** Returns a test that says whether a stored piece is still needed. Each project keeps its newest PROJECT_BYTES of output. */
 export function neededPieces({ jobs }: Pick<DeepReadonlyState, "jobs">): (name: string) => boolean {
   const attempts = Object.values(jobs).flatMap(({ runs, spec }) =>
     runs.flatMap((run) => run.attempts.map((one) => ({ ...one, project: projectOfSpec(spec?.template) }))),

@@ -31,7 +31,7 @@ async function callerOf(request: IncomingMessage): Promise<Caller> {
     if (typeof node === "string" && isName(node) && typeof secret === "string")
       return { certificate, node, secret };
   } catch {
-    // The error below says it.
+    // Invalid JSON gets the error below.
   }
   throw wrong;
 }

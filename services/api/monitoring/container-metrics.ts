@@ -1,4 +1,4 @@
-/** The containers' use, summed by project and service, so that the number of series does not grow with theirs. */
+/** Sums resource use by project and service, so that the number of series does not grow with the number of containers. */
 
 import { Counter, type Registry } from "prom-client";
 
@@ -32,7 +32,7 @@ interface Group {
   failedBackups: number;
 }
 
-/** Returns the function that sets them. */
+/** Returns the function that updates the metrics. */
 export function containerMetrics(
   registry: Registry,
   scheduler: Pick<Scheduler, "balancing" | "leads" | "state">,
@@ -61,7 +61,7 @@ export function containerMetrics(
         registers: [registry],
       }),
   );
-  /** A container's own counts begin again with each move, so only their growth is added up. */
+  /** A container's counters are reset by each move, so only their increases are added up. */
   let counts = new Map<string, readonly number[]>();
   let groups = new Map<string, Group>();
 

@@ -11,7 +11,7 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 const KEPT_MS = 3_600_000;
 const TICK_MS = 5_000;
 const MAX_SAMPLES = 2 ** 21;
-/** Other work is let in after this many containers. */
+/** Sampling yields to the event loop after this many containers. */
 const SLICE = 500;
 
 type Source = Pick<Scheduler, "containerIds" | "leads"> & {
@@ -24,7 +24,7 @@ interface Round {
   readonly figures: Float32Array;
 }
 
-/** A slot is used again after its container is gone, so earlier rounds belong to another one. */
+/** A slot is reused after its container is gone, so rounds before `sinceMs` belong to another container. */
 interface Slot {
   readonly at: number;
   readonly sinceMs: number;

@@ -24,7 +24,7 @@ const FIRST_RETRY_MS = 1_000;
 const LAST_RETRY_MS = 60_000;
 /** An event that still fails when it is this old is dropped, so that it does not hold up the later ones for ever. */
 const OLDEST_MS = 24 * 3_600_000;
-/** These say that the receiver will never take this one event. */
+/** These HTTP statuses mean that the receiver will never accept this event. */
 const HOPELESS = [400, 413, 422];
 
 export type Delivery = "delivered" | "failed" | "dropped";
@@ -86,7 +86,7 @@ async function serve(parts: Parts, hook: HookConfig, signal: AbortSignal): Promi
   const { scheduler } = parts;
   const advance = (position: HookPosition): Promise<void> =>
     scheduler.access.advanceHook({ name: hook.name, position });
-  // A new hook does not get the past.
+  // A new hook gets no past events.
   if (scheduler.state().hooks[hook.name] === undefined)
     await advance({ atMs: 0, sequence: scheduler.state().lastSequence + 1, index: 0 });
   const done = scheduler.state().hooks[hook.name] ?? { atMs: 0, sequence: 0, index: 0 };

@@ -17,7 +17,7 @@ export interface Sources {
   readonly disks: () => readonly Disk[];
 }
 
-/** Returns the function that sets them. Only the leader has those of the cluster, so that sums count them once. */
+/** Returns the function that updates the metrics. Only the leader reports cluster-wide ones, so that sums count them once. */
 export function measured(
   registry: Registry,
   { disks, isConnected, scheduler }: Sources,

@@ -13,7 +13,7 @@ type Sample = readonly [atMs: number, cpuShare: number, memoryShare: number];
 export class UsageSamples implements Disposable {
   readonly #samples: Sample[] = [];
   readonly #timer: NodeJS.Timeout;
-  /** All callers get this until the next sample. */
+  /** The answer is cached until the next sample. */
   #history: UsageHistory | undefined;
 
   constructor(scheduler: Pick<Scheduler, "balancing" | "leads" | "state">, nowMs: () => number) {

@@ -43,7 +43,7 @@ export class BackupTimes {
       notice: this.#notice,
       takenAtMs: ({ createdAtMs, name, project }) => {
         const atMs = newest?.get(`${project || DEFAULT_PROJECT}/${name}`) ?? 0;
-        // An older backup is one of an earlier volume with this name.
+        // A backup that is older than the volume belongs to an earlier volume with this name.
         return newest && (atMs < createdAtMs ? 0 : atMs);
       },
     };

@@ -7,7 +7,7 @@ import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { type DeepReadonlyState, isDown, type Scheduler } from "../../../scheduler/mod.ts";
 import { containerState, type StateContainer } from "../view/container.ts";
 
-/** Other work is let in after this many containers, which take less than a millisecond. */
+/** The census yields to the event loop after this many containers, which take less than a millisecond. */
 export const SLICE = 250;
 
 /** Neither a name nor a search has a capital letter, so a search cannot match across two names. */

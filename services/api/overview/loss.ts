@@ -1,4 +1,4 @@
-/** Finds in the state what follows from lost hosts, so that the web UI can show them as one cause. */
+/** Finds the consequences of lost hosts, so that the web UI can group them under one cause. */
 
 import { setImmediate as turn } from "node:timers/promises";
 
@@ -40,7 +40,7 @@ function ofContainer({ failover }: Scheduler, container: StateContainer): Conseq
   return isOver ? "container-stopped" : "container-waits";
 }
 
-/** A service that has another fault as well stays a failure of its own. */
+/** Returns false for a service that has another fault as well, so that it is reported separately. */
 function suffersOnlyFrom(nodes: ReadonlySet<string>, scheduler: Scheduler, name: string): boolean {
   const [{ services }, state] = [scheduler, scheduler.state()];
   const wait = services.waitOf(name);

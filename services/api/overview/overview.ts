@@ -29,10 +29,10 @@ const MAX_MOVES = 12;
 const MAX_KEPT_VIEWS = 256;
 const MOVES_FRESH_MS = 200;
 const FRESH_MS = 500;
-/** The census of a large cluster is kept longer, so that its leader has time for its work. */
+/** The census of a large cluster is cached longer, so that its leader has time for its work. */
 const FRESH_MS_PER_CONTAINER = 0.2;
 const FRESH_MS_PER_WORKLOAD = 1;
-/** While such a census is under way, the one before is shown, unless it has been due for longer than this. */
+/** While a large cluster's census is refreshed, the stale one is served, unless it expired longer ago than this. */
 const OVERDUE_MS = 5_000;
 
 type Wanted = Omit<OverviewRequest, "knownVersion">;

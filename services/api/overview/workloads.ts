@@ -15,7 +15,7 @@ import { byNumbers, SLICE } from "./census.ts";
 const ROWS_PER_SCREEN = 100;
 /** A row's message comes from the first few containers that are not available. */
 const MAX_EXAMINED = 5;
-/** A row takes as long as this many containers. */
+/** Making a row takes as long as examining this many containers. */
 const COST_OF_A_ROW = 10;
 const TROUBLES = new Set(["degraded", "paused", "rolled-back", "rolling-back"]);
 

@@ -94,7 +94,7 @@ export class ApplicationService {
     return new Map(owned.map((one) => [componentKey(one), versionOf(state, wanted.project, one) ?? 0]));
   }
 
-  /** The basis changes with everything that a change would overwrite. */
+  /** The basis is a hash over the versions of everything that an apply would overwrite. */
   #standing(wanted: Wanted): Pick<ApplicationPlan, "basis" | "version"> {
     const { createdAtMs = 0, version = 0 } = this.#record(wanted) ?? {};
     const all = JSON.stringify([createdAtMs, version, ...this.#versions(wanted)]);
@@ -159,7 +159,7 @@ export class ApplicationService {
     return rollout?.state === RolloutState.ROLLED_BACK && rollout.endedAtMs >= changedAtMs;
   }
 
-  /** Such a record is renewed even by an apply that changes no component. */
+  /** An outdated record is rewritten even by an apply that changes no component. */
   #isOutdated(record: ApplicationRecord): boolean {
     return record.down || record.parts.some((one) => this.#hasRolledBack(record, one));
   }

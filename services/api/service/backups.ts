@@ -92,7 +92,7 @@ export class BackupService {
       try {
         backup.volumes = (await reader.spec()).volumes.filter(isVolume).map(({ name }) => name);
       } catch (error) {
-        if (reader.damage === undefined) throw error; // otherwise its restore reports it
+        if (reader.damage === undefined) throw error; // a restore reports the damage
       }
     }
     return { backups, unreadable: catalog.unreadable };
@@ -246,7 +246,7 @@ export class BackupService {
     let reader: BackupReader | undefined;
     const done = this.#turns
       .run(signal, async () => {
-        // If it has expired in the meantime, a later one of its identity has taken its place.
+        // If the backup has expired in the meantime, verify the newest one with the same identity.
         const { backups } = await this.#repository.list(signal);
         const backup =
           backups.find(({ id }) => id === chosen.id) ??
@@ -264,7 +264,7 @@ export class BackupService {
   }
 
   async scheduleVerification(everySeconds: number): Promise<void> {
-    if (everySeconds > 0) void this.#repository; // throws if there is none
+    if (everySeconds > 0) void this.#repository; // throws if no repository is configured
     await this.#copying.scheduler.backups.scheduleVerification(everySeconds);
   }
 

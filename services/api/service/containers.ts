@@ -48,7 +48,7 @@ export class ContainerService {
   async run(request: RunRequest): Promise<ContainerInfo> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
     const container = await this.#scheduler.containers.create(authorizeSpec(this.#scheduler, request.spec));
-    // The client chooses its request's id, and may have named the request that made another project's container.
+    // Check the project again: the client may have reused the id of a request that created another project's container.
     const info = this.#info(container.id);
     demand(projectOfSpec(info.spec));
     return this.#withNotice(info);
@@ -174,7 +174,7 @@ export class ContainerService {
       after: change.after && withFullNames(this.#scheduler, change.after, spec, false),
     });
     const info = this.#info(id);
-    // After a restart, it is the start that fails if the host cannot apply a setting.
+    // A restart needs no wait here, because the start fails if the host cannot apply a setting.
     const waits = !change.restart && spec && info.spec && concernsHost(spec, info.spec);
     return waits ? await this.#whenApplied(id, signal) : this.#withNotice(info);
   }

@@ -31,7 +31,7 @@ const newId = (): string => randomBytes(6).toString("hex");
 
 /** The repository, and the queue of the jobs that change it. */
 interface Backups {
-  /** Throws if there is none. */
+  /** Throws if no repository is configured. */
   repository(): Repository;
   readonly turns: RepositoryTurns;
 }
@@ -88,7 +88,7 @@ export class DefinitionService {
     return failure;
   }
 
-  /** Only a cluster's own definitions make others expire. Those that cannot be deleted are tried again with the next. */
+  /** Expires only definitions of this cluster. A failed deletion is retried when the next definitions are stored. */
   async #expire(shelf: Shelf, newest: DefinitionsInfo, signal: AbortSignal): Promise<void> {
     const retained = <T extends DefinitionsInfo>(one: T) => ({
       ...one,
@@ -140,7 +140,7 @@ export class DefinitionService {
   }
 
   async #save(definitions: Definitions, signal: AbortSignal): Promise<DefinitionsInfo> {
-    this.#backups.repository(); // without one, there is nothing to warn about
+    this.#backups.repository(); // throws if no repository is configured, which needs no warning
     try {
       const info = await this.#write(definitions, signal);
       await this.#note({ error: "" });
@@ -187,7 +187,7 @@ export class DefinitionService {
     });
   }
 
-  /** Reads the first of each group that can be read. */
+  /** Reads the first readable backup of each group. */
   async #sources(
     groups: StoredDefinitions[][],
     report: (outcome: DefinitionOutcome) => void,

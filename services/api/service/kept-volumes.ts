@@ -78,7 +78,7 @@ export async function restoreVolume(
   const [userId] = present === undefined ? [] : scheduler.volumes.usersOf(present.name);
   const volume = Volume.fromPartial({
     ...{ name: name || kept.name, node, keptCopy: copy.id },
-    // Hosts of the first version that had volumes did not note these three.
+    // Hosts of the first version that had volumes did not record the project, the size or the number of copies.
     project: kept.project || (present?.project ?? projectInName(kept.name) ?? DEFAULT_PROJECT),
     sizeBytes: kept.sizeBytes || (present?.sizeBytes ?? Math.ceil((2 * copy.sizeBytes) / MIB + 64) * MIB),
     copies: present?.copies ?? (kept.copies || 1),

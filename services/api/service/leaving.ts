@@ -30,7 +30,7 @@ const LONGEST_MS = 2 ** 31;
 
 const wholeMs = (ms: number): number => (ms >= 0 ? Math.min(LONGEST_MS, Math.ceil(ms)) : LONGEST_MS);
 
-/** The other ways are derived from a pre-copy's forecast, because measuring each of them would take time from the moves. */
+/** Derives the times of the other modes from a pre-copy's forecast, because measuring each would take time from the moves. */
 function timesOf(containerId: string, forecast: MigrationForecast, graceMs: number): MoveTimes {
   const { copyBytesPerSecond, filesystemBytes, memoryBytes, mode, refusal, totalMs } = forecast;
   if (mode === MigrationMode.COLD) return { containerId, onePassMs: 0, coldMs: wholeMs(totalMs) };

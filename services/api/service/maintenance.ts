@@ -29,7 +29,7 @@ const FORECASTS_AT_A_TIME = 6;
  * are missing.
  */
 const FORECASTS_MS = 15_000;
-/** Each look at the progress places all remaining containers, and every report would cause one. */
+/** Throttles progress updates. Each computes a placement for all remaining containers, and every report would cause one. */
 const PROGRESS_MS = 100;
 const ANNOUNCE_MS = 1_000;
 

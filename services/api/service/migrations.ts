@@ -41,7 +41,7 @@ export class MigrationService {
   async move(request: MoveRequest): Promise<MigrationInfo> {
     const state = this.#scheduler.state();
     const known = this.#view(requestId() ?? "");
-    // The answer to this request was lost.
+    // This is a retry of a request whose answer was lost.
     if (known !== undefined && may("move", projectOfContainer(state, known.containerId))) return known;
     const container = findContainer(state, request.nameOrId);
     const name = container.spec?.name ?? container.id;

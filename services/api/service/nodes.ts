@@ -1,4 +1,4 @@
-/** Handles the API's calls about nodes, events and the cluster's status. */
+/** Handles the API's calls about nodes and the cluster's status. */
 
 import {
   NodeSummary,

@@ -54,7 +54,7 @@ export class SecretService {
     const ref = own(secret);
     if (value.length > MAX_SECRET_BYTES)
       throw new GodwitError("invalid", `a ${kindOf(ref)} can have at most ${MAX_SECRET_BYTES / 1024} KiB`);
-    // A new version would replace the containers of services at their next apply.
+    // An unchanged value keeps its version, because a new one would replace the containers of services at their next apply.
     const present = secretOf(this.#scheduler.state(), ref);
     if (present !== undefined && valueOf(this.#sealKey, present)?.equals(value) === true)
       return { ...infoOf(present), unchanged: true };

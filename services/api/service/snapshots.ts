@@ -80,7 +80,7 @@ export class SnapshotService {
       `'godwit snapshot ls ${container}' lists them`,
     );
     const image = snapshotImageName(container, found.name);
-    // It may be left from another project's container of the same name.
+    // The image may be left over from another project's container of the same name.
     demand(this.#copying.scheduler.state().images[image]?.project);
     return image;
   }

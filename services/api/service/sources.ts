@@ -32,7 +32,7 @@ interface Parts {
   readonly layers: LayerObjects & PieceSource;
 }
 
-/** An earlier agent would take these questions for others, and answer those. */
+/** An older agent would misread these requests as requests of another kind. */
 function checkUpgraded({ scheduler }: Parts, node: string): void {
   if (scheduler.state().nodes[node]?.info?.features.includes(Feature.compose) === false)
     throw new GodwitError("refused", `the agent of ${node} is of an earlier version: upgrade it first`);

@@ -206,7 +206,7 @@ export class VolumeService {
     }
   }
 
-  /** Like `fill`, for the files of a former volume. If that names no file system, it had btrfs, whatever the default is now. */
+  /** Like `fill`, for a former volume's files. If the request names no file system, that volume had btrfs, not the default. */
   async refill(
     request: CreateVolumeRequest,
     tar: AsyncIterable<Buffer>,

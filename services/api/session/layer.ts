@@ -8,7 +8,7 @@ import { LayerAnswer, LayerQuestion } from "../../../proto/gen/godwit/v1/commit.
 import { askAgent } from "./agent-request.ts";
 
 const LONGEST_ERROR = 1_000;
-/** An agent closes a session after a minute without a question, and the reader may stall for longer. */
+/** The keepalive interval. An agent closes a session after a minute without a request, and the reader may stall for longer. */
 const REMIND_MS = 20_000;
 
 /** Yields the agent's answers. Those without data say that it is still taking the snapshot. */
@@ -25,7 +25,7 @@ export async function* fetchLayer(
     return LayerAnswer.decode(await askAgent(connection, layerSubject(node), node, question));
   };
   let piece = 0;
-  // A late question for the first piece would begin another session.
+  // No keepalive is sent for the first piece, because a late request for it would begin another session.
   const reminder = setInterval(() => piece > 0 && void ask(piece, false).catch(() => undefined), REMIND_MS);
   try {
     for (;;) {

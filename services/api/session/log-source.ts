@@ -156,7 +156,7 @@ export class LogSource {
           if (left.signal.aborted) return { kind: "moved" };
           return { kind: "reopen", gap: false };
         }
-        // It would decode as a chunk at the offset 0.
+        // A probe would decode as a chunk at offset 0.
         if (message.isProbe) continue;
         const chunk = LogChunk.decode(message.data);
         const hole = this.#next !== undefined && chunk.offset > this.#next && chunk.data.length > 0;

@@ -38,13 +38,13 @@ function adoptRuns(state: State, name: string, job: Job, { copies, nowMs }: Find
     const attempt = run.attempts.at(-1);
     const container = state.containers[attempt?.containerId ?? ""];
     if (attempt?.endedAtMs === 0 && container !== undefined && copies.has(container.id)) {
-      // Its exit code counts only if it has ended by itself. It is never restarted.
+      // The container's exit code counts only if it exits by itself. An attempt is never restarted.
       if (attempt.failure === "") container.desired = DesiredState.RUNNING;
       continue;
     }
     Object.assign(run, { result: RunResult.STOPPED, reason: UNKNOWN, endedAtMs: nowMs });
     if (attempt !== undefined) attempt.endedAtMs ||= nowMs;
-    // Its node would start it from its image.
+    // Remove the container, or its node would start it again from its image.
     if (container !== undefined) container.removing = true;
     notes.push(
       `run ${run.number} of job ${name} is not continued, because it may have ended since the backup`,

@@ -19,13 +19,13 @@ const NEVER = new AbortController().signal;
 
 export const reasonOf = (error: unknown): string => ending(error, lastAddress.value).line;
 
-/** Each removal is noted before its thing is made, because a call whose answer is lost may have made it. */
+/** Each cleanup is registered before its resource is created, because a call whose answer is lost may have created it. */
 export class Belongings implements AsyncDisposable {
   readonly #api: ApiClient;
   readonly #report: (finding: Finding) => void;
   readonly #removals = new AsyncDisposableStack();
 
-  /** @param report is told of what could not be removed */
+  /** @param report is called for each resource that could not be removed */
   constructor(api: ApiClient, report: (finding: Finding) => void) {
     this.#api = api;
     this.#report = report;

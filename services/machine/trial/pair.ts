@@ -27,7 +27,7 @@ export class Pair {
   readonly #signal: AbortSignal;
   #checks = 0;
 
-  /** @param name begins the names of its containers and its volume */
+  /** @param name the prefix for the names of the containers and the volume */
   constructor(api: ApiClient, image: string, name: string, signal: AbortSignal) {
     this.#api = api;
     this.#image = image;
@@ -72,7 +72,7 @@ export class Pair {
     return `from ${from} to ${node}, blackout ${formatDuration(blackoutMs)}, of which ${formatDuration(verifyMs)} verified it`;
   }
 
-  /** It is the client's, because a container with a volume cannot have checkpoints. */
+  /** Checkpoints the client, because the server has a volume, and a container with a volume cannot have checkpoints. */
   async checkpoint(): Promise<string> {
     await this.#tellClient("SIGUSR1");
     const begun = await this.#api.call("createCheckpoint", { container: this.#ref("client").nameOrId });
@@ -99,7 +99,7 @@ export class Pair {
     });
   }
 
-  /** Returns what the containers and their hosts have said of a failure, which is gone once they are removed. */
+  /** Collects the containers' and hosts' messages about a failure, which are lost when the containers are removed. */
   async lastWords(): Promise<string[]> {
     const of = async (role: Role): Promise<string[]> => {
       const { message, node, sleep, state } = await this.#api.call("inspectContainer", this.#ref(role));
