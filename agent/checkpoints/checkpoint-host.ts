@@ -1,4 +1,4 @@
-/** The checkpoint code declares here which parts of its host it uses. */
+/** The services of the host that checkpoints need. */
 
 import type { MigrationHost } from "../migration/migration-host.ts";
 import type { CheckpointStore } from "./store.ts";

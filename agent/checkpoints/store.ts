@@ -96,8 +96,8 @@ export class CheckpointStore implements AsyncDisposable {
   }
 
   /**
-   * Empties the file of a checkpoint that has been sent or never will be. The empty file shows that the
-   * checkpoint was begun, for as long as it is ordered.
+   * Empties the file of a checkpoint that has been sent or never will be. The empty file marks the checkpoint as begun, and stays
+   * for as long as the leader's orders list it.
    */
   emptySpool(id: string): void {
     try {
@@ -122,9 +122,7 @@ export class CheckpointStore implements AsyncDisposable {
       }
   }
 
-  /**
-   * Whether an earlier agent of this host began this checkpoint. Nobody knows then what its keepers have received.
-   */
+  /** Whether an earlier agent of this host began this checkpoint. If so, it is unknown how much its keepers have received. */
   wasCutOff(id: string): boolean {
     return this.#cutOff.has(id);
   }

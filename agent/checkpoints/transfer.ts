@@ -1,4 +1,4 @@
-/** Has the rules that both ends of a checkpoint's way to a keeper must share. */
+/** Rules that the sender of a checkpoint and the node that keeps it must share. */
 
 import { setTimeout as delay } from "node:timers/promises";
 

@@ -4,20 +4,20 @@
  */
 
 export interface Change {
-  /** The runs of CRIU in which the library turns it on. A change without any is decided by the agent. */
+  /** The runs of CRIU in which the library enables this change. If absent, the agent decides. */
   readonly during?: "dump" | "restore" | "both";
-  /** The functions that it needs replaced. `write` also shows the library the moments that CRIU announces. */
+  /** The functions that the library intercepts for this change. Through `write` it also sees CRIU's notifications. */
   readonly intercepts: string;
-  /** The fault or the cost that it answers. */
+  /** The fault that this change corrects, or the cost that it avoids. */
   readonly answers: string;
-  /** How each run shows that it has taken effect, if safety rests on it. */
+  /** How each run proves that the change took effect. Present if safety depends on the change. */
   readonly proof?: string;
 }
 
 const BY_MOMENTS =
   "the library reports the moments at which it does this, and ends a restore in which it fails";
 
-/** The self-test provokes each of these faults. Its holder has a kind of the same name where a program must do something for that. */
+/** The self-test provokes each of these faults. If one needs special state, agent/c/holder has a kind of the same name. */
 // prettier-ignore
 export const CORRECTIONS = {
   "gate": { during: "restore", intercepts: "ptrace write", answers: "a restored container runs even if CRIU or the agent has died before the switch", proof: "the library reports that it is closed, and kills the tasks if CRIU has not bound them, or lets go early" },

@@ -140,7 +140,7 @@ export class CriuSession implements AsyncDisposable {
 
 function startCriu({ criuPath, inherit = [], plan }: CriuSessionOptions, socket: number): Program {
   try {
-    // A restored process without supplementary groups would keep CRIU's, and an agent that was started from a login has root's.
+    // Drop our supplementary groups (root's, after a login): a restored process that has none would inherit them from CRIU.
     if (/^Groups:\s*\d/m.test(readFileSync("/proc/self/status", "utf8"))) process.setgroups?.([]);
     return new Program(
       [criuPath, "swrk", "3"],

@@ -37,7 +37,7 @@ export interface DumpInputs {
   readonly onBegun: () => Promise<void>;
   /** Called when CRIU has stopped the container's network code and is about to read its sockets. */
   readonly onNetworkLock: () => Promise<void>;
-  /** Called right after that, at CRIU's last question before it works by itself. */
+  /** Called right after `onNetworkLock`, at "query-ext-files", the last notification before CRIU dumps. */
   readonly onLastQuestion?: () => void;
   /**
    * Called when the dump is complete. CRIU waits, and what it added to the file system for the dump (names
@@ -63,7 +63,7 @@ export interface RestoreInputs {
   /** Index of the target's network namespace among the session's inherited descriptors. */
   readonly netnsIndex: number;
   readonly session: CriuSession;
-  /** Returns a number that grows while CRIU or its tasks work, or undefined while they may stand still. */
+  /** Returns a counter that grows while CRIU or its tasks work, or undefined while a stall is allowed. */
   readonly work: () => number | undefined;
   /** A pager serves this dump: pages marked as lazy are left to it. */
   readonly lazy: boolean;

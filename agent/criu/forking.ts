@@ -56,7 +56,7 @@ export function findUnsettled(initPid: number): Unsettled {
 const statFields = (proc: FolderInside, task: string): string[] =>
   fieldsOfStat(readOfProc(proc, `${task}/stat`).trim());
 
-/** Returns their folders, relative to /proc. */
+/** Returns the folders of a process's threads, relative to /proc. */
 function threadsOf(proc: FolderInside, pid: string): string[] {
   using tasks = folderInside(proc.path, `${pid}/task`);
   return tasks === undefined ? [] : listFolder(tasks.path).map((tid) => `${pid}/task/${tid}`);

@@ -36,13 +36,11 @@ export class Paused<Moment extends string> implements AsyncDisposable {
     await Promise.race([point, this.#reached.promise, this.#ended]);
   }
 
-  /** Lets CRIU go on to its end. */
   async end(): Promise<void> {
     this.#goOn();
     await this.#ended;
   }
 
-  /** Lets CRIU go on if it waits. */
   #goOn(): void {
     if (this.#answer === undefined) return;
     this.#reached = Promise.withResolvers();
@@ -50,7 +48,7 @@ export class Paused<Moment extends string> implements AsyncDisposable {
     this.#answer = undefined;
   }
 
-  /** A CRIU that has not ended is told to undo its work. Resolves when it has. */
+  /** Tells a CRIU that is still running to undo its work, and resolves when that is done. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isGivenUp = true;
     this.#answer?.reject(givenUp());

@@ -7,24 +7,24 @@ import { type ChangeName, changesIn } from "./changes.ts";
 
 /** The source notes these things because CRIU would lose them. Tasks have the ids that they have inside the container. */
 const NOTES = {
-  /** It is in an interrupted system call. The deadline of a timed wait is by the container's clock. */
+  /** The task is in an interrupted system call. The deadline of a timed wait is by the container's clock. */
   call: ["task", "number", "code", "deadlineNs"],
   /** The signal of this timer was pending after the dump. */
   due: ["task", "signal", "timer"],
   attribute: ["task", "which", "value"],
   key: ["task", "start", "bytes", "protection", "key"],
   seal: ["task", "start", "bytes"],
-  /** It holds robust mutexes, and their list begins here. */
+  /** The task holds robust mutexes, whose list begins at `head`. */
   robust: ["task", "head"],
-  /** Its end adds this to a System V semaphore. */
+  /** When the task exits, the kernel adds `adjustment` to a System V semaphore (SEM_UNDO). */
   undo: ["task", "set", "number", "adjustment"],
   /** Timers signal this main thread, and the dump lacks its id. */
   own_timers: ["task"],
-  /** This System V segment ends when it is detached. */
+  /** This System V segment is marked as removed: the last detach destroys it. */
   removed: ["segment"],
 } as const;
 
-/** The numbers of each kind of entry. Some have a text too. */
+/** The numeric fields of each kind of entry. Some kinds have a text too. */
 export const ENTRIES = {
   /** The text is the name of a change. */
   on: [],
@@ -32,11 +32,11 @@ export const ENTRIES = {
   dump: [],
   /** The text is the file of the container's network namespace. */
   restore: ["rootId"],
-  /** The text is the file of its user namespace. CRIU has /dev/userfaultfd as this descriptor. */
+  /** The text is the file of the container's user namespace. `faultDevice` is CRIU's descriptor of /dev/userfaultfd. */
   guest: ["faultDevice"],
   /** The text is the link of an open file whose name was removed, followed by another name of that file. */
   other_name: ["inode", "linkBytes"],
-  /** The agent has shared memory open that is filled already, or the IPC namespace with such System V segments. */
+  /** The agent's descriptor of a segment that is already filled, or of the IPC namespace with filled System V segments. */
   segment: ["agent", "descriptor"],
   ipc: ["agent", "descriptor"],
   terminal: ["session", "number"],

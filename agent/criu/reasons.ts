@@ -95,7 +95,7 @@ const SUBJECTS: readonly (readonly [RegExp, string])[] = [
   [/^ipc/, "one of its System V objects"],
 ];
 
-/** CRIU's log is deleted with the dump, so this much of it goes into the agent's. */
+/** CRIU's log is deleted with the dump, so this much of it is copied into the agent's log. */
 const KEPT_CHARACTERS = 2_000;
 
 export interface Reason {

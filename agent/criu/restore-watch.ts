@@ -8,9 +8,9 @@ import { linesOf } from "../../shared/linux/proc.ts";
 const LOOK_EVERY_MS = 1_000;
 /** After one of these lines in the log, the restore cannot succeed. */
 const FATAL = /BUG at|Restorer fail|Restorer abnormal termination|Killing processes|Restoring FAILED/;
-/** CRIU gets this many looks to clean up and answer by itself. */
+/** After a fatal log line, CRIU gets this many polls to clean up and answer by itself. */
 const LOOKS_AFTER_FAILURE = 2;
-/** Looks are counted instead of time, so that an agent that was held up itself does not blame CRIU. */
+/** The timeout counts polls instead of time, so that a stall of the agent is not blamed on CRIU. */
 const IDLE_LOOKS = 60;
 
 export class RestoreWatch implements Disposable {
@@ -21,7 +21,7 @@ export class RestoreWatch implements Disposable {
   readonly #timer: NodeJS.Timeout;
 
   /**
-   * @param work Returns a number that grows while CRIU or its tasks work, or undefined while they may stand still.
+   * @param work Returns a counter that grows while CRIU or its tasks work, or undefined while a stall is allowed.
    * @param end Ends CRIU, and with it the tasks.
    */
   constructor(logFile: string, work: () => number | undefined, end: () => void) {

@@ -11,7 +11,7 @@ import { withinIpc } from "../native/within-namespace.ts";
 import { lineOf } from "./plan.ts";
 import { DumpRefused } from "./dump-refused.ts";
 
-/** Each is read with two system calls while the agent does nothing else, and a container can have a billion. */
+/** Reading an adjustment takes two system calls that block the agent, and a container can have a billion. */
 const MAX_ADJUSTMENTS = 65_536;
 
 const LIST = "sysvsem.undo_list";
@@ -51,7 +51,7 @@ function setsOf(initPid: number): Map<number, number> {
   );
 }
 
-/** Returns the address of each list that is not empty, with a process that has it. An empty one points to itself. */
+/** Returns the address of each non-empty SEM_UNDO list, with a process that has it. An empty list points to itself. */
 function listsOf(pids: readonly number[]): Map<bigint, number> {
   const lists = new Map<bigint, number>();
   for (const pid of pids)
@@ -59,7 +59,7 @@ function listsOf(pids: readonly number[]): Map<bigint, number> {
   return lists;
 }
 
-/** Does what takes long the first time, so call it before the freeze. */
+/** The first reading of adjustments has a slow setup. Call this before the freeze to get that done. */
 export function prepareAdjustments(initPid: number, pids: readonly number[]): void {
   if (kernel === undefined && setsOf(initPid).size > 0 && listsOf(pids).size > 0) kernel = openKernel();
 }

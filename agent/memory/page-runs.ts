@@ -87,7 +87,7 @@ export function without(a: readonly Pages[], b: readonly Pages[]): readonly Page
   if (b.length === 0) return a;
   const rest: Pages[] = [];
   let at = 0;
-  // What is left of a run that the last hole has cut. It comes before a[at].
+  // The remainder of the run that the last hole has cut. It comes before a[at].
   let cut: Pages | undefined;
   for (const hole of b) {
     const first = cut ?? a[at];

@@ -54,10 +54,10 @@ export function segmentMappings(pid: number): SegmentMapping[] | undefined {
 }
 
 export interface FoundSegment {
-  /** The number of mappings that the processes have of it. It is 0 for a System V segment. */
+  /** How often the processes map this segment; 0 for a System V segment. */
   mappings: number;
   readonly systemV?: SystemVSegment;
-  /** Returns undefined if it is gone. */
+  /** Returns undefined if the segment is gone. */
   open(): Segment | undefined;
 }
 

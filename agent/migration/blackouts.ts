@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 
-/** The preparation of another move waits no longer than the blackout of a small container lasts. */
+/** Longest delay of another move's preparation: about the blackout of a small container. */
 const GIVE_WAY_MS = 150;
 const LOOK_MS = 5;
 /** Periodic tasks are delayed by at most this, however long blackouts last and however they overlap. */

@@ -1,4 +1,4 @@
-/** The migration code declares here which parts of its host it uses. */
+/** The services of the host that moves need. */
 
 import type { Platform } from "../../proto/gen/godwit/v1/spec.ts";
 import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";

@@ -22,7 +22,7 @@ export function streamEnds(host: MigrationHost, role: StreamEnds["role"], order:
   };
 }
 
-/** Returns the figure of a move that says which way its stream went. */
+/** Returns the figure that says whether a move's stream used a direct connection. */
 export const figuresOfWay = ({ way }: Pick<LinkedSender, "way">): { direct?: boolean } =>
   way === "nats" ? {} : { direct: way === "direct" };
 

@@ -22,7 +22,6 @@ export class AddressSpace implements Disposable {
   readonly descriptor: FaultDescriptor;
   /** Nothing can be put in place before this time, on the clock of performance.now(). */
   restsUntilMs = 0;
-  /** The pages to fill it from. */
   readonly dump: DumpPages;
   readonly #files: DumpFiles;
   readonly #pending: PendingPages;
@@ -72,7 +71,7 @@ export class AddressSpace implements Disposable {
     return new AddressSpace(descriptor, dump, files, pending, { isForked: false, likely });
   }
 
-  /** Takes on the process's shared memory too. It must not have run yet. */
+  /** Makes the pager fill the process's shared memory too. The process must not have run yet. */
   share(mappings: SharedMappings): void {
     mappings.register(this.descriptor);
     this.#shared = mappings;
@@ -124,7 +123,7 @@ export class AddressSpace implements Disposable {
     return range === undefined ? undefined : range.page + (address - range.start) / PAGE_BYTES;
   }
 
-  /** Reads the events of this address space. Returns those of processes that were forked in the meantime. */
+  /** Reads the events of this address space. Returns the address spaces of processes that were forked in the meantime. */
   look(): AddressSpace[] {
     const children: AddressSpace[] = [];
     for (const event of this.#shared.events(this.descriptor)) {

@@ -96,7 +96,7 @@ export class LazyPages implements Disposable {
     await this.#ask(FILL_NOW);
   }
 
-  /** Resolves when the processes wait for the missing pages of these segments. CRIU must hold them meanwhile. */
+  /** Resolves when the pager handles the page faults of these segments. CRIU must hold the processes meanwhile. */
   async handOver(late: LateSegments): Promise<void> {
     writeLateSegments(this.#imagesDir, late);
     await this.#ask(TAKE_SEGMENTS);

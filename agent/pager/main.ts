@@ -243,7 +243,7 @@ class Pager {
     for (const [pid, dump] of this.#following) if (dump === space.dump) this.#agent?.ask(pid, space.wanted());
   }
 
-  /** Only its turn shows that a process has ended. Without turns, a container that keeps forking would fill the host's memory. */
+  /** An exit shows only when the pager tries to fill that process. Without this, endless forks would exhaust host memory. */
   #keepUpWith(forks: number): void {
     if (this.#spaces.length <= this.#restored.size + MANY_FORKS) return;
     for (let turn = 0; turn < 2 * forks; turn += 1)

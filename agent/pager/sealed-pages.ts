@@ -18,7 +18,7 @@ import { AES_GCM_TAG_BYTES } from "../stream/aes-gcm.ts";
 import { Opener, readSealed, SEAL_HEAD_BYTES } from "../stream/sealing.ts";
 import { SEALED_NOTE } from "./page-index.ts";
 
-/** The answer to a page fault brings this much, too. */
+/** Equals the amount that the pager fills for one page fault (AROUND_BYTES in placing.ts). */
 const CONTENT_BYTES = 16 * PAGE_BYTES;
 const BLOCK_BYTES = SEAL_HEAD_BYTES + CONTENT_BYTES + AES_GCM_TAG_BYTES;
 /** Largest number of blocks in one read. */
@@ -38,7 +38,7 @@ const newBatch = (): Buffer => Buffer.allocUnsafeSlow(BATCH_BLOCKS * BLOCK_BYTES
 
 export interface SealedPagesFile {
   readonly path: string;
-  /** It must not be used for any other file. */
+  /** The key must not be used for any other file. */
   readonly key: Uint8Array;
 }
 
@@ -96,7 +96,7 @@ export class SealedPagesWriter implements AsyncDisposable {
     }
   }
 
-  /** Waits for the batch that has this many behind it, and throws if that could not be written. */
+  /** Waits for the batch that is followed by `backlog` newer ones, and throws if it could not be written. */
   async catchUp(backlog = this.#writing.threads): Promise<void> {
     await this.#written.at(-backlog - 1);
   }
@@ -143,7 +143,7 @@ export class SealedPages implements Disposable {
   readonly #buffer = Buffer.allocUnsafeSlow(BLOCKS_AT_ONCE * BLOCK_BYTES);
   /** The content of the blocks that were read last, by their numbers. Short runs often lie in one block. */
   readonly #opened = new Map<number, Uint8Array>();
-  /** The number of the block behind those. */
+  /** The number of the block that follows those in `#opened`. */
   #next = 0;
   decryptedBytes = 0;
 
@@ -182,7 +182,7 @@ export class SealedPages implements Disposable {
     return this.#piece(offset, bytes);
   }
 
-  /** Returns room for this many blocks, or for BLOCKS_AT_ONCE. */
+  /** Returns a buffer for this many blocks, but at most BLOCKS_AT_ONCE. */
   #makeRoom(count: number): Buffer {
     this.#opened.clear();
     return this.#buffer.subarray(0, count * BLOCK_BYTES);

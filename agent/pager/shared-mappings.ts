@@ -36,7 +36,7 @@ export class SharedMappings {
       descriptor.register({ start, end: start + segment.sizeBytes });
   }
 
-  /** Returns those of a forked child. */
+  /** Returns the mappings of a forked child. */
   clone(): SharedMappings {
     return new SharedMappings(this.#mappings, this.#advised);
   }
@@ -71,7 +71,7 @@ export class SharedMappings {
     if (event.kind === "moved")
       for (const start of [event.from, event.to]) this.#complete({ start, end: start + event.bytes });
     if (event.kind !== "removed") return;
-    // This can be an madvise of io_uring, which no thread shows.
+    // The madvise may have come through io_uring, so that no thread was seen in the call.
     if (!event.isUnmapped && this.#touchedBy(event).length > 0)
       throw new Error("a process has discarded shared memory before that was in place");
     this.#mappings = this.#mappings.filter(

@@ -68,7 +68,7 @@ export class SharedSegment {
       this.#pending.take(from - base, to - base);
     });
     if (outcome !== "nowhere") return outcome;
-    // This is a child that has not inherited the mapping, for example.
+    // This happens, for example, in a child that has not inherited the mapping.
     this.complete();
     descriptor.wake(start, end - start);
     return "done";

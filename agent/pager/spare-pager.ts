@@ -43,7 +43,7 @@ export class SparePager implements Disposable {
   #spare: SpawnedPager | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  /** There is a spare until all results of this are disposed. */
+  /** Keeps a spare pager running until every caller has disposed of its result. */
   want(): Disposable {
     const wish = {
       [Symbol.dispose]: (): void => {
@@ -55,7 +55,6 @@ export class SparePager implements Disposable {
     return wish;
   }
 
-  /** Returns undefined if there is none. */
   take(): SpawnedPager | undefined {
     const spare = this.#spare;
     if (spare === undefined) return undefined;

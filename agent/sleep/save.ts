@@ -39,7 +39,7 @@ export interface SaveInputs {
   readonly key: Uint8Array;
   readonly cause: SleepCause;
   readonly verify: boolean;
-  /** Others use its volumes in these ways. No further use begins during the save. */
+  /** How others use the container's volumes. No further use begins during the save. */
   readonly uses: readonly VolumeUse[];
   readonly signal: AbortSignal;
   /** Persists the status before it returns. */
@@ -100,12 +100,12 @@ async function save(inputs: SaveInputs): Promise<Saved> {
     ...inputs,
     id: "sleep",
     signal,
-    // Pages that are written again take their room on the disk twice. At a shutdown nobody gains from a short freeze.
+    // A round shortens the freeze, but pages that are written again take disk space twice. At a shutdown that is not worth it.
     rounds: cause === SleepCause.SHUTDOWN ? 0 : 1,
     committed: () => links.hold(running.init.pid, images),
   });
   const { progress } = job;
-  // Nobody answers for the frozen container, so most of its files are synced before.
+  // A frozen container answers no requests, so most of its files are synced before the freeze.
   await progress.step("sync the files while it runs", () => untilAborted(syncFiles(inputs), signal));
   const changing = uses.filter(({ writes }) => writes).map(({ volume }) => volume);
   using copy = await copyContainer({
@@ -142,8 +142,8 @@ async function save(inputs: SaveInputs): Promise<Saved> {
 }
 
 /**
- * Calls a sleep off when a request reaches the container. Its kernel acknowledges that also in the freeze, so the client
- * would never send it again, and would wait until something else wakes the container.
+ * Cancels a sleep when a request reaches the container. The kernel acknowledges the request even during the freeze, so the client
+ * would never retransmit it, and would wait until something else wakes the container.
  */
 class Quiet implements Disposable {
   readonly #traffic: TrafficWatch;
@@ -180,7 +180,7 @@ function refuseWithoutRoom({ cgroup, paths }: ContainerRuntime): void {
     );
 }
 
-/** The dump names the sizes of open files, so it fits them after a power cut only if they are on the disk. */
+/** The dump records the sizes of open files, so it is valid after a power cut only if those files were synced. */
 async function syncFiles({ host, record, runtime }: SaveInputs): Promise<void> {
   for (const volume of volumesOf(host, record.spec, VolumeRole.HOME)) await volume.files.sync();
   if (runtime.disk.exists) await syncFileSystemAt(runtime.paths.upper);

@@ -1,4 +1,4 @@
-/** The code of sleep declares here which parts of its host it uses. */
+/** The services of the host that sleeping and waking need. */
 
 import type { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
 import type { TenantLimit } from "../../shared/async/tenant-limit.ts";

@@ -17,7 +17,7 @@ interface Offer {
   readonly taken: PromiseWithResolvers<void>;
 }
 
-/** It ignores `hurry`, because no client waits for the freeze: the first that needs the container calls the sleep off. */
+/** This sink ignores `hurry`, because no client waits during the freeze: the first request cancels the sleep. */
 export class SleepSink extends FileSender {
   /**
    * A page that forked processes share is stored once. The other optional formats are off: any host may have to wake

@@ -126,7 +126,7 @@ export function decodeSlotIndex(bytes: Buffer): Map<string, SlottedPages> {
   return spaces;
 }
 
-/** Larger numbers of pages would be no safe integers as addresses. */
+/** The address of a page with a larger number might not be a safe integer. */
 const MAX_COUNT = 2 ** 40;
 
 const isRowOfCounts = (value: unknown): value is number[] =>

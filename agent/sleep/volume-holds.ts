@@ -12,7 +12,7 @@ import type { Hold } from "../model/volume-tolerance.ts";
 import { statOf } from "../native/cached-status.ts";
 import { linksOf } from "../volumes/other-names.ts";
 
-/** It is found by its path in the container, or by its device as mountinfo names it. With neither, it may be anywhere. */
+/** A hold's volume is found by the path in the container, or by the device in mountinfo. With neither, it may be any volume. */
 interface Held extends Omit<Hold, "volume"> {
   readonly path?: string;
   readonly device?: string;

@@ -41,7 +41,7 @@ import { tenantOf } from "../../proto/contract/tenant.ts";
 /** This is enough for some ten million runs of pages. */
 const MAX_INDEX_BYTES = 256 * 1024 * 1024;
 
-/** CRIU needs room for deleted files that were open, and what it lacks today may be there tomorrow. */
+/** Errors in CRIU's log that are worth a retry. For example, CRIU needs disk space to restore deleted files that were open. */
 const LACKS = /Error .*: (No space left on device|Disk quota exceeded|Too many open files in system)$/m;
 
 interface Subject {
@@ -50,12 +50,12 @@ interface Subject {
   readonly record: ContainerRecord;
 }
 
-/** Stands for the cgroups, the empty tmpfs mounts and runc's state that wait for a sleeper. None has a process. */
+/** The cgroups, empty tmpfs mounts and runc state that are prepared for a wake. No process runs in them. */
 export interface WakePlace extends Disposable {
   readonly admission: Admission;
 }
 
-/** Returns what the host lacks for the memory that the container had, whatever the log has reserved. */
+/** Describes the free memory that a wake needs, or returns undefined if the host has it. Ignores the log's reservations. */
 export function memoryLackedFor({ memoryBytes }: Sleep, { cgroups, config }: SleepHost): string | undefined {
   const fits = memoryBytes <= spareMemoryBytes(cgroups, config);
   return fits ? undefined : `${Math.ceil(memoryBytes / 2 ** 20)} MiB of free memory`;
@@ -65,8 +65,8 @@ export function memoryLackedFor({ memoryBytes }: Sleep, { cgroups, config }: Sle
 export const hasWakeFolder = ({ paths }: ContainerRuntime): boolean => hasOwnFileSystem(paths.images);
 
 /**
- * Kills the processes that a sleep or a wake has left, and removes their mounts and sockets. Both steps have a folder
- * for the dump from their start, and `tearDown` removes that after all this.
+ * Kills the processes that a sleep or a wake has left, and removes their mounts and sockets. The dump's folder shows whether
+ * anything may be left: both make it first, and `tearDown` removes it after the rest.
  */
 export async function clearRemains(runtime: ContainerRuntime): Promise<void> {
   if (existsSync(runtime.paths.images)) await runtime.tearDown();
@@ -166,7 +166,7 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
     await makeDumpFolder(images);
     inputs.setStatus({ kind: "waking", sleep });
   });
-  // The container must not run before this, or a power cut could let it run from the same files again.
+  // The container must not run before the record is synced, or after a power cut it could wake from the same files again.
   const synced = syncRecord(host.config, runtime.id);
   synced.catch(() => undefined); // awaited by the restore, unless something else fails first
   using lazyPages = new LazyPages(images, () => host.sparePager.take());
@@ -207,9 +207,9 @@ async function restore(inputs: WakeInputs): Promise<Woken> {
 /** Returns the segments, or none if they have to be filled before the container runs. */
 function allowedOf(segments: AnonymousSegment[], { host, record, sleep }: WakeInputs): AnonymousSegment[] {
   if (segments.length === 0 || host.config.withoutShortcuts?.includes("late-segments") === true) return [];
-  // The kernel could make a huge page of present and missing ones, and would fill the missing ones with zeros.
+  // The kernel could collapse present and missing pages into a huge page, and would fill the missing ones with zeros.
   const hasHugePages = /\[(?!never|deny)/.test(readText("/sys/kernel/mm/transparent_hugepage/shmem_enabled"));
-  // A process can have the pager fill its segments at the host's cost. That must not add up from one sleep to the next.
+  // A process can make the pager fill its segments with memory charged to the host. That must not add up over several sleeps.
   const mostBytes = (isIsolated(record.spec) && record.spec.limits?.memoryBytes) || Infinity;
   const isTooMuch = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > mostBytes;
   const why =

@@ -17,7 +17,7 @@ const Inode = { name: 1, size: 4, inode: 5, id: 7, hugePages: 8 } as const;
 const File = { id: 2, memfd: 20, inodeId: 5 } as const;
 
 export interface AnonymousSegment {
-  /** Its inode on the host that made the dump. */
+  /** The segment's inode on the host that made the dump. */
   readonly inode: number;
   readonly sizeBytes: number;
   /** Pairs of a pid in the container and the address at which that process maps the segment. */

@@ -7,7 +7,7 @@ import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 export const ARCHIVE = "godwit-archive.img";
 
-/** Offsets in the head of a part. Its content follows. */
+/** Offsets in the header of an archived file. The content follows the header. */
 const Head = { kind: 0, number: 4, bytes: 8, end: 16 } as const;
 const Kind = { core: 1, tcpStream: 2 } as const;
 
@@ -17,7 +17,7 @@ export function beginArchive(imagesDir: string): void {
 }
 
 /**
- * Returns the parts by the names that they would have as files. Pure.
+ * Returns the archived files by name. Pure.
  * @throws GodwitError `refused` if CRIU might parse the archive differently
  */
 export function partsOf(archive: Buffer): Map<string, Buffer> {

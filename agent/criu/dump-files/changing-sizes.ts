@@ -1,6 +1,6 @@
 /**
- * Leaves out the sizes of open files whose content the host makes up on each read. CRIU refuses to restore a file that has
- * another size than in the dump. Pure.
+ * Leaves out the sizes of open files whose content the host generates on each read. CRIU refuses to restore a file whose size
+ * differs from that in the dump. Pure.
  */
 
 import { edited } from "./edited-message.ts";

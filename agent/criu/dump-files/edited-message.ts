@@ -16,8 +16,8 @@ export function messageOf(fields: Readonly<Record<number, FieldValue>>): Uint8Ar
 }
 
 /**
- * Returns a copy of the message with another value in one field.
- * @param path Field numbers that lead to the field, from the outermost message on.
+ * Returns a copy of the message with another value in one field. The second argument lists the field numbers that lead to it,
+ * from the outermost message on.
  */
 export function edited(
   message: Uint8Array,

@@ -85,7 +85,7 @@ export function fieldsOf(message: Uint8Array): Fields {
 export const numberAt = (message: Uint8Array, path: readonly number[]): number | undefined =>
   cursorAt(message, path)?.varint();
 
-/** Returns a cursor that stands before that number. */
+/** Returns a cursor positioned just before the number at this path. */
 export function cursorAt(message: Uint8Array, path: readonly number[]): Cursor | undefined {
   let cursor = cursorIn(message);
   for (let depth = 0; cursor.at < cursor.end;) {

@@ -9,7 +9,7 @@ import { FILES_MAGIC, imageEntries, numberAt, REMAP_MAGIC, regularFileOf } from 
 const Remap = { file: 1, ghost: 2, type: 3 } as const;
 const [FILE_ID, NAME] = [2, 6];
 const GHOST = 1;
-/** The kernel calls such a file by its inode number. */
+/** The kernel names an O_TMPFILE file after its inode number. */
 const NAMELESS = /\/#\d+( \(deleted\))?$/;
 
 export function namelessFiles(imagesDir: string): Entry[] {

@@ -94,7 +94,7 @@ export function lazyRanges(mmImage: Uint8Array): AddressRange[] {
 export const kernelRanges = (mmImage: Uint8Array): AddressRange[] =>
   mappingsIn(mmImage).filter(({ status }) => (status & KERNEL_AREAS) !== 0);
 
-/** `isPlain` says that a mapping is shared, goes to children, and gets no pages by being made. */
+/** `isPlain` means that a mapping is shared, is inherited by children, and is neither locked nor backed by huge pages. */
 export const memfdMappings = (mmImage: Uint8Array): (Mapping & { isPlain: boolean })[] =>
   mappingsIn(mmImage)
     .filter(({ status }) => (status & MEMFD_AREA) !== 0)

@@ -39,7 +39,7 @@ interface Context {
 class AioContexts {
   readonly #kernel: KernelMemory;
   readonly #at;
-  /** The references of a context without requests. */
+  /** The reference count of a context without requests. */
   readonly #idle: bigint;
 
   constructor() {
@@ -59,7 +59,7 @@ class AioContexts {
     this.#idle = this.#calibrate();
   }
 
-  /** These are kernel internals, so they are trusted only if they show a test request that this process submits. */
+  /** Returns the idle reference count. It is a kernel internal, so it is trusted only if a test request raises it by one. */
   #calibrate(): bigint {
     using undo = new DisposableStack();
     const [silent] = openStreamPair(4096).map((end) => undo.adopt(end, closeSync));

@@ -35,7 +35,7 @@ export class SoftDirtyBits implements WriteMarks {
   }
 
   [Symbol.dispose](): void {
-    // The bits cost the process nothing once they are set.
+    // There is nothing to release: soft-dirty bits cost the process nothing once they are set.
   }
 }
 

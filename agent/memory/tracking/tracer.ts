@@ -11,7 +11,7 @@ import type { SegmentMapping } from "../segments.ts";
 
 const PROGRAM = fileURLToPath(new URL("main.ts", import.meta.url));
 const ANSWER_DEADLINE_MS = 10_000;
-/** Starting the process takes as much CPU as the rest of a small move, so it waits this long for the next one of a drain. */
+/** An idle tracer is kept this long for the next move of a drain: starting one takes as much CPU as a small move. */
 const IDLE_MS = 2_000;
 
 export interface Tracked {
@@ -36,7 +36,7 @@ class TracerProcess implements Disposable {
       // Ctrl-C in a terminal is meant for the agent alone.
       detached: true,
     });
-    // An idle tracer must not hold up the end of the agent. A request has a timer, which does.
+    // An idle tracer must not keep the agent from exiting. During a request, its timer keeps the event loop alive.
     this.#child.unref();
     (this.#child.stdout as Socket | null)?.unref();
     const end = (): void => {
@@ -54,7 +54,7 @@ class TracerProcess implements Disposable {
     }
   }
 
-  /** After a failure it may still hold a thread, or answer late. */
+  /** After a failure the tracer may still hold a thread or answer late, so it is not reused. */
   get isReusable(): boolean {
     return !this.#ended && !this.#hasFailed && this.#waiting.size === 0;
   }
@@ -81,13 +81,12 @@ class TracerProcess implements Disposable {
     }
   }
 
-  /** Ends the process. */
   [Symbol.dispose](): void {
     this.#child.stdin?.end();
   }
 }
 
-/** Processes without a user, and the timers that end them. */
+/** Idle tracer processes, and the timers that end them. */
 const idle = new Map<TracerProcess, NodeJS.Timeout>();
 
 function takeProcess(): TracerProcess {
@@ -100,7 +99,7 @@ function takeProcess(): TracerProcess {
   return new TracerProcess();
 }
 
-/** Has a tracer process to itself until it is disposed. */
+/** Gives exclusive use of a tracer process until it is disposed. */
 export class Tracer implements Disposable {
   #process: TracerProcess | undefined = takeProcess();
 

@@ -15,7 +15,7 @@ import { SoftDirtyBits } from "./soft-dirty.ts";
 export class TrackedProcess implements Disposable {
   readonly startTicks: number;
   readonly #marks: WriteMarks | undefined;
-  /** Pages whose marks were reset without that proof, and which must be read again. */
+  /** Pages whose marks were reset, but which are not proven unchanged. They must be read again. */
   #doubted: readonly Pages[] = [];
 
   /** @param marks undefined if the kernel does not mark this process's writes */
@@ -24,7 +24,7 @@ export class TrackedProcess implements Disposable {
     this.#marks = marks;
   }
 
-  /** False means that all of its pages are read in each round, and in the freeze. */
+  /** False means that all pages of the process are read in each round, and in the freeze. */
   get knowsWrites(): boolean {
     return this.#marks !== undefined;
   }

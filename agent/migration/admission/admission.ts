@@ -74,7 +74,7 @@ export class Admission {
     const attributes = `/proc/${labelledPid}/attr`;
     const label = labelIn(readText(`${attributes}/apparmor/current`) || readText(`${attributes}/current`));
     const isStaged = config.linux.namespaces.some(({ type }) => type === "user");
-    // The agent mounts this one itself, so runc's configuration lacks it.
+    // The agent mounts the boot id itself, so runc's configuration lacks that mount.
     const source = isStaged ? stagedPath(paths, paths.bootId) : paths.bootId;
     const mounts = [
       ...config.mounts,
@@ -116,7 +116,7 @@ export class Admission {
     separateFamilies(images, familiesToSeparate(image));
     // Such a container can unmount its /proc masks anyway. Its user namespace protects what they hide.
     if (!this.#rules.mayMount) this.#adaptCovers(names);
-    // Where containers have a label, the dump has no other.
+    // If this host labels its containers, the check has refused all other labels, so no profile can be missing.
     return { droppedProfiles: this.#rules.label === undefined ? dropMissingProfiles(images, image) : [] };
   }
 

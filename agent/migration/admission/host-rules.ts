@@ -38,7 +38,7 @@ export interface HostRules {
   /** The bounding set, by the kernel's numbers for capabilities. */
   readonly capabilities: ReadonlySet<number>;
   readonly noNewPrivileges: boolean;
-  /** Whether it needs a user namespace, outside of which its capabilities would do harm. */
+  /** Whether the container needs a user namespace, outside of which its capabilities would do harm. */
   readonly hasUserNamespace: boolean;
   /** Whether it is a system container, which may make a few more system calls. */
   readonly isGuest: boolean;

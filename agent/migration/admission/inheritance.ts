@@ -26,7 +26,7 @@ interface Heritage {
 interface Ancestor {
   readonly program: number | undefined;
   readonly byStart: ReadonlyMap<number | undefined, Heritage>;
-  /** The pids of the family, unless it is one that needs no change. */
+  /** The pids of the process's family, or undefined if that family needs no change. */
   readonly family: number[] | undefined;
 }
 

@@ -12,7 +12,7 @@ import type { Image } from "./image.ts";
 
 /** This file has a line "NAME (MODE)" for each profile. A host without AppArmor lacks it. */
 const LOADED = "/sys/kernel/security/apparmor/profiles";
-/** A label joins several profiles with this. */
+/** AppArmor joins stacked profiles in a label with this separator. */
 const STACKED = "//&";
 /** These fields lead from CRIU's core_entry to the label of its thread. */
 const LABEL = [5, 10, 15];

@@ -70,7 +70,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
       progress.figures({ filesystemBytes: layerBytes + volumes.bytes, sentBytes: sender.sentBytes });
       progress.sent(sender.rawBytes);
     };
-    // The leader calls a move off that shows no progress, and a large volume takes long.
+    // Keep reporting: the leader cancels a move that shows no progress, and a large volume takes long.
     undo.use(setInterval(tell, TELL_EVERY_MS));
     if (sleep !== undefined) await announceSleep(writer, sleep);
     await volumes.sendAll();
@@ -103,7 +103,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     signal.throwIfAborted();
     const stoppedAt = performance.now();
     if (running !== undefined) progress.figures({ freezeMs: stoppedAt - haltedAt });
-    // Nobody waits for a container that was stopped before.
+    // A container that was already stopped has no waiting clients, so there is no need to hurry.
     if (running !== undefined) sender.hurry();
     await volumes.sendAfterStop();
     layerBytes += await files.sendChange(await findWriters([]), signal);

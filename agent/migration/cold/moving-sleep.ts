@@ -56,7 +56,7 @@ export async function handOverPackets(
   for (const packet of packets) await writer.write(RecordKind.PACKET, packet);
 }
 
-/** Takes these records in on the target. The dump itself passes admission when the container wakes. */
+/** Receives a sleeper's records on the target. The dump itself passes admission when the container wakes. */
 export class IncomingSleep {
   readonly #inputs: Pick<TargetInputs, "host" | "runtime" | "signal">;
   readonly #hold: Pick<PacketHold, "begin" | "take">;
@@ -146,7 +146,7 @@ function decodeSleep(bytes: Buffer): Sleep {
   try {
     sleep = JSON.parse(bytes.toString()) as Record<string, unknown>;
   } catch {
-    // The check below refuses it.
+    // The check below refuses malformed JSON.
   }
   if (!Object.entries(IS_VALID).every(([name, isValid]) => isValid(sleep?.[name])))
     throw new GodwitError("corrupt", "the description of the container's saved memory is malformed");

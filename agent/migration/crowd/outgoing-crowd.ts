@@ -28,9 +28,9 @@ export interface Sibling {
   readonly model: number;
   /** The sibling's own pages. All others are absent, or shared copy-on-write with its model. */
   readonly own: readonly Pages[];
-  /** The own pages for which a fork of the model has no page that could be used instead. */
+  /** The pages of `own` that cannot be inherited by forking the model. */
   readonly fresh: readonly Pages[];
-  /** The own pages that the kernel has not marked as written. */
+  /** The pages of `own` that the kernel has not marked as written. */
   readonly unmarked: readonly Pages[];
 }
 
@@ -43,7 +43,7 @@ export interface Crowd extends KnownWriters {
   readonly rows: readonly (AddressRange & { readonly pid: number })[];
 }
 
-/** A post-copy's pager works by CRIU's mappings. */
+/** A post-copy's pager relies on the mappings in CRIU's dump, so stacks and siblings are then left to CRIU. */
 const isPossible = (kind: (typeof CROWD_KINDS)[number], { order }: Copy): boolean =>
   kind === "threads" || kind === "connections" || order.mode !== MigrationMode.POSTCOPY;
 

@@ -1,4 +1,4 @@
-/** Tells agent/c/crowd/restore/plan.c where the pages of siblings lie among the files of a received dump. */
+/** Tells agent/c/crowd/restore/steps.c where the pages of siblings lie among the files of a received dump. */
 
 import { writeFileSync } from "node:fs";
 
@@ -8,7 +8,7 @@ import type { SiblingPages } from "./crowd-note.ts";
 
 const NAME_BYTES = 64;
 
-/** Returns four words, the names of the files, and four numbers for each piece. Pure. */
+/** Encodes a header of four 32-bit words, the file names, and each piece's address, length, offset and file index. Pure. */
 function listOf({ innerPid, there }: SiblingPages, index = new PageIndex()): Uint8Array[] {
   const files: string[] = [];
   const pieces: number[] = [];

@@ -12,7 +12,7 @@ import type { Copy } from "../source/copy-job.ts";
 const PATIENCE_MS = 3_000;
 /** After a longer copy, the list is made again. */
 const FRESH_MS = 60_000;
-/** A container reads fewer pages than this sooner than its host starts the reader. */
+/** A shorter list is not sent: the container would read those pages itself before the target had started to prefetch them. */
 const FEWEST_PAGES = 64;
 /** The size of `struct run` in agent/c/warm/warm.h, and the offsets of its fields. */
 const Run = { bytes: 16, pages: 8, pathBytes: 14 } as const;
@@ -24,7 +24,7 @@ function isWorthSending(list: Buffer): boolean {
   return false;
 }
 
-/** The list is made beside the copy, from the moment at which this is constructed. */
+/** Lists the cached files in the background during the copy, starting in the constructor. */
 export class CachedFiles implements Disposable {
   readonly #copy: Copy;
   readonly #stop = new AbortController();
@@ -36,7 +36,7 @@ export class CachedFiles implements Disposable {
     if (copy.sender.peer.takesCachedFiles === true) this.#list = this.#make();
   }
 
-  /** Call this before the last rounds, so that the freeze has nothing to do with it. */
+  /** Call this before the last rounds, so that sending the list does not lengthen the freeze. */
   async send(): Promise<void> {
     if (this.#list === undefined) return;
     if (performance.now() - this.#listedAt > FRESH_MS) this.#list = this.#make();
@@ -45,7 +45,7 @@ export class CachedFiles implements Disposable {
     if (isWorthSending(list)) await this.#copy.writer.write(RecordKind.CACHED_FILES, list);
   }
 
-  /** Never rejects: the move is worth more than the list. */
+  /** Never rejects: the list is an optimization, and must not fail the move. */
   async #make(): Promise<Buffer> {
     const { host, order, record, runtime, signal } = this.#copy;
     const pieces: Buffer[] = [];

@@ -14,7 +14,7 @@ import type { Tree } from "./tree-copy.ts";
 
 /** A file is copied before it is hashed, which takes this much longer than hashing mapped memory. */
 const READ_FACTOR = 2;
-/** A volume may have millions of files, so the rest is taken to be like this many. */
+/** A volume may have millions of files, so the estimate extrapolates from this many. */
 const SURVEYED_FILES = 10_000;
 /** A file system needs about this much for each file, besides its content. */
 const INODE_BYTES = 1024;
@@ -25,7 +25,7 @@ export async function estimateTree(tree: Tree, writers: Writers, signal: AbortSi
   const open = new OpenInTree(tree, statSync(folder).dev, writers);
   const sample = new FileSample();
   let [files, comparedBytes, watchableBytes] = [0, 0, 0];
-  // The copy waits for this, so files are counted while their folder is listed, which needs no stamp for each.
+  // The copy waits for this estimate, so files are counted while their folder is listed, without building a stamp for each.
   const countFile = (path: string, parent: number, name: string): boolean => {
     const file = sizeOfFile(parent, name);
     if (file === undefined) return false;

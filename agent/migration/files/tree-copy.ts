@@ -45,7 +45,7 @@ export interface TreeState {
 
 /** Takes the paths that were deleted with `write`, and tars with `writePieces`. */
 export interface TreeSink extends Pick<RecordWriter, "write" | "writePieces"> {
-  /** It does not refer to a piece once it has asked for the next. */
+  /** The sink is done with a piece once it asks for the next, so the piece's buffer can be reused. */
   readonly copiesBodies?: boolean;
 }
 
@@ -133,7 +133,7 @@ export class TreeCopy implements Disposable {
 
   /**
    * Sends what others have changed since `sendChange`, while the container is still frozen.
-   * @param isExpected whether it is worth a scan if there is no journal
+   * @param isExpected whether changes are likely enough to scan the whole tree if there is no journal
    */
   async sendRest(isExpected: boolean, signal: AbortSignal): Promise<number> {
     const changes = this.#changes() ?? (isExpected ? undefined : new Changes());

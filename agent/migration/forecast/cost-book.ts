@@ -18,7 +18,7 @@ import {
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
 const PROBE_HOLDS_MS = 600_000;
-/** A probe sends more bytes than a small container has, so the forecasts and moves of this time share one. */
+/** Forecasts and moves reuse a probe's result for this long, because a probe sends more bytes than a small container has. */
 const PROBE_EVERY_MS = 60_000;
 /** A probe is short and runs cold code, so a stream may be this many times as fast. */
 const PROBE_SHORTFALL = 3;
@@ -73,7 +73,7 @@ export class CostBook {
     return bytesPerSecond;
   }
 
-  /** Returns what `probed` makes of a recent probe, or else of a new one. Undefined means that the peer did not answer. */
+  /** Probes the link unless a recent result is cached. Returns the rate as `probed` does, or undefined if the peer is silent. */
   async probe(peer: string, measure: () => Promise<number | undefined>): Promise<number | undefined> {
     const atMs = performance.now();
     let last = this.#probing.get(peer);

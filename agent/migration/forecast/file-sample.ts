@@ -8,10 +8,10 @@ import { sizeIn } from "../../stream/compression.ts";
 import { openRegular } from "../../native/read-inside.ts";
 
 const PIECE_BYTES = 32 * 1024;
-/** A piece stands for at least this much, and for this share of all bytes before it. So a terabyte takes about 100 pieces. */
+/** Samples lie at least `bytes` apart, and `share` of all bytes before them. So a terabyte takes about 100 samples. */
 const STEP = { bytes: 8 * 2 ** 20, share: 1 / 8 };
 const IMAGE = { pieces: 32, tries: 2_000 };
-/** The fractions of its multiples are spread evenly, however many are taken. */
+/** The fractional parts of its multiples are spread evenly, which suits any number of samples. */
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
 export class FileSample {

@@ -26,7 +26,7 @@ import { SMALL_PAGES, SubjectSampler } from "./subject-sampler.ts";
 import { tenantOf } from "../../../proto/contract/tenant.ts";
 import { ForecastTurns } from "./forecast-turns.ts";
 
-/** By this time nobody waits for the answer any more. */
+/** Timeout of a forecast. The caller has given up by then. */
 const LONGEST_MS = 15_000;
 
 export interface RunningContainer {

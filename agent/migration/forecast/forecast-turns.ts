@@ -5,7 +5,7 @@ import { TokenBucket } from "../../stream/token-bucket.ts";
 
 /** Each forecast measures a container for about a second. */
 const MAX_AT_A_TIME = 8;
-/** A tenant's forecasts may last this long. The burst is enough for the plan of a drain. */
+/** Rate limit on the time that a tenant's forecasts take. The burst is enough for the plan of a drain. */
 const TENANTS_MS = { aSecond: 250, burst: 300_000 };
 
 export class ForecastTurns {

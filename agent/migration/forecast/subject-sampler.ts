@@ -19,7 +19,7 @@ const LOOKS_MS = [100, 300, 900];
 /** During a long first round, later looks tell whether the writes go to the same pages or to ever new ones. */
 const LATER_LOOKS_MS = [2_700, 8_100, 24_300];
 
-/** A round over this many pages (16 MiB) takes no longer than the first look at them, so nothing needs to wait for a look. */
+/** A round over this many pages (16 MiB) ends before the sample is first read again, so a small move does not wait for that. */
 export const SMALL_PAGES = 4_096;
 
 export class SubjectSampler implements Disposable {
@@ -72,7 +72,7 @@ export class SubjectSampler implements Disposable {
     if (sample.memoryPages <= SMALL_PAGES && marked.length === 0) looked();
     for (const lookMs of LOOKS_MS) {
       await this.#lookAfter(lookMs, signal);
-      // The rounds clear the marks.
+      // Once the copy has begun, its rounds clear the soft-dirty bits, and the count would be too low.
       if (!this.#isCopied) this.#markedPages = await markedPages(marked, fairTurns(signal));
       const busyCores = (containers.cpuUsageUsec() - usedUsec) / 1000 / (performance.now() - this.beganAt);
       this.#slowdown = Math.max(this.#slowdown, slowdownOf(busyCores, availableParallelism()));
@@ -85,7 +85,7 @@ export class SubjectSampler implements Disposable {
     await this.#sample?.look(signal);
   }
 
-  /** Call this when the copy begins. The sampler then takes its later looks too, and rejects as `done` does. */
+  /** Call this when the copy begins. The sample is then also read at LATER_LOOKS_MS. Rejects as `done` does. */
   async followCopy(): Promise<void> {
     this.#isCopied = true;
     await this.done;

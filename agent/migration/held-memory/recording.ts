@@ -50,7 +50,7 @@ export class Recording implements AsyncDisposable {
   readonly #runs: RecordedRun[] = [];
   readonly #beganAt = performance.now();
   #waitedMs = 0;
-  /** Is set when no more pages are taken. It resolves with whether the file is complete. */
+  /** Set when the recording takes no more pages. Resolves with whether the file is complete. */
   #ended: Promise<boolean> | undefined;
   #memory: HeldPages | undefined;
 
@@ -76,7 +76,7 @@ export class Recording implements AsyncDisposable {
     if (bavail <= blocks * FREE_PART) throw new Error("the disk is nearly full");
   }
 
-  /** Records consecutive pages, with whose digests `digests` begins. `bytes` may be reused when this resolves. */
+  /** Records consecutive pages. Their digests are at the start of `digests`. `bytes` may be reused when this resolves. */
   async add(space: string, address: number, bytes: Uint8Array, digests: Uint32Array): Promise<void> {
     const { backlog, slot } = this.#writer;
     const pages = Math.min(bytes.byteLength, this.#options.limitBytes - slot * PAGE_BYTES) / PAGE_BYTES;
@@ -91,7 +91,7 @@ export class Recording implements AsyncDisposable {
     this.#writer.append(bytes.subarray(0, pages * PAGE_BYTES));
   }
 
-  /** Returns whether the disk has caught up within the move's patience. */
+  /** Returns whether the disk has caught up before the timeout (see PATIENCE_MS). */
   async #catchUp(): Promise<boolean> {
     const beganAt = performance.now();
     const patienceMs = PATIENCE_MS + PATIENCE_PART * (beganAt - this.#beganAt) - this.#waitedMs;

@@ -9,7 +9,7 @@ export const FILE_ID_BYTES = 16;
 export const WORKING_DIRECTORY = -100;
 
 export interface HeldFile {
-  /** As the host numbers it. */
+  /** The pid on the host. */
   readonly pid: number;
   readonly descriptor: number;
   /** The device number comes first. */

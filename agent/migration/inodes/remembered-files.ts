@@ -47,13 +47,13 @@ export interface SqliteUsers {
   readonly isComplete: boolean;
 }
 
-/** Finding this out before the freeze keeps the blackout short. */
+/** Finds the programs that use SQLite. Doing this before the freeze keeps the blackout short. */
 export async function programsWithSqlite(
   pids: readonly number[],
   mounts: readonly VolumeMount[] = [],
 ): Promise<SqliteUsers> {
   const [found, seen] = [new Set<string>(), new Set<string>()];
-  // A server's workers hold the same files, and what the container writes during this search is left for the freeze.
+  // Workers hold the same files, so try each only once: whatever is written during this search must be sent in the freeze.
   const tried = new Set<string>();
   const isComplete = await eachProcess(pids, async (pid, program, step) => {
     if (!seen.has(program) && (await mappingsOf(pid, step)).some(isSqliteLibrary)) found.add(program);

@@ -120,7 +120,7 @@ function* staticVariables(memory: ProcessMemory, mappings: readonly AnyMapping[]
       yield memory.read(at, Math.min(PIECE_BYTES, end - at));
 }
 
-/** Returns the members of the list at `first`, or none unless every one of them is what SQLite would have made. */
+/** Returns the members of the list at `first`, or none if any of them is not a valid unixInodeInfo. */
 export function listAt(
   memory: Pick<ProcessMemory, "read">,
   first: number,

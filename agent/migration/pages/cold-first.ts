@@ -8,7 +8,7 @@ import { HOT_AFTER_MS } from "../../model/freeze-rule.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 
 const SLICE_BYTES = 16 * 2 ** 20;
-/** Looking for written pages takes at most one part in this many of a round's time. */
+/** Scans for written pages take at most 1 / LOOKING_PARTS of a round's time. */
 const LOOKING_PARTS = 20;
 
 /**
@@ -31,7 +31,7 @@ export async function* coldFirst(
       const beganMs = elapsedMs();
       if (beganMs >= looksAtMs) {
         hot = await written();
-        // A process that has written little so far is looked at ever less often.
+        // Back off exponentially while the process has written little.
         const pauseMs = pagesOf(hot) * PAGE_BYTES < SLICE_BYTES ? beganMs : HOT_AFTER_MS;
         looksAtMs = beganMs + Math.max(pauseMs, LOOKING_PARTS * (elapsedMs() - beganMs));
       }

@@ -66,7 +66,7 @@ export async function hearDump(
     filled = await more;
   }
   sendPacket(descriptor, new Uint8Array(4));
-  // After a failure they are left alone, because a thread might still be receiving into one.
+  // After a failure the buffers are not given back, because a thread might still be receiving into one.
   for (const buffer of buffers) pageBuffers.giveBack(buffer);
 }
 

@@ -34,7 +34,7 @@ import type { RoundFigures } from "./round-figures.ts";
  * round over all of the memory.
  */
 const MISSED_BYTES = 8 * 1024 * 1024;
-/** A process with less memory is sent sooner than its hot pages are found. */
+/** For a smaller process, sending all memory is faster than finding its hot pages. */
 const SMALL_PROCESS_BYTES = 16 * 1024 * 1024;
 
 export interface MemoryRoundsOptions {
@@ -55,9 +55,9 @@ export class MemoryRounds {
   readonly #tracker: WriteTracker;
   readonly #putsOffHotPages: boolean;
   readonly #recording: Recording | undefined;
-  /** The CPU time that each process had used when the last round began that left none of its pages in doubt. */
+  /** Each process's CPU time at the start of the latest round that left none of its pages to be read again. */
   readonly #copiedAtNs = new WeakMap<TrackedProcess, bigint | undefined>();
-  /** It serves one dump only. */
+  /** A LastRound serves one dump only. */
   #last: LastRound | undefined;
   rounds = 0;
   /** Pages that were sent as references to the target's held memory, in all rounds. */

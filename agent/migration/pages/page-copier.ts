@@ -44,8 +44,8 @@ export class PageCopier {
   readonly sender: ImageSender;
   readonly ledger: PageLedger;
   /**
-   * Whether pages may be sent as references to the previous process's, which forks often equal. This is correct only
-   * while all pages in the ledger are from the current round.
+   * Whether a page may be sent as a reference to an equal page of the previous process, as is common among forks. This is correct
+   * only while all pages in the ledger are from the current round.
    */
   inherits = false;
   readonly #held: HeldIndex | undefined;

@@ -33,7 +33,7 @@ export const MAX_RUN_PAGES = 256;
 
 const WORD = 2 ** 32;
 
-/** Returns `head`, into which it has written. */
+/** Writes the run into `head`, and returns that buffer. */
 export function encodePageRun(run: PageRun, head: Buffer = Buffer.alloc(PAGE_RUN_HEAD_BYTES)): Buffer {
   head.writeUInt32LE(run.address % WORD, 0);
   head.writeUInt32LE(Math.floor(run.address / WORD), 4);

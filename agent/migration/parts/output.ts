@@ -7,7 +7,7 @@ import { baseOf, type Copy } from "../source/copy-job.ts";
 import type { Described, Frozen, Part, Subject } from "./part.ts";
 
 export class Output implements Part {
-  /** The other end has the log up to here. */
+  /** The other end has the log up to this offset. */
   offset: number;
   readonly #copy: Copy;
 

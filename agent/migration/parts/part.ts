@@ -17,7 +17,7 @@ export interface PartKind<P extends Part = Part> {
   open(copy: Copy): P | Promise<P>;
 }
 
-/** What a part does while the container is frozen stands in source/freeze-order.ts. */
+/** source/freeze-order.ts defines what each part does while the container is frozen. */
 export interface Part {
   /** Sends what the other end lacks, while the container runs. */
   copy?(): Promise<unknown>;

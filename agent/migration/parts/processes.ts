@@ -77,7 +77,7 @@ export class Processes implements Part {
     const cpuset = record.spec.limits?.cpuset;
     const makers = new Map(crowd?.tasks.map(({ maker, tid }) => [tid, maker]));
     const settings = await keepSettings(runtime.paths.images, pids, atRest.exitCodes, cpuset, makers);
-    // A crowd works on all cores.
+    // The crowd is dumped on all cores, so a container that has one is not pinned.
     if (crowd === undefined && pids.length >= ONE_CORE_FROM_PROCESSES) shareOneCore(this.#copy, settings);
   }
 

@@ -48,7 +48,7 @@ export class Sockets implements Part {
     return new Sockets(copy, plug, await plug.openStragglers(copy.purpose.kind !== "move"));
   }
 
-  /** Reads the settings of many sockets in short freezes. If this throws, the record has the container thawed. */
+  /** Reads the settings of many sockets in short freezes. If this throws, the "frozen" status in the record leads to a thaw. */
   async settle(): Promise<void> {
     const { running, runtime, setStatus, signal } = this.#copy;
     let isFrozen = false;

@@ -39,7 +39,7 @@ export async function readSockets(pid: number, turn: () => Promise<void>): Promi
   return { waiting, usesIpv6 };
 }
 
-/** This asks only the listeners. To list a container's connections, the kernel walks the table of the whole host. */
+/** Checks only the listeners' accept queues: to list a container's connections, the kernel walks the whole host's table. */
 function hasWaiting(pid: number): boolean {
   try {
     using queues = SocketQueues.openIn(`/proc/${pid}/ns/net`);

@@ -40,7 +40,7 @@ function foldersOf(pid: number): Opened[] {
   return found;
 }
 
-/** A buffer in which no entry fits does not move the position. */
+/** Tests for unread entries with a buffer too small for any: getdents then fails without moving the position. */
 function hasMore(pid: number, descriptor: number): boolean {
   using taken = new DisposableStack();
   try {

@@ -1,4 +1,4 @@
-/** Finds state of threads that /proc does not show and CRIU would lose without a word. This needs BPF. */
+/** Finds state of threads that /proc does not show and CRIU would silently lose. This needs BPF. */
 
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { innerId, readText } from "../../../shared/linux/proc.ts";
@@ -7,7 +7,7 @@ import { blocker } from "./unsupported.ts";
 
 /** Short-lived programs have these states too, so a move waits for them to pass. */
 export interface Obstacle {
-  /** This is the same for as long as nothing has changed. */
+  /** Identifies the obstacle, and stays the same while it lasts unchanged. */
   readonly key: string;
   readonly blocker: Blocker;
 }
@@ -17,7 +17,7 @@ export function obstacle(pid: number, kind: string, what: string, advice: string
   return { key: `${pid} ${what} ${detail}`, blocker: blocker(kind, `${who} ${what}`, advice, detail !== "") };
 }
 
-/** Each has a path that is 0 for most threads, a kind of blocker, and what the process has done. */
+/** Each row has the path of a task_struct field that is normally 0, a kind of blocker, and the explanation. */
 const UNKEPT = [
   ["mm.context.ldt|", "segments", "has segment descriptors of its own (modify_ldt)"],
   ["core_cookie|", "core-scheduling", "keeps others off its cores (PR_SCHED_CORE)"],

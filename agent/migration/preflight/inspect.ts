@@ -44,7 +44,6 @@ import {
 import { hiddenState, semaphoresOf } from "./hidden-state.ts";
 import { halfReadFolder } from "./folders.ts";
 
-/** A running container. */
 export interface Subject {
   readonly initPid: number;
   readonly pids: readonly number[];

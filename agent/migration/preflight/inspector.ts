@@ -30,7 +30,7 @@ const INTERVAL_MS = 12_000;
  */
 const BLOCKED_INTERVAL_MS = 2_000;
 const TICK_MS = 500;
-/** The agent's other work during an inspection counts as well, and must not put off the next one for long. */
+/** Caps the pause between inspections: the CPU time that it is computed from includes the agent's other work. */
 const LONGEST_PAUSE_MS = 30_000;
 /**
  * Largest share of a core that inspections may take. If there are many containers, each is inspected less often. Waiting
@@ -125,7 +125,7 @@ export class Inspector implements AsyncDisposable {
 
   #overdueMs(id: string, initPid: number, nowMs: number): number {
     const known = this.#known.getOrInsert(id, { initPid: 0, atMs: nowMs, findings: NOTHING });
-    // A new process has only a head start, or containers that start all the time would keep the others from their turn.
+    // A new init process gets a head start, not priority: containers that keep restarting would starve the others.
     if (known.initPid !== initPid) return nowMs - known.atMs + INTERVAL_MS;
     const { blockers, backlog } = known.findings;
     const interval = blockers.length > 0 || backlog.size > 0 ? BLOCKED_INTERVAL_MS : INTERVAL_MS;

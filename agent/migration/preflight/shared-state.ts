@@ -43,7 +43,7 @@ export async function connectionBlocker(
     : undefined;
 }
 
-/** Call this for each frozen container of a group. Throws if a live move would part it from another one. */
+/** Call this for each frozen container of a group. Throws if a live move would split state that it shares with another. */
 export async function refuseSharedState(
   gathering: Gathering,
   { name, volumes }: ContainerSpec,
@@ -76,7 +76,7 @@ function exclusiveState(
   if (file.kind === "fifo") return { key, what: `the named pipe ${link}` };
   if (!link.endsWith(DELETED)) return undefined;
   if (file.nlink === 0) return { key, what: `the removed file ${link.slice(0, -DELETED.length)}` };
-  // CRIU links a file that has another name into the folder of its removed one, and two CRIUs choose the same names.
+  // CRIU makes a temporary link in the folder of the removed name, and the links of two CRIUs would collide there.
   const folder = dirname(link);
   return { key: name + folder.slice(path.length), what: `a removed hard link in ${folder}` };
 }

@@ -1,4 +1,4 @@
-/** Listens to a dump whose memory nobody wants. */
+/** Serves CRIU's page socket during a rehearsal, and discards the memory. */
 
 import { pageServerHeader } from "../../criu/page-server.ts";
 import { hearDump, takeDumpBuffers } from "../pages/dump-listener.ts";

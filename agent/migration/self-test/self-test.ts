@@ -42,9 +42,9 @@ import { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import { Specimen } from "./specimen.ts";
 
 export interface SelfTestOptions {
-  /** This shows that the self-test needs the correction. */
+  /** A correction to turn off, to prove that the self-test fails without it. */
   readonly disabled?: Correction;
-  /** The holder holds only this kind of state, if it has one of that name. */
+  /** Restricts the holder (agent/c/holder) to this kind of state, if it knows a kind of that name. */
   readonly only?: string;
 }
 
@@ -205,7 +205,7 @@ class Trial {
     });
   }
 
-  /** Unless the copy may run, its CRIU is killed at the last moment. */
+  /** If `mayRun` is false, CRIU is killed just before the restored program would run. */
   async #restore(mayRun: boolean): Promise<void> {
     const it = this.#it;
     await using session = await this.#startRestore();

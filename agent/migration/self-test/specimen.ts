@@ -88,7 +88,7 @@ export class Specimen {
           .filter((pid) => pid > 0 && isInside(pid));
   }
 
-  /** Waits for a line of the holder that begins like this, and throws the first complaint that it has. */
+  /** Waits for a line of the holder's output with this prefix. Throws the first error that the holder reports. */
   async says(start: string): Promise<void> {
     const said = (): string => readText(`${this.root}/out`);
     await until(
@@ -104,7 +104,7 @@ export class Specimen {
   }
 
   async end(): Promise<void> {
-    // The others end with the first process, and so see nobody die.
+    // Kill only the init process. The kernel then kills the others at once, so none of them sees another one die.
     for (const pid of this.pids()) if (innerId(pid, pid) === 1) process.kill(pid, "SIGKILL");
     await this.ended();
   }

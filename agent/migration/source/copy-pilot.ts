@@ -234,7 +234,7 @@ export class CopyPilot implements Disposable {
     const changedBytes = changedPages * PAGE_BYTES;
     const size = this.#size();
     const scannedBytes = Math.max(0, size.memoryBytes - skippedPages * PAGE_BYTES) + (size.sharedBytes ?? 0);
-    // The learned cost goes by bytes alone, and is far too low for many small processes.
+    // The learned cost depends on bytes alone, and is far too low for many small processes.
     const looking = Math.max(askingMs, scanMs(host.costs.costs, scannedBytes));
     if (heldPages > 0) {
       // A round that refers to held pages measures neither the link nor the scan.

@@ -21,7 +21,7 @@ const TRIES = 40;
  * some programs wait for a core most of the time, so few attempts succeed. The container runs between attempts.
  */
 const VFORK_MS = 10_000;
-/** New connections wait meanwhile, so this is shorter than the wait for such a folder before the freeze. */
+/** Timeout for half-read folders. It is shorter than the one before the freeze, because new connections wait meanwhile. */
 const FOLDER_MS = 5_000;
 const PATIENCE_MS = 15;
 /** How long a process gets to read its datagrams. Doubles with each attempt, as it may have to wait for a core. */

@@ -144,7 +144,7 @@ export class FrozenCopy implements AsyncDisposable {
     if (this.#copy.order.verify) await this.#portray();
   }
 
-  /** This comes before CRIU touches the tasks, which changes some of their state. */
+  /** Reads the kernel state for a verification. This must come before CRIU touches the tasks, which changes some of it. */
   async #portray(): Promise<void> {
     const { record, running, runtime, signal } = this.#copy;
     const beganAt = performance.now();
@@ -153,7 +153,7 @@ export class FrozenCopy implements AsyncDisposable {
   }
 
   async dump(): Promise<void> {
-    // The parts keep this thread busy, so they begin when CRIU has its last answer. Not every release asks for one.
+    // The parts block this thread, so they start after CRIU's last notification, or on this timeout if a release sends none.
     using _late = setTimeout(() => this.#freeze.announce("seized"), LAST_QUESTION_MS);
     await this.#criu.until("dumped");
     this.#freeze.announce("seized");

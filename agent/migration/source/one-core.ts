@@ -13,14 +13,14 @@ import { setAffinityOf } from "../../native/scheduling.ts";
 import type { Copy } from "./copy-job.ts";
 import { logMissed } from "../../criu/report.ts";
 
-/** With fewer processes, this takes longer than it saves. */
+/** With fewer processes, pinning takes longer than it saves. */
 export const ONE_CORE_FROM_PROCESSES = 6;
 /** The field "processor" of /proc/PID/stat, counted from the state. */
 const LAST_CPU = 36;
 
 const isBound = ({ threads }: ProcessSettings): boolean => threads.some(({ settings }) => "cpus" in settings);
 
-/** @param settings those of the container's processes, which must have been read before */
+/** @param settings the settings of the container's processes, which must be read before the pinning */
 export function shareOneCore(
   { host, runtime, waitingDump }: Copy,
   settings: readonly ProcessSettings[],

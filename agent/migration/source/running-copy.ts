@@ -86,7 +86,7 @@ export class RunningCopy {
     const { order, signal } = this.#copy;
     for (const name of PART_NAMES) await (this.#parts[name] as Part).settle?.();
     await this.#roundIfDue();
-    // The last rounds may have found that the container writes more by now.
+    // The last rounds may have measured a higher write rate, so check the budget again.
     if (order.blackoutBudgetMs > 0) await this.copyMemory();
     this.#parts["private memory"].rounds.prepareLast();
     await this.#parts.processes.lookAhead();
@@ -110,7 +110,7 @@ export class RunningCopy {
   async #round(): Promise<void> {
     const { pilot, progress, sender } = this.#copy;
     const memory = this.#parts["private memory"];
-    // Memory would converge in vain before the files have caught up with their long first copy.
+    // After a long first copy, files catch up early. Otherwise memory would converge, and be dirtied again while they do.
     const isBehind = memory.rounds.rounds === 1 && this.#hasLongFirstCopy;
     if (isBehind || this.#unsentFileBytes() > WORTH_A_PASS_BYTES) await this.copyFiles();
     const beganAt = performance.now();

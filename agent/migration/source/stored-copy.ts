@@ -1,4 +1,4 @@
-/** Steers a copy into files of this host, for a checkpoint or a sleep. It needs no forecast, and nobody follows it. */
+/** Steers a copy into files of this host, for a checkpoint or a sleep. It needs no forecast and no progress reports. */
 
 import { MigrationOrder, MigrationPhase, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";

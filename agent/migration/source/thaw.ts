@@ -11,7 +11,7 @@ import { endSocketRepair } from "../../native/socket-repair.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 
 const TRACE_DEADLINE_MS = 60_000;
-/** A frozen container waits no longer for the shim. Its pipes hold its output meanwhile. */
+/** Timeout for the shim during a thaw. The container's pipes buffer its output meanwhile. */
 const SHIM_PATIENCE_MS = 2_000;
 
 export interface ThawOptions {
@@ -71,7 +71,7 @@ function undoDump(runtime: ContainerRuntime, record: ContainerRecord, init: Init
   ]);
 }
 
-/** This waits for no I/O, so no new orders can arrive between the last look at them and the thaw. */
+/** This waits for no I/O, so no new orders can arrive between the check of `isWanted` and the thaw. */
 function undoStandstill(runtime: ContainerRuntime, record: ContainerRecord): Promise<void> {
   const { cgroup } = runtime;
   const { cpuMillis = 0, cpuset } = record.spec.limits ?? {};

@@ -13,7 +13,7 @@ const MAX_LOGGED = 20;
 
 /** The checks throw GodwitError `corrupt` when they find a difference. */
 export class ArrivalCheck {
-  /** Milliseconds by which it has lengthened the blackout. */
+  /** Milliseconds by which the checks have lengthened the blackout. */
   tookMs = 0;
   readonly #job: RestoreJob;
   readonly #digests: Digests;
@@ -48,7 +48,7 @@ export class ArrivalCheck {
     await this.#timed(() => verifyMemory(this.#container, this.#digests, pids));
   }
 
-  /** A checkpoint or a sleeper has no source to go back to, and is better off with a difference than without its memory. */
+  /** A difference fails a move. For a checkpoint or a sleeper it is only logged, as there is no source to fall back to. */
   async state(initPid: number): Promise<void> {
     const { host, origin, progress, record } = this.#job;
     let differences: string[] = [];

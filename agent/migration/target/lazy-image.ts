@@ -61,7 +61,7 @@ export function writeSplitList(
 
 export interface FollowingPages {
   readonly pagesId: number;
-  /** These have arrived. */
+  /** The pages whose content has arrived. */
   readonly content: readonly Pages[];
   readonly following: readonly Pages[];
 }

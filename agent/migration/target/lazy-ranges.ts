@@ -34,7 +34,7 @@ export function chooseLazyRanges(
   if (later === "nothing") return undefined;
   const pids = [...spaces.keys()].flatMap((space) => processOf(space) ?? []);
   const parents = later === "everything" ? undefined : parentsIn(readFileSync(`${folder}/pstree.img`));
-  // Decoding mappings takes time, so this reads only those of the pager's processes and of their next of kin.
+  // Decoding mappings takes time, so this reads only those of the pager's processes and of their parents and children.
   const paged = new Set(pids).difference(whole);
   const kin = new Set(paged.values().map((pid) => parents?.get(pid)));
   const all = new Map(

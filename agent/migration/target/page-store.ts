@@ -236,7 +236,7 @@ export class PageStore implements Disposable {
         this.#listRounds(space);
   }
 
-  /** Does what needs no other file of the dump, while the source still corrects those. */
+  /** Does the work that needs only the pages, while the source is still correcting the other files of the dump. */
   async #endSpaces(folder: string): Promise<void> {
     for (const [space, { pagesId, runs: came, gone, following }] of this.#spaces) {
       const file = `${folder}/pages-${pagesId}.img`;

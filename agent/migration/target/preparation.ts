@@ -11,7 +11,7 @@ import type { TargetInputs } from "./restore-job.ts";
 
 const TELL_EVERY_MS = 1_000;
 
-/** It calls `needsImage` when all that it can do without the image is done, and puts what it acquires on `owned`. */
+/** The work calls `needsImage` when it cannot go on without the image, and puts the resources that it acquires on `owned`. */
 type Work<T> = (signal: AbortSignal, needsImage: () => void, owned: AsyncDisposableStack) => Promise<T>;
 
 /** The files of tmpfs mounts wait, because runc makes mount points among them. */
@@ -57,7 +57,7 @@ export class Preparation<T> implements AsyncDisposable {
     return this.#made.value;
   }
 
-  /** Resolves when the stream may be opened. A source of an earlier version would freeze its container too soon. */
+  /** Resolves when the stream may be opened. That is early only with `sourceWaits`: an older source would freeze too soon. */
   async untilFilesMayCome({ sourceWaits }: MigrationOrder): Promise<void> {
     const { host, record } = this.#inputs;
     const isEarly = sourceWaits === true && !(await host.images.has(record.image.digest));
@@ -99,7 +99,7 @@ export class Preparation<T> implements AsyncDisposable {
     }
   }
 
-  /** Resolves when the work has ended, so that a clean-up does not meet it. */
+  /** Resolves when the work has ended, so that a clean-up cannot race with it. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.isDone) this.#over.abort(new GodwitError("cancelled", "the move has failed"));
     await Promise.allSettled([this.#done]);

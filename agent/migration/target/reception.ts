@@ -1,4 +1,4 @@
-/** Opens all that takes the stream of a live move on its target. */
+/** Opens everything that the target needs to receive the stream of a live move. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import { hasRootVolume } from "../../../proto/contract/volumes.ts";

@@ -210,13 +210,13 @@ export class Restoration implements AsyncDisposable {
   /** The tasks create their crowd after CRIU has restored their credentials. */
   async makeCrowd(): Promise<void> {
     const { record, runtime } = this.#job;
-    // A container that shares a volume must have its file locks back before any other of its group runs.
-    // And this host may lack what a task has set, which must show before the switch.
+    // Wait for CRIU before the switch if this host may be unable to restore a task's setting. Also wait if the container shares a
+    // volume: it must have its file locks back before any other of its group runs.
     const mayFail =
       hasCrowd(runtime.paths.images) || this.#description.taskNotes.some((note) => !note.startsWith("call "));
     if (mayFail || this.check !== undefined || hasSharedVolume(record.spec)) await this.#criu?.until("ready");
     else {
-      // CRIU finishes its work beside the next steps. Those block this thread, so they wait until it has its answer.
+      // CRIU finishes in parallel with the next steps. They block this thread, so CRIU must get its answer first.
       await this.#criu?.past(this.#finishing.promise);
       await setImmediate();
     }

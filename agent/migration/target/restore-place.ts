@@ -66,7 +66,7 @@ export class RestorePlace implements AsyncDisposable {
     return place;
   }
 
-  /** Starts CRIU in surroundings that were made earlier. */
+  /** Starts CRIU in the cgroups and the network that `makeSurroundings` has made earlier. */
   static async open(
     host: MigrationHost,
     runtime: ContainerRuntime,

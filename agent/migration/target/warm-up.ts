@@ -1,6 +1,6 @@
 /**
- * Runs the target's readers of a dump before the first one arrives. Node compiles code only when it has run thousands of times,
- * which a server's mappings and files would otherwise bring about during its blackout.
+ * Warms up the JIT for the code that reads dumps, before the first dump arrives. V8 optimizes code only after thousands of runs,
+ * which would otherwise happen during the blackout of a server with many mappings and files.
  */
 
 import { setImmediate } from "node:timers/promises";

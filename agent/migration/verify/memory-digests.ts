@@ -58,7 +58,7 @@ export class MemoryDigester {
 
   /**
    * Call this for the processes in the order of their pids inside the container.
-   * @param like limits the digest to what this one covers: CRIU's own code is still in a restored process
+   * @param like the source's digest, to whose ranges the result is limited: a restored process still contains CRIU's code
    */
   async digest(pid: number, like?: ProcessDigest): Promise<ProcessDigest> {
     const inner = innerId(pid, pid);

@@ -39,7 +39,7 @@ export const droppedPages = (): number =>
   Number(/^pglazyfreed (\d+)/m.exec(readText("/proc/vmstat"))?.[1] ?? 0);
 
 /**
- * For the source. CRIU must have written the dump, and still hold the processes.
+ * Computes the source's digests. CRIU must have written the dump, and still hold the processes.
  * @param droppedBefore `droppedPages()` at the freeze
  */
 export async function takeDigests(
@@ -64,7 +64,7 @@ export const takePortrait = (
 ): Promise<Portrait> =>
   portray(initPid, { isForeign: (path) => isOnStorage(path, spec.volumes), skipsConnections }, signal);
 
-/** For the target, before the restore, which removes the names that CRIU has given to deleted files. */
+/** The target calls this before the restore, which removes the names that CRIU has given to deleted files. */
 export async function verifyFiles(container: Verified, expected: Digests): Promise<void> {
   const changing = container.spec.volumes.filter(({ name }) => container.changing?.includes(name));
   const stays = (file: FileDigest): boolean =>
@@ -72,7 +72,7 @@ export async function verifyFiles(container: Verified, expected: Digests): Promi
   refuse(fileDifference(expected.files.filter(stays), (await filesOf(container)).filter(stays)));
 }
 
-/** For the target, when the processes have all of their memory and have not run yet. */
+/** The target calls this when the processes have all of their memory and have not run yet. */
 export async function verifyMemory(
   container: Verified,
   expected: Digests,

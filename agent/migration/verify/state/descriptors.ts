@@ -1,4 +1,4 @@
-/** The facts of open files. */
+/** Reads the state of open files for a verification. */
 
 import { closeSync, constants, fstatSync, statSync } from "node:fs";
 
@@ -20,13 +20,13 @@ const SYS_KCMP = 312;
 const OF_OPENING = 0o20_700_000;
 /** The kernel adds EPOLLERR and EPOLLHUP to each new watch. */
 const ALWAYS_WATCHED = 0x18;
-/** An open file is compared with so many earlier openings of the same file. */
+/** An open file is compared with at most this many earlier openings of the same file. */
 const MAX_OPENINGS = 64;
 
 export interface DescriptorOptions {
   /** Whether a file is on shared storage, which may hang, and which others may change. */
   readonly isForeign: (path: string) => boolean;
-  /** The restore of a checkpoint closes them. */
+  /** Leaves out TCP connections, because the restore of a checkpoint closes them. */
   readonly skipsConnections: boolean;
 }
 

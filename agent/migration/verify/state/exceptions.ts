@@ -8,11 +8,11 @@ import { isRootOfNamespace } from "../../../model/user-ids.ts";
 
 export interface Exception {
   readonly topic: "Processes" | "Time" | "Memory" | "Files" | "Sockets";
-  /** For the manual. */
+  /** The text in docs/reference/what-changes.md. */
   readonly words: string;
-  /** The fields that this excuses, as portrait.ts names them. A change without any cannot be seen from outside. */
+  /** The fields that may differ, as portrait.ts names them. Absent if the change cannot be seen from outside. */
   readonly fields?: RegExp;
-  /** Without this, the fields are not even read. */
+  /** Tells whether a difference is allowed. If absent, the fields are not even read. */
   readonly allows?: (before: string, after: string) => boolean;
 }
 
@@ -100,7 +100,7 @@ export function exceptionFor(field: string): Exception | undefined {
   return known.get(field);
 }
 
-/** Reading some of the others would change them, as with a socket's error. */
+/** Fields that are not compared must not be read: reading changes some of them, such as a socket's error. */
 export function isCompared(field: string): boolean {
   const exception = exceptionFor(field);
   return exception === undefined || exception.allows !== undefined;

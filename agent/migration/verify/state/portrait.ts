@@ -67,7 +67,7 @@ function processesBelow(initPid: number): (readonly [number, number])[] {
   return Array.from(pids, (pid) => [innerId(pid, pid), pid] as const).sort(([a], [b]) => a - b);
 }
 
-/** Each kernel has other files in /proc and /sys that must be hidden. */
+/** Leaves out the masks in /proc and /sys, because the paths to mask differ between kernels. */
 function addMounts(facts: Facts, pid: number): void {
   const lines = readText(`/proc/${pid}/mountinfo`).split("\n");
   const mounts = lines.flatMap((line) =>

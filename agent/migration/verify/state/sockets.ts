@@ -1,4 +1,4 @@
-/** The facts of sockets. Their options are found by asking for every number, so this needs no list of them. */
+/** Reads the state of sockets for a verification. It tries every option number, and so needs no list of options. */
 
 import { closeSync } from "node:fs";
 
@@ -16,7 +16,7 @@ const getsockname: Asker = libc.func("int getsockname(int fd, void *address, voi
 const getpeername: Asker = libc.func("int getpeername(int fd, void *address, void *length)");
 const ioctl: Asker = libc.func("int ioctl(int fd, unsigned long request, void *argument)");
 
-/** Each level with its number, and the highest option that is asked for. Above those of IP begin the firewall's. */
+/** Each getsockopt level with its number and the highest option to try. Higher IP options belong to the firewall. */
 const LEVELS = {
   socket: [1, 90],
   ip: [0, 60],
@@ -32,7 +32,7 @@ const [STREAM, DATAGRAM] = [1, 2];
 const FIONREAD = 0x541b;
 
 const VALUE_BYTES = 128;
-/** The length of a filter counts instructions of eight bytes. */
+/** Eight times as large, because the kernel counts a socket filter's length in instructions of eight bytes. */
 const value = Buffer.alloc(8 * VALUE_BYTES);
 const length = new Uint32Array(1);
 

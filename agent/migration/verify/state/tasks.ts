@@ -1,4 +1,4 @@
-/** The facts of processes and threads. */
+/** Reads the state of processes and threads for a verification. */
 
 import { hash } from "node:crypto";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
@@ -44,7 +44,7 @@ const WORDS = {
   "registration for memory barriers": "mm.membarrier_state|",
 };
 const NAMES = Object.keys(WORDS);
-/** The words before this one need interpreting. */
+/** The entries of WORDS before this index need decoding; the rest are compared as they are. */
 const FIRST_PLAIN = NAMES.indexOf("signal stack");
 
 /** A stopped thread's registers are at the end of its kernel stack of 16 KiB, on some kernels with two words after them. */
@@ -117,7 +117,7 @@ export function addThread(facts: Facts, pid: number, tid: number, row: BigUint64
   addRegisters(facts, row);
 }
 
-/** A thread that holds robust mutexes gets its list only after the switch, so that one counts as none. */
+/** Returns the head of a thread's robust list, or 0 if it is in use: such a list is restored only after the switch. */
 function unusedList(tid: number, head: bigint): bigint {
   using opened = new DisposableStack();
   const words = new BigUint64Array(3);
@@ -162,7 +162,7 @@ export function addProcess(facts: Facts, pid: number, row: BigUint64Array | unde
   );
   addMappings(facts, pid);
   if (row === undefined) return;
-  // The row is older than this look at the signals, so an alarm that fires in between is in one of them.
+  // `row` was read before the pending signals, so an alarm that fires in between shows in at least one of the two.
   const pending = BigInt(`0x${new Map(pairsIn(read("status"))).get("ShdPnd") ?? 0}`);
   facts.add("alarm", wordOf(row, "running alarm") !== 0n || (pending & SIGALRM_BIT) !== 0n);
   const actions = row.subarray(NAMES.length + STACK_WORDS);
@@ -173,9 +173,9 @@ export function addProcess(facts: Facts, pid: number, row: BigUint64Array | unde
   facts.add("signal actions", signals.filter((action) => !action.endsWith(": 0 0 0 0")).join(", "));
 }
 
-/** The comparison of memory has these. */
+/** These flags are left out, because the comparison of memory covers them. */
 const ACCESS = new Set(["rd", "wr", "ex"]);
-/** Nearly all mappings have these, so the others are listed. */
+/** Nearly all mappings have these flags, so the portrait lists the mappings that lack them. */
 const POSSIBLE_ACCESS = ["mr", "mw", "me"];
 
 /** The kernel joins and splits mappings as it likes, so this lists the ranges of addresses that have each flag. */
