@@ -1,4 +1,4 @@
-/** Makes a layer for an image of what a container has written. */
+/** Builds an image layer from the files that a container has written. */
 
 import type { Logger } from "pino";
 

@@ -31,7 +31,7 @@ export function serveLayers(
   const { config, connection, logger } = host;
   const folder = `${config.dataDir}/snapshots`;
   const warn = (error: unknown): void => logger.warn({ err: error }, "could not finish a commit");
-  // An earlier agent may have died during a commit. This one's start does not wait for the removal.
+  // Remove the leftovers of an agent that died during a commit. Startup does not wait for this.
   const emptied = unmountAndRemove(folder).catch(warn);
   const stack = new AsyncDisposableStack();
   const sessions = stack.use(
@@ -58,7 +58,7 @@ export function serveLayers(
       const takeAll = async (): Promise<void> => {
         for (const one of snapshots) await one.take("user", snapshot);
       };
-      // Other containers may write to its volumes. That does no harm to a single snapshot that the kernel takes.
+      // Other containers may write to the volumes. They can keep running only during a single atomic snapshot.
       const needsOthers = volumes.length > 1 || volumes.some(({ files }) => !files.isAtomic);
       const names =
         needsOthers && hasSharedVolume(container.record.spec) ? volumes.map(({ order }) => order.name) : [];

@@ -8,7 +8,7 @@ import type { LayerPieces } from "./committed-layer.ts";
 
 /** Sessions are limited because each keeps a copy of a container's files on the disk. */
 const MAX_SESSIONS = 4;
-/** A client can read as slowly as it likes, so a tenant must leave one to the others. */
+/** A client can read as slowly as it likes, so each tenant must leave one session for the others. */
 const TENANTS_SESSIONS = MAX_SESSIONS - 1;
 /** After this time, a question is answered with "not yet", so that the API knows that the agent is alive. */
 const ANSWER_MS = 2_000;

@@ -1,4 +1,4 @@
-/** Reads what a container has at a path that is about to get a volume. */
+/** Exports a container's files at a path where a volume is about to be mounted. */
 
 import { targetOf } from "../../proto/contract/secrets.ts";
 import { hasRootVolume } from "../../proto/contract/volumes.ts";
@@ -43,7 +43,7 @@ export async function* exportPath(
       })
     )();
     using folder = folderInside(target, path);
-    // A folder that the container has never made is like the empty one on top.
+    // If the container has no such folder, export the overlay's empty upper folder instead.
     yield* inLayerPieces(
       tarOfFolder(folder?.path.replace("self", String(process.pid)) ?? `${scratch}/upper`, signal),
     );

@@ -8,7 +8,7 @@ export interface DiskFormat {
   /** The file is this much larger than statfs(2) says that the file system is. */
   readonly hiddenBytes: number;
   readonly smallestBytes: number;
-  /** It can be resized to no less than this. */
+  /** A resize cannot make the file system smaller than this. */
   readonly smallestResizeBytes: number;
   readonly canShrink: boolean;
   /** Base size of the ballast file; half a percent of the quota is added. */
@@ -18,7 +18,7 @@ export interface DiskFormat {
   readonly make: readonly string[];
   /** Returns how much of a file system of this size is not available for files. */
   overheadOf(sizeBytes: number): number;
-  /** Returns how much of that statfs(2) counts as used. */
+  /** Returns how much of the overhead statfs(2) counts as used. */
   reservedOf(sizeBytes: number): number;
   resize(sizeBytes: number, mounted: string): readonly [program: string, args: string[]];
 }

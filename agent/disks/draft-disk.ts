@@ -40,15 +40,15 @@ export class DraftDisk implements AsyncDisposable {
     this.#device = (await mustRun("losetup", ["--find", "--show", `${this.#draft}/image`])).stdout.trim();
     try {
       this.#opened.use(await open(this.#device));
-      // Where this fails, QuotaDisk has already warned of it.
+      // A failure is ignored, because QuotaDisk has already warned about direct I/O.
       await runCommand("losetup", ["--direct-io=on", this.#device]);
     } finally {
-      // The kernel frees a device that is in use when its last user has gone.
+      // The device is open, so this only tells the kernel to free it after its last use.
       await mustRun("losetup", ["--detach", this.#device]);
     }
   }
 
-  /** Mounts it as a volume, and returns where. Nothing can be written to the file afterwards. */
+  /** Mounts the draft and returns its mount point. The image file must not be written afterwards. */
   async mount(): Promise<string> {
     const [top, flags] = [`${this.#draft}/mounted`, MountFlag.noDev | MountFlag.noAccessTimes];
     await this.file.close();
@@ -58,7 +58,7 @@ export class DraftDisk implements AsyncDisposable {
 
   async takePlace(): Promise<void> {
     const mounted = `${this.#place}/mounted`;
-    // While this is open, the kernel does not take the time to shut down the old file system.
+    // Keep the old file system open, so that the unmount does not wait for the kernel to shut it down.
     this.#opened.use(await open(mounted));
     await using folder = await open(this.#place);
     renameSync(`${this.#draft}/image`, `${this.#place}/image`);

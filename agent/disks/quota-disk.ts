@@ -25,10 +25,10 @@ const MIB = 2 ** 20;
 const LONG = { timeoutMs: 3_600_000 };
 const MIN_BALLAST_BYTES = 4 * MIB;
 const BALLAST_STEP = Buffer.alloc(MIB / 16);
-/** `allow` grows a file system by this much more than it must, since that takes three programs. */
+/** `allow` grows a file system by this much extra, because each resize runs three programs. */
 const GROWTH_BYTES = 32 * MIB;
 const XFS_MAGIC = "XFSB";
-/** sb_features_ro_compat and sb_features_incompat lie here. */
+/** The byte range of sb_features_ro_compat and sb_features_incompat in the superblock. */
 const XFS_FEATURES = [212, 220] as const;
 /** Both file systems know these options. To btrfs, "discard" means "discard=sync". */
 const Discard = { atOnce: "discard", byTrim: "nodiscard" } as const;
@@ -44,7 +44,6 @@ export const layerParentIn = (data: string): string =>
 type Fill = (top: string) => Promise<void>;
 
 interface DiskOptions {
-  /** Further options of the mount. */
   readonly mountOptions?: readonly string[];
   /** Mounts without discard, so only `trim` returns freed space. That speeds up fsync and snapshots; see freed-room.ts. */
   readonly keepsFreedRoom?: boolean;
@@ -75,7 +74,7 @@ export class QuotaDisk {
     return existsSync(this.#folder);
   }
 
-  /** Undefined means that there is none yet. */
+  /** Undefined until the file system has been created. */
   get fileSystem(): FileSystem | undefined {
     return this.exists ? fileSystemIn(this.#folder) : undefined;
   }
@@ -170,7 +169,7 @@ export class QuotaDisk {
     await this.#commit();
   }
 
-  /** Lets the files take this much at least. Unlike `change`, it never shrinks anything, and waits for no commit. */
+  /** Makes room for at least this many bytes of files. Unlike `change`, it never shrinks or waits for a commit. */
   async allow(quotaBytes: number): Promise<void> {
     if (!this.isMounted) return;
     if (roomIn(this.#mounted).sizeBytes < sizeFor(this.#format, quotaBytes))

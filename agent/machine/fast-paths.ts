@@ -22,7 +22,7 @@ interface Host {
 }
 
 interface FastPath {
-  /** Returns or throws why the host lacks it. */
+  /** Returns or throws the reason why the host lacks this fast path. */
   readonly probe: (host: Host) => Promise<string | undefined> | string | undefined;
   readonly gain: string;
   readonly cost: string;
@@ -35,7 +35,7 @@ function tracking({ config }: Host): string | undefined {
   return kind === "soft-dirty" ? "only soft-dirty bits" : `none, not even for the freeze (${reason})`;
 }
 
-/** Has the program survey this process, as it surveys a container before a move. Its input ends before it takes anything. */
+/** Has godwit-crowd survey this process, as it would a container. Its input then ends, so it goes no further. */
 async function crowds(): Promise<string | undefined> {
   const program = findOwnProgram("crowd");
   if (program === undefined) return "deploy/setup.sh has not built godwit-crowd";
@@ -63,7 +63,7 @@ function nativeAio(): string | undefined {
   }
 }
 
-/** Returns the cure if something keeps all of Godwit's BPF programs from loading. */
+/** Returns the remedy if something keeps all of Godwit's BPF programs from loading. */
 function bpfCure(): string | undefined {
   if (!existsSync("/sys/kernel/btf/vmlinux"))
     return "boot a kernel with BTF (CONFIG_DEBUG_INFO_BTF), such as Debian's";
@@ -127,7 +127,7 @@ const FAST_PATHS: Record<string, FastPath> = {
   },
 };
 
-/** A lack is never more than a warning, because the agent works without each of these. */
+/** A missing fast path is only a warning, because the agent works without it. */
 export async function examineFastPaths(host: Host): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const [check, { cost, cure, gain, probe }] of Object.entries(FAST_PATHS)) {

@@ -25,7 +25,7 @@ const ACCEPTING_RULE =
 
 /**
  * @param zone its ports include those of its services
- * @param peer the address of a host, which stands for all
+ * @param peer the address of one other host; the firewall is assumed to treat all hosts alike
  */
 export function closedPorts(wanted: readonly string[], zone: Settings, peer: string): string[] {
   if (zone.target === "ACCEPT") return [];

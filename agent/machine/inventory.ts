@@ -1,4 +1,4 @@
-/** Lists what this host has and knows, from its agent's files. The agent need not run. */
+/** Reads this host's containers, volumes and cluster state from its agent's files. The agent need not run. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { networkInterfaces } from "node:os";

@@ -10,7 +10,7 @@ const forget = bulkFunction("void godwit_forget_types()");
 /** The kernel's description of its types stays in memory until this is disposed. Only the main thread may use it. */
 export class KernelTypes implements Disposable {
   /**
-   * Returns the offset of a member in bytes. It may lie in a member without a name.
+   * Returns the offset of a member in bytes. It may be inside an anonymous struct or union.
    * @throws when the kernel has no BTF, or no such member.
    */
   offsetOf(structure: string, member: string): bigint {

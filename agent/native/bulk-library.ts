@@ -27,7 +27,7 @@ export interface BulkFunction {
   onThread(...values: BulkArgument[]): Promise<number>;
 }
 
-/** Declares a function of the library, which is loaded when one of them is first called. */
+/** Declares a function of the library, which is loaded at the first call of any such function. */
 export function bulkFunction(prototype: string): BulkFunction {
   let declared: ReturnType<Library["func"]> | undefined;
   const find = () => (declared ??= (library ??= load()).func(prototype));

@@ -9,7 +9,7 @@ const POOL_THREADS = Number(process.env["UV_THREADPOOL_SIZE"] ?? 4);
 /** Threads left for reading files and for waiting on sockets (readiness.ts). */
 const OTHERS_THREADS = 4;
 
-/** Less data than this is processed sooner than another thread could start on it. */
+/** Below this size, handing data to another thread takes longer than processing it. */
 export const WORTH_A_THREAD_BYTES = 128 * 1024;
 
 /** Runs up to `count` calls at a time beside the event loop. */
@@ -21,7 +21,6 @@ export class BulkThreads {
     this.count = Math.max(0, count);
   }
 
-  /** At least one thread is free. */
   get isFree(): boolean {
     return this.#busy < this.count;
   }

@@ -1,4 +1,4 @@
-/** Tells which parts of a block device have been written. BPF programs note each request when it completes, before its writer hears of that. */
+/** Tracks writes to a block device. BPF programs record each request as it completes, before its writer is notified. */
 
 import { close } from "node:fs";
 
@@ -33,9 +33,9 @@ const MAX_REQUESTS = 128 * 1024;
 /** A key is a request's first sector and its length in bytes. */
 const KEY_BYTES = 16;
 const TAKE_EVERY_MS = 100;
-/** The kernel skips a program that interrupts itself. With one each for a task, a soft and a hard interrupt, one always runs. */
+/** The kernel skips a program that is already running. With copies for task, softirq and hardirq context, one always runs. */
 const PROGRAMS = 3;
-/** The operations that change a device have odd numbers. Nobody reads what was discarded. */
+/** Operations that change a device have odd numbers. Discards are ignored, because discarded blocks are never read. */
 const DISCARD = 3;
 
 let members: Readonly<Record<"queue" | "flags" | "sector" | "disk" | "major" | "minor", number>> | undefined;

@@ -97,7 +97,7 @@ export class FileSystemWatch implements Disposable {
   }
 
   #readSome(): number {
-    // Mostly there is nothing to read, for which Node's readSync would make an exception.
+    // Usually there is nothing to read, and Node's readSync would then throw an exception.
     const length = Number(read(this.#group, events, events.length));
     if (length < 0 && koffi.errno() !== system.errno.EAGAIN) throw failed("read");
     return Math.max(0, length);

@@ -19,7 +19,7 @@ const UFFDIO_ZEROPAGE = 0xc020_aa04;
 const REGISTER_MODE_MISSING = 1n;
 const MESSAGE_BYTES = 32;
 const MESSAGES = 64;
-/** Threads can cause events as fast as they are read. The kernel places no page while a change is unread, so the rest can wait. */
+/** Bounds one read, since threads can keep causing events. The rest can wait: no page is placed while a change is unread. */
 export const MOST_EVENTS = 1024;
 const PAGE_MASK = ~0xfffn;
 const { EAGAIN, EEXIST, EINTR, ENOENT, ENOMEM, ENOSPC, ESRCH } = constants.errno;

@@ -1,4 +1,4 @@
-/** Asks for the status of many files in one folder, without Node's cost of a path and an object for each. For x86_64. */
+/** Stats many files in one folder, without Node's cost of a path and an object for each. For x86_64. */
 
 import { constants } from "node:fs";
 

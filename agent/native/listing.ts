@@ -1,4 +1,4 @@
-/** Lists fields of the kernel's own structures for a process's threads or open files. agent/c/kernel/listing.h explains the paths. */
+/** Lists fields of kernel structures for a process's threads or open files. agent/c/kernel/listing.h explains the paths. */
 
 import { bulkFunction } from "./bulk-library.ts";
 
@@ -16,7 +16,7 @@ export class Listing {
   #loaded: number | undefined;
   #room = new BigUint64Array(1024);
 
-  /** @param paths the first must differ from row to row */
+  /** @param paths the first must name a field whose value is unique to each row */
   constructor(listed: keyof typeof LISTED, paths: readonly string[]) {
     this.#listed = LISTED[listed];
     this.#paths = paths;
@@ -61,7 +61,7 @@ export class Listing {
     );
   }
 
-  /** Returns the word of a thread's row that Landlock fills in, or 0 if there is none. */
+  /** Returns the index of Landlock's word in a thread's row, or 0 on a kernel without Landlock. */
   findLandlock(): number {
     const word = findLandlock.now(this.#program, this.#paths.length);
     if (word < 0) throw new Error("cannot start a thread");

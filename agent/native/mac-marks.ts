@@ -18,7 +18,7 @@ const NTOH = 0;
 /** Offset of the last four bytes of the sender's address in an Ethernet header. */
 const SOURCE_TAIL = 8;
 
-/** @param values by the numbers of the instruction's attributes */
+/** @param values the instruction's attributes, keyed by their netlink type */
 const instruction = (name: string, values: Readonly<Record<number, number>>): Buffer =>
   nested(
     1,

@@ -92,7 +92,7 @@ const ETHERTYPE_AT = 12;
 const PROTOCOL_AT = 23;
 /** Offset of the TCP flags behind an IPv4 header without options. */
 const TCP_FLAGS_AT = 47;
-/** The same two for IPv6 without extension headers. */
+/** Offsets of the protocol number and the TCP flags in IPv6 without extension headers. */
 const NEXT_HEADER_AT = 20;
 const TCP6_FLAGS_AT = 67;
 const TCP_PUSH = 0x08;
@@ -127,13 +127,13 @@ const byteIsNot = (at: number, value: number): Condition => ({ ...byteIs(at, val
 const isSynOrPush = (at: number): Condition => ({ ...byteIsNot(at, 0), mask: TCP_SYN | TCP_PUSH });
 const INCOMING: Condition = { load: LOAD_WORD, at: WAY, value: OUTGOING, isNot: true };
 
-/** A program has sent these frames. A kernel sends the others by itself. */
+/** Matches the frames that programs cause, as opposed to those that a kernel sends by itself. */
 const WORK: readonly (readonly Condition[])[] = [
   [IPV4, byteIs(PROTOCOL_AT, IPPROTO_TCP), isSynOrPush(TCP_FLAGS_AT)],
   [IPV4, byteIsNot(PROTOCOL_AT, IPPROTO_TCP), byteIsNot(PROTOCOL_AT, IPPROTO_IGMP)],
   [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_TCP), isSynOrPush(TCP6_FLAGS_AT)],
   [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_ICMPV6), byteIs(ICMPV6_TYPE_AT, ICMPV6_ECHO_REQUEST)],
-  // The header 0 precedes reports of multicast groups.
+  // Next header 0 (hop-by-hop options) is left out, because multicast listener reports use it.
   [IPV6, ...[0, IPPROTO_TCP, IPPROTO_ICMPV6].map((header) => byteIsNot(NEXT_HEADER_AT, header))],
 ];
 
@@ -221,7 +221,7 @@ export class PacketSocket implements Disposable {
     this.#accept(ALTERNATIVES[what].map((one) => [...addressedTo(mac), ...one]));
   }
 
-  /** At the host's end of a container's link, captures what its programs send, and what others send to it alone. */
+  /** On the host's end of a container's link, captures the WORK frames that it sends or that are unicast to it. */
   hearWork(mac: Buffer): void {
     this.#accept([[INCOMING], addressedTo(mac)].flatMap((way) => WORK.map((one) => [...way, ...one])));
   }

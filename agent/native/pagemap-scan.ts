@@ -80,7 +80,7 @@ const QUERIES: Readonly<Record<ScanOptions["pages"], Query>> = {
     flags: WP_MATCHING | CHECK_WPASYNC,
     allOf: OWN_PAGES.allOf | Page.written,
   },
-  // This asks for the exceptions. The kernel then reads only page tables, and skips the protected pages.
+  // Ask only for absent, written and zero pages. The kernel then reads only page tables, and skips protected pages.
   "all-tracked": {
     flags: 0,
     inverted: Page.present,

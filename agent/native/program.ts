@@ -29,7 +29,7 @@ const waitpid = libc.func("int waitpid(int pid, _Out_ int *status, int options)"
 const OPAQUE_BYTES = 512;
 const POSIX_SPAWN_SETSIGDEF = 4;
 const WNOHANG = 1;
-/** SIGCHLD reaches no worker thread and keeps no process alive, so a timer looks for the exit too. */
+/** SIGCHLD is not delivered to worker threads and does not keep Node alive, so a timer also polls for the exit. */
 const LOOK_MS = 250;
 
 /** Node ignores SIGPIPE, and a container must not inherit that. */
@@ -51,7 +51,7 @@ export class Program implements AsyncDisposable {
 
   /**
    * The program has the namespaces of the calling thread.
-   * @param descriptors become its own from 0 on. Those given by number must be higher than all of these.
+   * @param descriptors become the program's descriptors 0, 1, 2 and so on. A number in the list must be above that range.
    */
   constructor(
     argv: readonly string[],
@@ -82,7 +82,7 @@ export class Program implements AsyncDisposable {
     this.exited = this.#reaped();
   }
 
-  /** Returns the program's end. */
+  /** Opens /dev/null or a pipe, and returns the descriptor to pass to the program. */
   #open(kind: "ignore" | "pipe", descriptor: number): number {
     if (kind === "ignore") return openSync("/dev/null", "r+");
     const [readEnd, writeEnd] = openPipe();

@@ -40,7 +40,7 @@ const REGISTERS_BYTES = 27 * 8;
 /** Index of some registers in that struct. */
 const Word = { r10: 7, rax: 10, rdx: 12, rdi: 14, origRax: 15, rip: 16, cs: 17 } as const;
 const [EINTR, ERESTARTNOHAND] = [4n, 514n];
-/** These calls end with EINTR at any stop. Each has the test for having no timeout; agent/c/tasks/waits.c has the same. */
+/** Any stop ends these calls with EINTR. Each entry tests whether the call has no timeout, as in agent/c/tasks/waits.c. */
 const ENDLESS = new Map<bigint, (rdx: bigint, r10: bigint) => boolean>([
   [65n, () => true], // semop
   [128n, (rdx) => rdx === 0n], // rt_sigtimedwait
@@ -119,7 +119,7 @@ export class TracedThread {
     );
   }
 
-  /** Has the kernel repeat a wait without a timeout that this stop has ended. */
+  /** If this stop has interrupted a wait that has no timeout, makes the kernel restart the call. */
   keepWaiting(): void {
     const registers = this.registers();
     const { [Word.origRax]: call = 0n, [Word.r10]: r10 = 0n, [Word.rdx]: rdx = 0n } = registers.words;
@@ -128,7 +128,7 @@ export class TracedThread {
     this.setRegisters(registers);
   }
 
-  /** Aborts its restartable sequence (rseq), which the kernel would forget as soon as the thread runs anything else. */
+  /** Aborts the thread's restartable sequence (rseq). The kernel would no longer do so once the thread runs other code. */
   abortSequence(): void {
     const area = new BigUint64Array(3);
     must(ptraceBuffer(PTRACE_GET_RSEQ_CONFIGURATION, this.tid, area.byteLength, area), "ptrace(GET_RSEQ)");

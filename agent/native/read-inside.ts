@@ -190,7 +190,7 @@ export const procInside = (root: string): FolderInside | undefined =>
     (folder) => fstatSync(folder).isDirectory() && statfsSync(pathOf(folder)).type === PROC_SUPER_MAGIC,
   );
 
-/** Reads a file of `procInside`. It is empty if the container has mounted something over it, which may be a pipe or a link. */
+/** Reads a file below `procInside`. Returns "" if the container has mounted something over it, such as a pipe or a link. */
 export function readOfProc(proc: FolderInside, path: string): string {
   const file = openBelow(proc.descriptor, path, constants.O_RDONLY, ON_ITS_DISK);
   return file === undefined ? "" : readAndClose(file);

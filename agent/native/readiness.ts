@@ -18,7 +18,7 @@ const epoll_wait = libc.func("int epoll_wait(int epoll, void *events, int count,
 const EPOLL_CLOEXEC = 0o2000000;
 const EPOLL_CTL_ADD = 1;
 const EPOLL_CTL_DEL = 2;
-/** Errors and the end of the other side are always reported. */
+/** epoll always reports errors and hangups as well. */
 const EPOLLIN = 1;
 /** struct epoll_event, which is packed on x86_64. Its data holds the descriptor and the waiter's number. */
 const EVENT_BYTES = 12;

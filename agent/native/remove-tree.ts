@@ -17,7 +17,7 @@ const isMissing = (folder: string): boolean =>
  * Unmounts everything at or below `folder`. A busy mount is detached and disappears when its last user does.
  */
 export async function unmountBelow(folder: string): Promise<void> {
-  // Reading the table of mounts takes longer with each container of the host.
+  // Avoid reading the mount table, which grows with each container of the host.
   if (isMissing(folder)) return;
   for (let round = 0; round < 10; round += 1) {
     const mounts = await mountPointsBelow(folder);
@@ -37,7 +37,7 @@ export async function unmountAndRemove(folder: string, { isUrgent = true } = {})
   if (isMissing(folder)) return;
   await unmountBelow(folder);
   const rm = ["rm", ["-rf", "--one-file-system", "--", folder]] as const;
-  // Many are empty once they are unmounted, and need no program.
+  // Many folders are empty once unmounted, so try rmdir before starting rm.
   await rmdir(folder).catch(() =>
     isUrgent
       ? runTool(...rm, { timeoutMs: 300_000 })

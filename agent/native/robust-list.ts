@@ -1,4 +1,4 @@
-/** Keeps the death of a frozen copy from changing files that the container goes on using. */
+/** Keeps the kernel from marking robust mutexes as abandoned when a container's frozen copy is killed. */
 
 import { closeSync, openSync, writeSync } from "node:fs";
 

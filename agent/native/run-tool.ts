@@ -1,4 +1,4 @@
-/** Runs the small tools of starts and moves to their end; program.ts says why Node does not. */
+/** Runs the short-lived tools of starts and moves. program.ts explains why Node's child_process is not used. */
 
 import { inTime, type Patience, resultOf, succeeded } from "../../shared/programs/command.ts";
 import { Program } from "./program.ts";

@@ -70,7 +70,6 @@ export interface LocalSocket {
   readonly sentBytes: number;
 }
 
-/** The queues of sockets in one network namespace. */
 export class SocketQueues implements Disposable {
   readonly #descriptor: number;
   readonly #answer = Buffer.alloc(ANSWER_BYTES);

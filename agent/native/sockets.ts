@@ -81,7 +81,7 @@ const FEW_BYTES = 64 * 1024;
 
 /**
  * Waits for at least one byte and returns the number received; 0 means that the other side is gone. A thread
- * of libuv's pool copies the data if it is much.
+ * of libuv's pool copies the data if it is large.
  */
 export async function receiveInto(
   descriptor: number,

@@ -69,7 +69,7 @@ export function receiveWithDescriptor(connection: number, buffer: Buffer): Recei
   return { bytes, descriptor: hasDescriptor ? control.readInt32LE(16) : undefined };
 }
 
-/** Each struct pollfd is two words: the descriptor, and the wanted events with those that have happened above them. */
+/** Each struct pollfd is two words: the descriptor, then `events` in the low half and `revents` in the high half. */
 let entries = new Int32Array(64);
 
 /**

@@ -1,4 +1,4 @@
-/** Deletes folders while the agent goes on. With many files that takes longer than copying them, and no move or start should wait for it. */
+/** Deletes folders in the background. With many files that is slower than copying them, and must not delay a move or start. */
 
 import { randomUUID } from "node:crypto";
 import { mkdirSync, renameSync } from "node:fs";
@@ -9,7 +9,7 @@ import type { Logger } from "pino";
 import { listFolder } from "../../shared/linux/proc.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 
-/** Most folders are gone within this time, so their room is free when the container is. */
+/** How long to wait for a deletion. Most finish in this time, so a removed container's space is usually free at once. */
 const PATIENCE_MS = 200;
 
 type Warner = Pick<Logger, "warn">;

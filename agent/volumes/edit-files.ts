@@ -21,7 +21,7 @@ import { openAtOnce } from "../native/read-inside.ts";
 
 /** A file has this name at the top of the volume until it is complete. */
 const INCOMING = ".godwit-incoming";
-/** A program that heeds the kernel gives up its lease well within this time. */
+/** A program that handles the kernel's lease-break signal releases its lease well within this time. */
 const LEASE_MS = 5_000;
 
 interface Held {
@@ -125,7 +125,7 @@ async function receive(
   throw new GodwitError("refused", `${JSON.stringify(file.path.toString())} has changed while it was sent`);
 }
 
-/** Returns false for a folder that still has files, which are a container's. */
+/** Returns false for a folder that is not empty: the remaining files belong to a container. */
 function remove(entry: Buffer, { stats }: Held): boolean {
   try {
     (stats.isDirectory() ? fs.rmdirSync : fs.unlinkSync)(entry);

@@ -18,19 +18,19 @@ import { answerTo } from "./trees/program.ts";
 const MIB = 2 ** 20;
 /** The advance keeps up to this much free. */
 const ADVANCE_BYTES = 512 * MIB;
-/** The ballast holds a volume's size only this exactly. */
+/** The ballast enforces a volume's size only to within this margin. */
 const TOLERANCE_BYTES = 4 * MIB;
-/** A receiving copy keeps this much free for what its program has not applied yet. */
+/** A receiving copy keeps this much free for stream data that has arrived but is not applied yet. */
 const IN_FLIGHT_BYTES = 32 * MIB;
-/** Two more trees take this much of XFS for each inode, with their notes. btrfs reports no inodes. */
+/** On XFS, two more trees and their metadata take this much space for each inode. btrfs reports no inodes. */
 const TREES_BYTES_PER_INODE = 1_400;
 const WATCH_MS = 50;
 /** Unless room runs short, the pause after a measurement is this many times as long as that took. */
 const PAUSE_FACTOR = 30;
-/** A snapshot waits for a measurement that takes no longer than this. */
+/** A snapshot does not wait for a new measurement if the last one took longer than this. */
 const QUICK_MS = 100;
 
-/** The marks of a move and of a replica can each hold a whole volume. */
+/** Upper limit of the extra room: the marks of a move and of a replica can each pin a whole volume's data. */
 const mostFor = (sizeBytes: number): number => 2 * sizeBytes + Math.min(sizeBytes, ADVANCE_BYTES);
 
 function advanceFor(sizeBytes: number, ownBytes: number): number {
@@ -147,8 +147,8 @@ export class ExtraRoom {
   }
 
   /**
-   * btrfs frees a deleted mark late. It may copy each block once more when that is overwritten, and keeps an extent until
-   * all of it is. So only XFS is ever done with its marks.
+   * Updates `markedBytes`, which is cleared only on XFS. On btrfs a deleted mark can still cost space: it is freed late, each
+   * block may be copied once more when it is overwritten, and an extent stays allocated until all of it is overwritten.
    */
   #noteMarked(hasMarks: boolean, ownBytes: number): void {
     const { files, notes, order } = this.#volume;
@@ -163,7 +163,7 @@ export class ExtraRoom {
   async #set(wanted: number): Promise<void> {
     const [volume, before] = [this.#volume, this.bytes];
     const bytes = wanted > 0 && Math.abs(wanted - before) < TOLERANCE_BYTES / 2 ? before : wanted;
-    // Freed blocks that the ballast takes could not be given back to the host any more.
+    // Trim first: once the ballast takes the freed blocks, they cannot be returned to the host.
     if (before - bytes > 2 * ADVANCE_BYTES) await this.#disk.trimAll();
     await this.#disk.allow(volume.order.sizeBytes + bytes);
     this.bytes = bytes;

@@ -7,7 +7,7 @@ import { GodwitError } from "../../shared/error.ts";
 
 /** A move that has reached a stage has passed all earlier ones. */
 const STAGES = [
-  // These are on the source.
+  // Stages on the source.
   "copied", // the bulk of its files and memory is on the target
   "caught up", // it is ready for the freeze, or has stopped if it moves cold
   "has its turn",
@@ -15,7 +15,7 @@ const STAGES = [
   "frozen",
   "dumped",
   "sent", // it adds nothing more to the volumes' stream
-  // These are on the target.
+  // Stages on the target.
   "arrived", // it brings nothing more of the volumes
   "verified", // the others may change the volumes' files
   "restored",

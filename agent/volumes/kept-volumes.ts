@@ -115,7 +115,7 @@ export class KeptVolumes {
     });
   }
 
-  /** Counts the copies that are more than spare ones, so that the host is not switched off with them. */
+  /** Counts the kept copies other than spares. They keep the host from being switched off. */
   get count(): number {
     return [...this.#copies].filter(([name, { notes }]) => kindOf(name, notes) !== KeptVolumeKind.SPARE)
       .length;

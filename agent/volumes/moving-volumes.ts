@@ -128,7 +128,7 @@ export class OutgoingVolumes implements Disposable {
     return gathering.hasNewLinks;
   }
 
-  /** CRIU removes its links when the container's move goes on, so that waits until they have been sent. */
+  /** Reports the stage "sent". With new links it waits for the whole group, because CRIU removes them when the move goes on. */
   async hasSent(hasNewLinks = false): Promise<void> {
     if (hasNewLinks) await this.meet("sent");
     else this.gathering?.reach(this.#move.order.id, "sent");
@@ -143,7 +143,7 @@ export class OutgoingVolumes implements Disposable {
     await this.hasSent();
   }
 
-  /** Sends the bulk of the volumes while the container runs. A second round would be outdated by the time that the memory is there. */
+  /** Sends one round while the container runs. A second would be stale by the time that the memory has been copied. */
   async sendAll(): Promise<void> {
     const follows = await this.#replicasFollow();
     await this.#converge(
@@ -162,7 +162,7 @@ export class OutgoingVolumes implements Disposable {
     return follow();
   }
 
-  /** Sends what has changed since. The freeze should follow soon. */
+  /** Sends the changes since the last round. The freeze should follow soon. */
   async catchUp(): Promise<void> {
     await this.#converge(this.#volumes);
   }

@@ -26,7 +26,7 @@ export class ReplicaLink {
     this.fault = "";
   }
 
-  /** A link that keeps failing owes nothing, or a host would wait for a replica whose host has gone down before it. */
+  /** Whether the replica lacks writes from before `atMs`. A failing link times out, so no shutdown waits for a dead host. */
   owesWritesOf(atMs: number): boolean {
     return this.#wholeAtMs <= atMs && (this.fault === "" || performance.now() - atMs < FOLLOWS_MS);
   }

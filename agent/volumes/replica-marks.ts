@@ -93,7 +93,7 @@ export class ReplicaMarks {
     });
   }
 
-  /** @param attempt takes a mark of each volume and returns whether they are usable. Only prepared ones may free space. */
+  /** @param attempt marks each volume, and returns whether the marks are usable. Only a prepared snapshot may make room. */
   async #take(attempt: (takeOne: TakeOne) => Promise<boolean>): Promise<boolean> {
     const taken = new Map<LocalVolume, Mark>();
     const atMs = Date.now();

@@ -15,7 +15,7 @@ import { askForSnapshots, VolumeSender } from "./volume-sender.ts";
 
 /** Pause between two rounds of an idle volume, and before another attempt. */
 const PAUSE_MS = 2_000;
-/** The pause while a volume is being written. A lost host takes the writes of one pause and up to two rounds along. */
+/** The pause while a volume is being written. A host failure loses the writes of one pause and up to two rounds. */
 const BUSY_PAUSE_MS = 400;
 /** Where marks need a freeze, the containers run at least this many times as long in between, up to PAUSE_MS. */
 const RUNS_PER_FREEZE = 10;
@@ -92,7 +92,7 @@ async function sendSession(
   const senders = group.map((volume) => new VolumeSender(volume, stream, theirsOf(volume.order.id)));
   try {
     while (!isPaused(group)) {
-      // A container that is being removed may still write.
+      // A round completes a move only if the volume is unused: a container that is being removed may still write.
       const moveId = first.isInUse() ? "" : first.order.moveId;
       await sendRound(senders, marks, signal);
       if (moveId !== "" && !signal.aborted) first.moveReport = { moveId, error: "" };
@@ -128,7 +128,7 @@ async function sendRound(
   }
   for (const [sender, names] of kept) {
     const { link } = sender.volume;
-    // A move may have made an anchor of the last round's mark meanwhile.
+    // A move may have added the last round's mark to `anchors` meanwhile, and the replica must then keep it.
     const anchors = ofKind(link.anchors, "replica").filter((name) => sender.theirs.has(name));
     link.mark = marks.of(sender.volume);
     await sender.end([...new Set([...anchors, ...names])].sort(), atMs);

@@ -16,7 +16,7 @@ import { VolumeReceiver } from "./volume-receiver.ts";
 
 interface Session {
   readonly group: Group;
-  /** The orders for which it runs. */
+  /** Identifies the orders for which the session runs. */
   readonly key: string;
   readonly end: AbortController;
   /** On a replica: resolves when the session has stopped writing. */

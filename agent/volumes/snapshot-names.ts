@@ -85,7 +85,7 @@ const MAX_MOVE_MARKS = 2;
 /** No program writes this much before its volume has been measured again. */
 const AMPLE_BYTES = 4 * 2 ** 30;
 
-/** Whether rewriting its files beside a mark could fill a volume. It then gives up the marks of past moves. */
+/** Whether rewriting a volume's files while a mark pins the old data could fill it. Marks of past moves are then dropped. */
 export const isTight = (sizeBytes: number, usedBytes: number): boolean =>
   sizeBytes - usedBytes < Math.min(usedBytes, AMPLE_BYTES);
 

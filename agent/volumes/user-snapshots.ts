@@ -32,7 +32,7 @@ export function findSnapshot(volume: LocalVolume, label: string): string {
   return found.name;
 }
 
-/** Lists the files that restores have replaced as kept copies. */
+/** Lists the before-restore snapshots as kept copies. */
 export function keptSnapshots({ files, order }: LocalVolume, keepMs: number): KeptCopy[] {
   return replacedAmong(files.snapshots()).map(({ followedAtMs, label, name }) =>
     KeptCopy.fromPartial({

@@ -29,7 +29,7 @@ export interface VolumeNotes {
   readonly unlistedAtMs?: number | undefined;
   /** How long agents have seen the volume unlisted. Unlike the wall clock, this cannot jump. */
   readonly unlistedForMs?: number | undefined;
-  /** While this is set, the volume is measured even without marks. Deleted ones may keep up to this much in use. */
+  /** Deleted marks may still pin up to this much space. While it is set, the volume is measured even without marks. */
   readonly markedBytes?: number | undefined;
   /** A user has removed the volume. */
   readonly isRemoved?: true | undefined;

@@ -25,7 +25,7 @@ export class VolumeReceiver implements Disposable {
   readonly #kind: "move" | "replica";
   readonly #transfers = new DisposableStack();
   readonly #opened = new Set<LocalVolume>();
-  /** An image may replace these volumes as a whole. Deleting their old files one by one waits until a snapshot comes instead. */
+  /** Volumes that an image may replace whole. Their old files are deleted only if a snapshot arrives instead. */
   readonly #uncleared = new Set<LocalVolume>();
   readonly #images = new Map<LocalVolume, IncomingImage>();
   readonly #given: AbortSignal;
@@ -47,7 +47,7 @@ export class VolumeReceiver implements Disposable {
    * `take` stops waiting for the disk, so that it does not delay the dump's records; `complete` waits instead.
    */
   isFrozen = false;
-  /** `complete` ends with this. */
+  /** `complete` calls and awaits this as its last step. */
   whenComplete: (() => Promise<void>) | undefined;
 
   private constructor(volumes: readonly LocalVolume[], kind: "move" | "replica", signal: AbortSignal) {

@@ -20,7 +20,7 @@ const ANSWER_WITHIN_MS = 30_000;
 
 /** A slow stream is flushed this often, so that the receiver does not time out. */
 const FLUSH_MS = 2_000;
-/** A pipe gives small pieces, and the receiver has work for each record. */
+/** Output is collected into records of this size, because a pipe gives small pieces and each record has an overhead. */
 const RECORD_BYTES = 2 ** 20;
 
 /**

@@ -33,7 +33,7 @@ async function edit(volume: LocalVolume, edits: FileEdits): Promise<void> {
   checkAtRest();
 }
 
-/** These take the name of a volume. */
+/** `volume` is the volume's name in both methods. */
 interface Sleepers {
   hasSleeper(volume: string): boolean;
   /** Runs `work` when no sleeper depends on the volume's files. */

@@ -9,7 +9,7 @@
 
 import { BPF_INSTRUCTION_BYTES } from "../../../shared/linux/kernel-constants.ts";
 
-/** AUDIT_ARCH_… from linux/audit.h. x32 has the first, and numbers from 2³⁰ on, of which none is known here. */
+/** AUDIT_ARCH_… from linux/audit.h. x32 calls have X86_64 and numbers from 2³⁰ on, so none of them is on the list. */
 export const X86_64 = 0xc000_003e;
 export const I386 = 0x4000_0003;
 
@@ -88,7 +88,7 @@ export const ALLOW_LIST = assemble([
   ...ifAmong(FAMILIES, "allow"),
   answer(ERRNO | EAFNOSUPPORT),
 
-  // This call has the family in memory, which no filter can read.
+  // socketcall(2) passes the address family in memory, which a seccomp filter cannot read.
   { label: "socketcall", ...load(Data.firstArgument) },
   ...ifAmong(MAKING_SOCKETS.socketcall, "unknown"),
   { label: "allow", ...answer(ALLOW) },

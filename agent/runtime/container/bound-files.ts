@@ -18,7 +18,7 @@ import type { ProvidedMount } from "./bundle.ts";
 import { boundFolder, memoryMountsOf } from "./memory-mounts.ts";
 import { type ContainerPaths, mountSource } from "./paths.ts";
 
-/** The kernel follows as many links in one path. */
+/** The kernel has the same limit on symbolic links in one path. */
 const MAX_LINKS = 40;
 
 export interface BoundFile extends ProvidedMount {
@@ -29,7 +29,7 @@ export interface BoundFile extends ProvidedMount {
 
 /**
  * A mount of the container. It has no `folder` if only runc can make mount points in it: the agent must never wait for
- * shared storage, and is no user of a system container's volumes.
+ * shared storage, and its uid is not mapped in a system container's volumes.
  */
 interface Base {
   readonly destination: string;

@@ -108,7 +108,7 @@ export function stopSignalOf(spec: ContainerSpec, image: ImageConfig | undefined
  */
 export const ORDINARY_OOM_SCORE = 0;
 
-/** Returns the words before the command. A relay does the work of an init too. */
+/** Returns the arguments that precede the container's command. The relay also acts as an init. */
 function launcherOf({ isFirstStart, spec: { sandbox } }: BundleInputs): string[] {
   if (!hasRelay(sandbox)) return sandbox?.init === true ? [INIT_PROGRAM, "--"] : [];
   const modes = [sandbox?.tty && "t", sandbox?.interactive && "i", sandbox?.attached && isFirstStart && "a"];

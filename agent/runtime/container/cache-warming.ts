@@ -17,14 +17,14 @@ import { type ContainerPaths, volumeFolder } from "./paths.ts";
 export const WARM_PROGRAM = `${toolsFolder()}/bin/godwit-warm`;
 /** This is enough for two million runs of pages, or about half a million files. */
 export const MAX_LIST_BYTES = 32 * 2 ** 20;
-/** By then the container has read for itself what it needs. */
+/** Timeout of the warming: by then, the container has read what it needs by itself. */
 const READ_MS = 3_600_000;
-/** A killed reader ends only when the disk has answered it. */
+/** How long to wait for a killed reader, which exits only when its pending disk I/O completes. */
 const END_MS = 10_000;
-/** Pages beyond this part of the memory limit would soon push out the first ones. */
+/** Reading more than this fraction of the memory limit would evict the pages that were read first. */
 const LIMIT_PART = 15 / 16;
 
-/** A list names trees by their places here. The layer is last, because the move has just written it into the cache. */
+/** The list refers to trees by their index here. The layer is last, because the move has just put it in the page cache. */
 export const warmTreesOf = ({ volumes }: ContainerSpec, paths: ContainerPaths): string[] => [
   ...volumes.flatMap((mount, index) => (isVolume(mount) ? volumeFolder(paths, index) : [])),
   paths.upper,
@@ -35,7 +35,7 @@ export interface WarmingJob {
   readonly initPid: number;
   /** 0 means that the container has no memory limit. */
   readonly limitBytes: number;
-  /** The memory that the host's containers could still take. It includes their caches, so half is left alone. */
+  /** Memory still available to the host's containers. It includes their page cache, so warming uses at most half. */
   readonly hostBytes: number;
 }
 
@@ -71,7 +71,7 @@ export class CacheWarming {
     return paused;
   }
 
-  /** The reader has files open, so this comes before they are unmounted. */
+  /** Call this before unmounting the container's files, because the reader has them open. */
   async end(): Promise<void> {
     this.list = this.#job = undefined;
     await this.#stop();

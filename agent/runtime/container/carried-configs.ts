@@ -28,7 +28,7 @@ export function carriedConfig(paths: ContainerPaths, name: string): Buffer | und
   return existsSync(file) ? readFileSync(file) : undefined;
 }
 
-/** Keeps the config from now on. Returns its content; undefined if it has gone with an earlier stop. */
+/** Marks the config to be saved at each stop. Returns its content, or undefined if an earlier stop has discarded it. */
 export function carryConfig(paths: ContainerPaths, name: string): Buffer | undefined {
   mkdirSync(folderOf(paths), { recursive: true, mode: 0o700 });
   writeFileSync(`${folderOf(paths)}/${name}${MARK}`, "");
@@ -46,6 +46,6 @@ export async function saveCarriedConfigs(paths: ContainerPaths): Promise<void> {
   }
 }
 
-/** A full disk must not keep the container from being removed. */
+/** Cancels the saving of configs, which could fail on a full disk and block the container's removal. */
 export const dropCarriedConfigs = (paths: ContainerPaths): void =>
   rmSync(folderOf(paths), { recursive: true, force: true });

@@ -129,7 +129,7 @@ export class ContainerCgroup {
   #io: { readonly rates: Rates; readonly disk: string } | undefined;
   /** While this is set, `thaw` does nothing, because this cgroup stands in for the host's closed fence. */
   isHeld = false;
-  /** This process of the agent works at the container's expense. `processes` leaves it out. */
+  /** A helper process of the agent that is accounted to this cgroup. `processes` leaves it out. */
   visitorPid: number | undefined;
 
   constructor(mode: CgroupMode, folders: ReadonlyMap<string, string>) {
@@ -256,7 +256,7 @@ export class ContainerCgroup {
     return read(`${this.freezerPath}/freezer.state`).trim() === "FROZEN";
   }
 
-  /** A freeze that one task holds up has stopped all the others. */
+  /** An incomplete freeze counts too: while one task delays it, all others are already stopped. */
   isFreezingOrFrozen(): boolean {
     const { control, thawed } = this.freezer;
     return ![thawed, ""].includes(read(control).trim()) || this.isFrozen();
@@ -402,7 +402,7 @@ export class ContainerCgroup {
     const folder = this.#folders.get(this.#v2 ? "" : "blkio");
     const file = `${folder}/${this.#v2 ? "io.stat" : "blkio.throttle.io_service_bytes"}`;
     if (folder !== undefined && !existsSync(file)) return undefined;
-    // Without the controller, the processes' own counters serve. They include those of children that have ended.
+    // Without the controller, use the processes' own counters, which include children that have exited.
     const files = folder === undefined ? this.processes().map((pid) => `/proc/${pid}/io`) : [file];
     const text = files.map(read).join("");
     const sum = (pattern: RegExp): number =>

@@ -1,4 +1,4 @@
-/** Lets a container's processes inherit from runc what runc cannot give them. */
+/** Starts runc under the seccomp filter and resource limits that it cannot set itself, so that containers inherit them. */
 
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -13,7 +13,7 @@ import { restrictionsOf } from "./bundle.ts";
 const CAP_SYS_RESOURCE = 1n << 24n;
 const OWN_CAPABILITIES = BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(readText("/proc/self/status"))?.[1] ?? 0}`);
 
-/** runc sets resource limits from outside. In a user namespace that needs this capability, which a host may lack if it is itself a container. */
+/** runc needs CAP_SYS_RESOURCE to set rlimits in a user namespace. A host that is itself a container may lack it. */
 const inheritsLimits = (spec: ContainerSpec): boolean =>
   hasUserNamespace(spec) && (OWN_CAPABILITIES & CAP_SYS_RESOURCE) === 0n;
 
@@ -37,7 +37,7 @@ function limiterOf(spec: ContainerSpec): string[] {
   return ["prlimit", ...flags.map((flag) => flag.replaceAll("Infinity", "unlimited"))];
 }
 
-/** Returns the words that must precede each runc that starts a process of this container. */
+/** Returns the command prefix for each runc call that starts a process of this container. */
 export function confinerOf(spec: ContainerSpec): string[] {
   if (!isIsolated(spec)) return limiterOf(spec);
   const program = findOwnProgram("confine");

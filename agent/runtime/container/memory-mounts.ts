@@ -128,7 +128,7 @@ export const isBoundFile = ({ fileSystem, source }: Mount): boolean =>
 /** Returns the folder with the files that are bound at the paths of secrets; see bound-files.ts. */
 export const boundFolder = ({ tmpfs }: Pick<ContainerPaths, "tmpfs">): string => `${tmpfs}/files`;
 
-/** Lists all file systems in memory that move with the container. It sees only single files of the last one. */
+/** Lists all tmpfs mounts that move with the container. From the last one, only single files are bound into it. */
 export const memoryTreesOf = (
   spec: ContainerSpec,
   paths: Pick<ContainerPaths, "dev" | "shm" | "tmpfs">,

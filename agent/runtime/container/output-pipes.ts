@@ -22,7 +22,7 @@ export class OutputPipes implements Disposable {
     this.writeStdout = writeStdout;
     this.writeStderr = writeStderr;
     this.#readers = [readStdout, readStderr];
-    // In a user namespace, runc can pass on only what belongs to one of its users.
+    // In a user namespace, runc can pass on only pipes whose owner is mapped in that namespace.
     if (spec !== undefined && isIsolated(spec)) this.giveTo(rootIdOf(spec), rootIdOf(spec));
   }
 

@@ -3,7 +3,6 @@
 import type { AgentConfig } from "../../config.ts";
 import { layerParentIn } from "../../disks/quota-disk.ts";
 
-/** Folders and files of one container on this host. */
 export interface ContainerPaths {
   /** Folder for everything that is not data. Only root can read it. */
   readonly dir: string;

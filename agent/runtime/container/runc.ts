@@ -105,7 +105,7 @@ export class Runc {
   async start(id: string, { pid, startTicks }: InitProcess, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const [path, deadlineMs] = [`${this.root}/${id}/exec.fifo`, performance.now() + START_MS];
-    // The pipe is no promise of runc's, and set-up takes new releases.
+    // The FIFO is internal to runc, and set-up may install a release without it. Fall back to `runc start`.
     if (!existsSync(path))
       return void (await mustRun(this.path, [...this.globalArguments, "start", id], { signal }));
     using opened = new DisposableStack();
@@ -182,7 +182,7 @@ export class Runc {
   }
 }
 
-/** Reads one byte from a pipe. Returns 0 if it has no writer, and undefined if its writer is silent. */
+/** Reads one byte from a pipe. Returns 0 if it has no writer, and undefined if no data is available yet. */
 function readNow(pipe: number): number | undefined {
   try {
     return readSync(pipe, Buffer.alloc(1));

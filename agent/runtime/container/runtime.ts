@@ -199,7 +199,7 @@ export class ContainerRuntime {
    * creates a placeholder with the same configuration, whose init waits and is never started. Everything that
    * runc sets up (device rules, limits, namespaces) is thereby right for this host.
    *
-   * @param needsImage is called when all is done that needs no image
+   * @param needsImage is called once all steps that do not need the image are done
    */
   async createPlaceholder(
     record: ContainerRecord,
@@ -296,7 +296,7 @@ export class ContainerRuntime {
     await mountVolumes(this.#host, { spec, paths: this.paths, wakes: "sleep" in status });
   }
 
-  /** Begins to read what the source of its move had cached. Call this when the container's own memory is in place. */
+  /** Begins to read the files that the move's source had in its page cache. Call this when the memory is restored. */
   warmCache(record: ContainerRecord | undefined): void {
     if (this.warming.list === undefined || record?.status.kind !== "running") return;
     this.warming.begin({
@@ -344,7 +344,7 @@ export class ContainerRuntime {
   }
 
   /**
-   * Keeps what the network of a sleeper needs from its frozen processes, and the packets that come until it listens.
+   * Records the TCP connections of the frozen processes, and holds the packets that arrive until the sleeper listens.
    * Call this when the container has been saved, before its processes are killed.
    */
   fallAsleep(): void {
@@ -525,11 +525,11 @@ export class ContainerRuntime {
 
   /** Kills the container, and the programs that work on it from outside, so that no step waits for them any more. */
   async kill(): Promise<void> {
-    // A killed process is gone only when its tracer is, so neither may wait for the other.
+    // A traced process is gone only when its tracer is, so kill both concurrently.
     await Promise.all([this.cgroup.killAll(), attemptAll([...this.#killers])]);
   }
 
-  /** Has `kill` end such a program, until the result is disposed. */
+  /** Registers `end` to be called by `kill`, until the result is disposed. */
   onKill(end: () => unknown): Disposable {
     this.#killers.add(end);
     return { [Symbol.dispose]: () => void this.#killers.delete(end) };
@@ -554,7 +554,7 @@ export class ContainerRuntime {
       );
   }
 
-  /** A container that is frozen beside its dump lives on elsewhere or later, and keeps its locks. */
+  /** A frozen container with a dump is restored elsewhere or later, so killing it must not release its robust mutexes. */
   async #killCopy(): Promise<void> {
     if (existsSync(this.paths.images) && this.cgroup.isFrozen()) disownMutexes(this.cgroup.processes());
     await Promise.all([this.warming.end(), this.cgroup.killAll()]);
@@ -562,7 +562,7 @@ export class ContainerRuntime {
 
   /** Kills all processes of the container and removes its mounts, network and cgroup. Its files stay. Idempotent. */
   async tearDown(): Promise<void> {
-    // Nothing is taken away from processes that still live.
+    // Kill first, so that no live process loses its mounts or its network.
     if (!this.#isAbandoned) await this.#killCopy();
     const releaseAll = (): Promise<void> =>
       attemptAll([
@@ -576,7 +576,7 @@ export class ContainerRuntime {
         () => endFilling(this.paths.lazyPages),
       ]);
     await attemptAll([
-      // While the dump's emptied folder exists, a sleeper's next step repeats all this; see `clearRemains`.
+      // Remove the dump's folder last: while it exists, `clearRemains` retries a sleeper's teardown.
       () => releaseAll().then(() => unmountAndRemove(this.paths.images)),
       () => this.#host.runc.forget(this.id),
       () => this.#isAbandoned || this.cgroup.remove(),

@@ -22,14 +22,14 @@ import type { ContainerPaths } from "../container/paths.ts";
 export const reachablePath = (spec: ContainerSpec, paths: ContainerPaths, folder: string): string =>
   hasUserNamespace(spec) ? stagedPath(paths, folder) : folder;
 
-/** Makes the folder anew. Its group also says that the container's ids are in use on this host. */
+/** Recreates the staging folder. Its gid also marks the container's user ids as in use on this host. */
 export async function beginStaging(spec: ContainerSpec, { staging }: ContainerPaths): Promise<void> {
   await unmountBelow(staging);
   const [parent, rootId] = [dirname(staging), rootIdOf(spec)];
   mkdirSync(staging, { recursive: true, mode: 0o700 });
   const hasSameIds = (id: string): boolean =>
     id !== basename(staging) && statSync(`${parent}/${id}`, { throwIfNoEntry: false })?.gid === rootId;
-  // The scheduler keeps them apart, but it may already have given up one that this host has yet to remove.
+  // The scheduler assigns distinct ids, but may reuse those of a container that this host has yet to remove.
   if (isIsolated(spec) && readdirSync(parent).some(hasSameIds))
     throw new GodwitError(
       "unavailable",
@@ -42,7 +42,7 @@ export async function beginStaging(spec: ContainerSpec, { staging }: ContainerPa
 
 /** Says how a volume or a folder of shared storage is mounted at `target` for this container. */
 export function placeOf(spec: ContainerSpec, paths: ContainerPaths, target: string): Place {
-  // The stored ids of a system container are those of its layer, and not of its volumes.
+  // In a system container, the mapping of stored ids applies only to the layer, and not to volumes.
   const mapping = isGuest(spec) ? paths.userNamespace : paths.storedNamespace;
   return { target, paths, mapping: hasUserNamespace(spec) ? mapping : undefined };
 }
@@ -51,7 +51,7 @@ export function placeOf(spec: ContainerSpec, paths: ContainerPaths, target: stri
  * Lets the processes that CRIU restores read their dump. They get the folder as an open descriptor: no path leads
  * there for them, or for any other container.
  *
- * The folder's own files are shared when this returns. Those of earlier rounds follow, which CRIU needs later.
+ * The folder's own files are shared synchronously. The subfolders of earlier rounds, which CRIU needs later, follow.
  */
 export async function shareDump(folder: string, rootId: number): Promise<void> {
   chownSync(folder, rootId, rootId);

@@ -1,4 +1,4 @@
-/** Hears which images the moves of a drain will need on this host. A move fetches its image anyway, so a lost message only costs time. */
+/** Receives hints about the images that a drain will need here. Moves fetch images anyway, so a lost hint only costs time. */
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";

@@ -27,7 +27,6 @@ const unavailable = (object: string, what: string, cause?: unknown): GodwitError
 
 interface Download {
   readonly connection: NatsConnection;
-  /** Name of this host's node. */
   readonly node: string;
   /** Name of the object in the image store. */
   readonly object: string;

@@ -65,7 +65,6 @@ function hexOf(digest: string): string {
 export async function openImageStore(options: {
   readonly dir: string;
   readonly connection: NatsConnection;
-  /** Name of this host's node. */
   readonly node: string;
   readonly logger: Logger;
 }): Promise<ImageStore> {

@@ -26,7 +26,6 @@ const THREADS = Math.min(4, availableParallelism());
 const FEW_BLOCKS = 4;
 const fewBlocks = Buffer.allocUnsafeSlow(FEW_BLOCKS * BLOCK_BYTES);
 
-/** An open file of a layer. */
 export interface OpenFile {
   readonly descriptor: number;
   readonly path: string;

@@ -68,7 +68,7 @@ export interface PackOptions {
    * collects its whole heap several times a second.
    */
   readonly lendsPieces?: boolean;
-  /** The whole layer has its small files in batches, which only `applyLayer` reads, and only from version 0.4 on. */
+  /** Packs small files in batches when the whole layer is sent. Only `applyLayer` of version 0.4 or later reads them. */
   readonly makesBatches?: boolean;
 }
 
@@ -87,7 +87,7 @@ export async function* packLayer(
   const links = new Map<bigint, string>();
   const reader = new BlockReader();
   const batches = paths === "all" && options.makesBatches === true ? new BatchReader() : undefined;
-  /** These files of the last folder are done. The walk lists a folder only when it is asked for the next path. */
+  /** The current folder's files that were sent in batches. The walk is lazy, so this is set before it lists that folder. */
   let batched = new Set<string>();
   const isBatched = (path: string): boolean => batched.has(path);
   for await (const path of paths === "all" ? everyPath(root, options.signal, isBatched) : paths) {

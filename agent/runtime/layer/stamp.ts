@@ -32,7 +32,7 @@ export type LayerManifest = ReadonlyMap<string, EntryStamp>;
 
 /** Memory for each file. Copying a layer keeps an indexed manifest, and may compare it with another. */
 const BYTES_A_FILE = 600;
-/** Both manifests have a path, and so have the index and the list of changes. */
+/** Each path is stored in both manifests, in the index and in the list of changes. */
 const COPIES_OF_A_PATH = 4;
 /**
  * The manifests of a layer may take half of the agent's heap: if it were full, the

@@ -17,7 +17,7 @@ const AIO_EVENT_BYTES = 64;
  */
 export const SIZES_FOR_ALL: Sizes = { [NEIGHBOURS]: 131_072 };
 
-/** With these sizes, an isolated container meets its own limit (model/shares.ts) before a table is full. */
+/** With these sizes, an isolated container meets its own limit (agent/model/shares.ts) before a table is full. */
 export const SIZES_FOR_ISOLATED: Sizes = {
   ...SIZES_FOR_ALL,
   "net/ipv6/neigh/default/gc_thresh3": 131_072,
@@ -29,7 +29,7 @@ export const SIZES_FOR_ISOLATED: Sizes = {
 
 /** Keeps any larger size that an operator has set. Returns why sizes could not be changed. */
 export function enlargeTables(sizes: Sizes, folder = "/proc/sys"): string[] {
-  // Only the first network namespace has this file. A host in another one does not own its kernel.
+  // Only the initial network namespace has this file. A host in another one shares its kernel, and leaves it alone.
   if (!existsSync(`${folder}/${NEIGHBOURS}`)) return [];
   return Object.entries(sizes).flatMap(([name, size]) => {
     const file = `${folder}/${name}`;

@@ -24,7 +24,7 @@ const COPY_MS = 3_600_000;
 interface Container {
   readonly spec: ContainerSpec;
   readonly paths: ContainerPaths;
-  /** A sleeper must find an empty volume as it has left it. */
+  /** Set when a sleeper wakes. An empty shared volume is then not filled from the image. */
   readonly wakes?: boolean;
 }
 
@@ -65,7 +65,7 @@ export async function mountVolumes(host: VolumeHost, container: Container): Prom
   }
 }
 
-/** The first container of a shared volume may have had no files for it. A move must leave it as it is. */
+/** Whether a shared volume can still be filled from an image: earlier containers left it empty, and it is not moving. */
 function isStillEmpty({ files, order }: LocalVolume): boolean {
   if (order.migrationId !== "") return false;
   using folder = opendirSync(files.live);

@@ -41,7 +41,7 @@ export async function mountSubpath(spec: ContainerSpec, paths: ContainerPaths, i
   if (hasUserNamespace(spec)) stage(paths, target);
 }
 
-/** The next host finds each subpath by its name. Another container of the volume may have given that to another file. */
+/** Checks that no other container has replaced a mounted subpath, because the next host looks it up by name. */
 export function checkSubpathsUnchanged(spec: ContainerSpec, paths: ContainerPaths): void {
   for (const [index, mount] of spec.volumes.entries()) {
     if (mount.subpath === undefined) continue;

@@ -163,7 +163,7 @@ async function makeLink(attachment: Attachment, address: AttachmentAddress, isAg
       `addr add ${address.address} dev eth0`,
       "link set eth0 up",
       ...gatewayCommands(address),
-      // With this source, a query can leave the namespace once gateways.ts has changed its destination.
+      // With this source address, a DNS query can leave the namespace after the DNAT of gateways.ts.
       `route replace local ${DOCKER_RESOLVER_ADDRESS} dev lo src ${withoutPrefix(address.address)} table local`,
       ...links.flatMap(linkCommands),
       `route add 224.0.0.0/4 dev ${links.length === 0 ? "eth0" : "eth1"}`,

@@ -20,7 +20,7 @@ const MUTING = [
   "    icmpv6 type 130-136 accept",
   `    iifgroup ${MUTED} drop`,
   "  }",
-  // A wake may fail and be repeated, so its restored sockets must not send more than the saved ones had.
+  // A wake may fail and be retried from the same dump, so peers must not see TCP segments from it until it succeeds.
   "  chain muted_out {",
   "    type filter hook postrouting priority -500;",
   `    oifgroup ${MUTED} meta l4proto tcp drop`,

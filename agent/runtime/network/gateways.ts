@@ -27,7 +27,7 @@ const TABLE = "godwit-gateways";
 const CHAINS = { remember: "remember", recall: "recall" } as const;
 
 const TO_DOCKER = `ip daddr ${DOCKER_RESOLVER_ADDRESS} th dport 53`;
-/** Those queries get source ports above the ephemeral ones, so that only their answers have to be tracked. */
+/** Queries to Docker's resolver address get source ports above the ephemeral range, so only their answers need tracking. */
 const DOCKER_PORTS = "61000-65535";
 
 interface Tracked {

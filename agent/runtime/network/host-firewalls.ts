@@ -31,10 +31,10 @@ const MAX_DATAGRAMS = 1_000;
 /** Largest length of `fault` in characters, because it is sent with every report. */
 const MAX_FAULT = 300;
 
-/** These are the numbers of two notifications, and the offset of the table's name in all but the second. */
+/** Two nftables message types, and the offset of the table's name in every notification except NEWGEN. */
 const [NFT_MSG_DELTABLE, NFT_MSG_NEWGEN, TABLE_NAME_AT] = [2, 15, 24];
 
-/** The agent itself edits its tables for each container that comes or goes. */
+/** Ignores changes to the agent's own tables, which it edits whenever a container comes or goes. */
 function isForeignChange(datagram: Buffer): boolean {
   for (
     let at = 0;
@@ -69,7 +69,7 @@ export class HostFirewalls implements Disposable {
     this.#onOwnRulesLost = onOwnRulesLost;
     joinNetlinkGroups(this.#descriptor, [NFNLGRP_NFTABLES]);
     this.#timer = setInterval(() => {
-      // Notifications stay queued during a look, which may have listed the rules before their change.
+      // Leave notifications queued during a check, because it may have listed the rules before they changed.
       if (this.#looking) return;
       if (this.#haveChanged() || performance.now() - this.#lookedAtMs > LOOK_ANYWAY_MS) void this.#look();
     }, LOOK_MS);

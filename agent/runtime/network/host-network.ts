@@ -110,7 +110,7 @@ export class HostNetwork implements Disposable {
   /** The host's end of each container's link, by the container's id. */
   readonly #links = new Map<string, string>();
   #orders: Orders | undefined;
-  /** These were the notable allocations at the last update. */
+  /** The value of `#notable` at the last update. */
   #followed: readonly DesiredAllocation[] = [];
   /** This node's address on the container network. Undefined until the bridge has it. */
   #nodeAddress: string | undefined;
@@ -180,11 +180,11 @@ export class HostNetwork implements Disposable {
   async follow(orders: Orders, hasOverlayChanged: boolean): Promise<void> {
     this.#orders = orders;
     if (hasOverlayChanged) await this.#upkeep.overlay.run();
-    // A move brings several orders, and making the rules takes longer with each container of the host.
+    // Skip needless updates: a move brings several orders, and generating the rules takes longer with each container.
     if (hasOverlayChanged || !isDeepStrictEqual(this.#notable, this.#followed)) void this.#update();
   }
 
-  /** Takes in whether the leader that has just answered sends the directory. */
+  /** Records whether the leader that has just answered sends the directory. */
   expectDirectory(isSent: boolean): void {
     if (isSent === this.#expectsDirectory) return;
     this.#expectsDirectory = isSent;
@@ -426,14 +426,14 @@ export class HostNetwork implements Disposable {
       lan6Table(view),
       connectionShares(isolated, this.#hasSeenIsolated),
     ]);
-    // This follows the rules, which load the conntrack module.
+    // This must come after the rules are applied, because they load the conntrack module.
     if (isolated.length > 0) this.#enlargeTables();
     this.#filter.redirectDatagrams([...own, ...all], addressesOn);
     const forwards =
       own.length > 0 ||
       directory.connectivity.entry ||
       directory.containers.values().some(({ networking }) => networking);
-    // These settings follow the rules, which make them safe.
+    // These sysctls are safe only once the rules are in force.
     const settings = [
       ...(forwards ? [FORWARDING] : []),
       ...([...own, ...all].some(isLoopback) ? [LOOPBACK_ROUTING] : []),

@@ -40,8 +40,8 @@ export async function prepareNewcomersRule({
 }
 
 /**
- * Drops all TCP on a loopback interface for as long as it stays in the group STANDSTILL. The group alone cannot be the switch: the kernel
- * announces its change to programs that watch interfaces, and CRIU refuses a frozen program with an unread netlink message.
+ * Drops all TCP on a loopback interface while it is in the group STANDSTILL. Changing the group cannot be the trigger: that
+ * sends a netlink message to programs that watch interfaces, and CRIU refuses a frozen program with an unread one.
  */
 export const dropLoopbackTcp = (namespacePath: string): void =>
   addToSet(namespacePath, TABLE, DROPPED, Uint8Array.of(TCP));

@@ -28,7 +28,7 @@ import { PORTS } from "../../../proto/contract/ports.ts";
 const VXLAN_OVERHEAD_BYTES = 50;
 /** Number of a routing table, and the priority of its rule. */
 export const HAIRPIN_TABLE = 4788;
-/** The kernel turns IPv6 off on an interface with less. */
+/** The kernel disables IPv6 on an interface with a smaller MTU. */
 const MIN_IPV6_MTU = 1_280;
 /**
  * Because of the hairpin's route, strict reverse-path filtering would fail, and a host with proxy ARP would answer for

@@ -29,7 +29,7 @@ export interface HeldAddress {
   /** IPv4 address, with or without prefix length. */
   readonly address: string;
   readonly mac: string;
-  /** The same for each of the container's private networks. */
+  /** The container's addresses in each of its private networks. */
   readonly links?: readonly { readonly address: string; readonly mac: string }[];
 }
 

@@ -15,7 +15,6 @@ import { Stragglers } from "./stragglers.ts";
 
 const LOOPBACK_INDEX = 1;
 
-/** One of the container's interfaces. */
 interface Link {
   readonly index: number;
   readonly mac: string;
@@ -177,7 +176,6 @@ export class NetworkPlug implements Disposable {
     return this.#queues.connections();
   }
 
-  /** Lists the container's unix sockets. */
   localSockets(): LocalSocket[] {
     return this.#queues.localSockets();
   }

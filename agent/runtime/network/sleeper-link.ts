@@ -72,7 +72,7 @@ class TunnelCatch implements Hold, Disposable {
   }
 }
 
-/** While the container sleeps, this has one descriptor. */
+/** A sleeper's link to the network. It needs one file descriptor while the container sleeps. */
 export class SleeperLink implements Hold {
   readonly #attachment: Attachment;
   readonly #connectionsPath: string;

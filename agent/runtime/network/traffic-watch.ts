@@ -26,7 +26,7 @@ export class TrafficWatch implements Disposable {
     this.#followLink();
   }
 
-  /** Returns the first frames with work in them since the last call, or since the watch began. */
+  /** Returns the first frames of program traffic (see `hearWork`) since the last call, or since the watch began. */
   take(): PassedFrame[] {
     const heard = this.#socket?.take(MOST_FRAMES) ?? [];
     this.#followLink();

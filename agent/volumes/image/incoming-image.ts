@@ -67,7 +67,7 @@ export class IncomingImage implements AsyncDisposable {
   }
 }
 
-/** Another host has made the file system. A symbolic link in place of one of the agent's own entries could lead to this host's files. */
+/** Checks a file system from another host: a symlink in place of one of the agent's entries could lead to this host's files. */
 function checkLayout(top: string): void {
   const has = (folder: string, isRight: (entry: Dirent) => boolean): boolean =>
     readdirSync(`${top}/${folder}`, { withFileTypes: true }).every(isRight);

@@ -17,9 +17,9 @@ import { answerTo } from "../trees/program.ts";
 import { BLOCK_BYTES, BlockSet, type Run } from "./block-set.ts";
 import { encodeRun } from "./format.ts";
 
-/** With fewer files, the trees of a move take well under a second. */
+/** With fewer files, making a move's snapshots takes well under a second, so no image is sent. */
 const MANY_FILES = 2_000;
-/** Making the trees takes about as long for each file as sending this much. */
+/** For each file, making the snapshots takes about as long as sending this many bytes. */
 const BYTES_PER_FILE = 128 * 1024;
 const READS_AHEAD = 8;
 const QUIET_WITHIN_MS = 10_000;
@@ -88,7 +88,7 @@ export class OutgoingImage implements Disposable {
     this.#inFlight = inFlight;
   }
 
-  /** Call this before a pass while the container runs. The target replays in the blackout what is only in the log. */
+  /** Call this before a pass while the container runs. Otherwise the target must replay the XFS log during the blackout. */
   async settle(): Promise<void> {
     await this.#volume.files.sync();
     await answerTo(["settle", this.#volume.disk.mountPoint]).catch(async (error: unknown) => {

@@ -16,7 +16,7 @@ import type { Paths } from "./differences.ts";
 
 const LONGEST_RUN_MS = 3_600_000;
 
-/** Tells a run which paths to look at, and gets those that it has changed; see agent/c/trees/scope.c. */
+/** A file that passes godwit-trees the paths to examine, and receives those that it changed; see agent/c/trees/scope.c. */
 export class Sheet implements Disposable {
   readonly path: string;
   readonly #opened = new DisposableStack();

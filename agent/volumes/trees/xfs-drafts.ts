@@ -73,7 +73,7 @@ export class Drafts {
     if (existsSync(path)) this.#lingering.push({ path, sinceMs: performance.now() });
   }
 
-  /** Deleting a tree takes as long as it has files, so this is never called in a freeze. */
+  /** Deleting a tree takes time for each file, so this is never called in a freeze. */
   async deleteSurplus(): Promise<void> {
     for (const { path } of this.#lingering.splice(0, this.#lingering.length - MAX_LINGERING))
       await this.delete(path);

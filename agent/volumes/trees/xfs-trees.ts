@@ -38,7 +38,7 @@ import { readHead } from "./send-stream.ts";
 import { isOutOfRoom, liveIn, type PreparedCopy, snapshotsIn, type Trees } from "./trees.ts";
 import { Drafts, idOf } from "./xfs-drafts.ts";
 
-/** A draft is updated again before a freeze if that has taken longer than this, since more has changed meanwhile. */
+/** If updating a draft took longer than this, another pass before the freeze picks up what has changed meanwhile. */
 const SHORT_PASS_MS = 60;
 const MAX_PASSES = 4;
 /** Looking at this many paths takes a few milliseconds. */
@@ -69,7 +69,7 @@ interface Ahead {
 
 interface Mirrored {
   readonly version: string;
-  /** This is set if only the log can tell whether the source still has that version. */
+  /** A position in the XFS log. It is set if only the log can tell whether the source still has this version. */
   readonly position?: string;
 }
 
@@ -159,7 +159,7 @@ export class XfsTrees implements Trees {
 
   async #follow(live: string, draft: string, standby?: Standby<OutputRun>): Promise<Mirrored | undefined> {
     const { differences, notes, positions } = this.#drafts;
-    // godwit-trees trusts its reading of the log only if it finds this change there.
+    // Make a sentinel change: godwit-trees trusts its reading of the XFS log only if it finds this change there.
     utimesSync(notes, 0, new Date());
     await this.sync();
     using sheet = new Sheet();

@@ -1,4 +1,4 @@
-/** A reload discards what was set without --permanent, which may be a ban, or the port by which the operator logs in. */
+/** Checks whether a firewalld reload is safe. It discards runtime settings, such as a ban or the operator's SSH port. */
 
 import { BRIDGE } from "../names.ts";
 import {

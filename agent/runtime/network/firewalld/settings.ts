@@ -20,7 +20,7 @@ type Value = NonNullable<Settings[keyof Settings]>;
 
 const entriesOf = (settings: Settings) => Object.entries(settings) as [string, Value][];
 
-/** Returns busctl's words for the type a{sv}. */
+/** Encodes settings as busctl arguments of the D-Bus type a{sv}. */
 export function wordsOf(settings: Settings): string[] {
   const entries = entriesOf(settings).map(([key, value]) => {
     if (typeof value === "string") return [key, "s", value];

@@ -104,7 +104,7 @@ export async function removeZone(): Promise<void> {
   if (mayReload) await call(RUNTIME, "reload");
 }
 
-/** Does the same for a firewalld that is installed but stopped. */
+/** Like `removeZone`, for a firewalld that is installed but stopped. */
 export async function removeZoneOffline(): Promise<void> {
   const program = "/usr/bin/firewall-offline-cmd";
   if (!existsSync(program)) return;

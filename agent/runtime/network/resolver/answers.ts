@@ -59,7 +59,7 @@ function addressesOfAlias(directory: Directory, asker: ListedContainer, alias: s
   return found.length === 0 ? undefined : found;
 }
 
-/** The asker's own service hides another project's, also while it has no container. */
+/** Resolves another project's alias on a shared network. A service of the asker's project shadows it, even without replicas. */
 function addressesOfGuest(directory: Directory, asker: ListedContainer, name: string): string[] | undefined {
   if (directory.services.has(`${name}.${asker.project}`)) return undefined;
   const bearers = (asker.addresses?.links ?? []).flatMap(({ network }) => [

@@ -38,7 +38,7 @@ const isTunnel = (vni: number): string => `udp dport ${PORTS.vxlan} @th,96,24 ${
 /** VXLAN uses another source port for each inner connection, so conntrack would count every connection twice. */
 const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
 
-/** Every packet passes these rules. Addresses come first in them, because the kernel compares those without a call. */
+/** Every packet passes these rules. Address matches come first, because nftables evaluates them inline. */
 const early = ({ nodeAddress }: HostView): string[] => [
   // For ports at 127.0.0.1, the bridge has route_localnet. It must not open the host's loopback to containers.
   `ip daddr 127.0.0.0/8 ${FROM} drop`,
@@ -66,7 +66,7 @@ const arriving = ({ directory, nodeAddress }: HostView): string[] => [
 
 const LOCALLY_SENT = [
   "ip daddr vmap @services",
-  // Only the ports that name the loopback address answer there.
+  // Only ports that are published on the loopback address can be reached at that address.
   `ip daddr != 127.0.0.0/8 ${LOCAL} jump own_ports`,
   "meta l4proto . th dport @listening accept",
   `ip daddr != 127.0.0.0/8 ${LOCAL} meta l4proto . th dport != { ${HOSTS_OWN} } jump all_ports`,
@@ -99,7 +99,7 @@ const OUTWARDS = [
   // Cloud metadata services, which hand out the host's credentials, are in this range.
   "ip daddr 169.254.0.0/16 reject",
   "ct state invalid drop",
-  // Another program of the host, such as Docker, forwards a port of the host.
+  // A connection that another program, such as Docker, has DNATed was addressed to this host, so the hosts' rules apply.
   "ct status dnat goto to_hosts",
   `ip daddr @hosts udp dport < ${FIRST_EPHEMERAL_PORT} goto to_hosts`,
   // Without conntrack, only a TCP SYN is known not to be a reply.
@@ -161,7 +161,7 @@ function addressSets({ allocations, directory, hosts, links }: HostView) {
   const lan = [...all.map(({ addresses }) => addresses?.lan), directory.connectivity.entry?.lan];
   const here = [...links.keys()].flatMap((id) => directory.containers.get(id) ?? []);
   const outbound = here.filter((one) => directory.hasWayOut(one));
-  // Earlier leaders send no directory, so the orders count too.
+  // Leaders of earlier versions send no directory, so also take containers from the orders.
   const withoutGateway = [
     ...all.filter(({ networking }) => networking === undefined),
     ...allocations.filter(({ spec }) => spec?.networking === undefined),

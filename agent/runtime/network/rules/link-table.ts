@@ -73,7 +73,7 @@ function sending(container: ListedContainer, isOpen: boolean): string[] {
   const ownTcp = `ip saddr ${address} ip protocol tcp ether saddr ${mac}`;
   const question = `update @questions_${id} { ip daddr . udp dport . udp sport }`;
   return [
-    // These two rules only shorten the way of most packets. The others would decide the same.
+    // These two rules are a fast path for most packets. The rules below would give the same verdict.
     `ip daddr ${CONTAINER_CIDR} ${ownTcp} accept`,
     `${ownTcp} ether daddr ${IS_NODE} goto outwards`,
     ...(container.isolated === true ? [ARP_SHARE] : []),

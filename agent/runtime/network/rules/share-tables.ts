@@ -20,7 +20,7 @@ const COUNTED = [
   ["queries", "ip saddr"],
 ] as const;
 const RATES = setOf("ipv4_addr; flags dynamic, timeout; timeout 10s; size 16384", []);
-/** Counting is expensive, so a container that keeps running into its limit is refused without it. */
+/** Counting is expensive, so a container that keeps hitting its limit enters this set and is refused without a count. */
 const FLOODING = setOf("ipv4_addr; flags dynamic, timeout; timeout 200ms; size 16384", []);
 const LISTS = setOf("ipv4_addr . mark; flags dynamic; size 262144", []);
 
@@ -51,7 +51,7 @@ const CHAINS = new Map<string, Chain>([
   [
     "arriving",
     {
-      // This spares a flood the NAT and the routing too.
+      // Drop floods early, which also saves the cost of NAT and routing.
       hook: "filter hook prerouting priority mangle",
       rules: [`${IS_FIRST} ip saddr @outbound_floods ip daddr != ${RESOLVER_ADDRESS} drop`],
     },
@@ -59,7 +59,7 @@ const CHAINS = new Map<string, Chain>([
   [
     "leaving",
     {
-      // Between the two kinds of NAT, both addresses are the containers' own.
+      // After DNAT and before SNAT, a packet has the containers' real addresses.
       hook: "filter hook postrouting priority 10",
       rules: [`${FROM_ISOLATED} jump outbound`, `${IS_FIRST} ip daddr @isolated jump inbound`],
     },
@@ -83,7 +83,7 @@ const CHAINS = new Map<string, Chain>([
 /**
  * Returns the table for a host or the entry gateway. It is empty while no container is isolated.
  * @param isolated has the addresses of all isolated containers, because each can connect through any host
- * @param stays keeps its rules even then, because making them again would delay the next start
+ * @param stays keeps the rules even without isolated containers, because recreating them would delay the next start
  */
 export function connectionShares(isolated: readonly string[], stays = false): Table {
   const name = `ip ${SHARE_TABLE}`;
