@@ -91,7 +91,7 @@ export interface SchedulerMember {
   readonly server: string;
   /** Time since it was last heard from. */
   readonly silentMs: number;
-  /** Undefined means that it is too old to say. */
+  /** Undefined if the scheduler is too old to report its version. */
   readonly version?: string | undefined;
 }
 
@@ -148,7 +148,6 @@ export interface Runtime {
   migration(id: string): MigrationRuntime | undefined;
 }
 
-/** The scheduler. It has the operations of each resource under its name, such as `scheduler.volumes.create`. */
 /** The part of a scheduler that a dry run has too. */
 export type Operable = ResourceOperations & Pick<Scheduler, "changes" | "idOf" | "runtime" | "state">;
 
@@ -158,6 +157,7 @@ export interface DryRun extends Operable {
   assumeImage(name: string, keepsConfig?: boolean): void;
 }
 
+/** The scheduler. It has the operations of each resource under its name, such as `scheduler.volumes.create`. */
 export interface Scheduler extends AsyncDisposable, ResourceOperations {
   readonly id: string;
   /** Whether this scheduler leads, as far as it knows; see `confirm`. */

@@ -1,7 +1,3 @@
-/**
- * The error class that all parts of Godwit share. `code` is stable and meant for programs; `message` says on
- * one line what happened and what to do.
- */
 export const ERROR_CODES = [
   "invalid", // the request itself is wrong
   "not-found",
@@ -21,6 +17,10 @@ export type ErrorCode = (typeof ERROR_CODES)[number];
 export const isErrorCode = (text: string): text is ErrorCode =>
   (ERROR_CODES as readonly string[]).includes(text);
 
+/**
+ * The error class that all parts of Godwit share. `code` is stable and meant for programs; `message` says on
+ * one line what happened and what to do.
+ */
 export class GodwitError extends Error {
   override readonly name = "GodwitError";
   readonly code: ErrorCode;

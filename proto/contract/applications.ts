@@ -6,7 +6,7 @@ import type { ApplicationPart } from "../gen/godwit/v1/application.ts";
 /** Components are removed in this order, because the earlier kinds use the later ones. */
 export const COMPONENT_KINDS = ["service", "job", "config", "secret", "network", "volume"] as const;
 
-/** A new volume gets this size if its file gives none. Its node promises all of it. */
+/** Default size of an application's volume. The volume's node reserves the whole size. */
 export const APPLICATION_VOLUME_BYTES = 4 * 2 ** 30;
 
 export const applicationKey = ({ name, project }: { name: string; project: string }): string =>

@@ -2,7 +2,7 @@
 
 import type { AuditGap, AuditRecord, AuditRequest, AuditSegment } from "../gen/godwit/v1/access.ts";
 
-/** The trail as those see it who only read the state. */
+/** A read-only view of the audit trail. */
 export interface Trail {
   readonly ended: readonly AuditRecord[];
   readonly open: readonly AuditRecord[];

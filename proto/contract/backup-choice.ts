@@ -18,7 +18,7 @@ export const newestNamed = (backups: readonly BackupInfo[], name: string): Backu
   backups.findLast(({ container, damage }) => container === name && damage === "") ??
   backups.findLast(({ container }) => container === name);
 
-/** Backups of version 0.2 have no identity, and count as one for each name. */
+/** Backups of version 0.2 have no identity, so they are grouped by container name. */
 export const newestOfEachIdentity = (backups: readonly BackupInfo[]): BackupInfo[] =>
   [...Map.groupBy(backups, ({ container, identity }) => identity || container).values()].flatMap((some) =>
     some.slice(-1),
@@ -28,7 +28,7 @@ export const newestOfEachIdentity = (backups: readonly BackupInfo[]): BackupInfo
 const idsOf = ({ identity }: BackupInfo): string[] =>
   identity === "" ? [] : identity.split("+").map((one) => one.replace(/\..*/, ""));
 
-/** Containers that share a volume exist side by side, so one does not succeed the other by having it. */
+/** A shared volume does not make one container the successor of another, because sharers exist side by side. */
 const isSuccessor = (other: BackupInfo, backup: BackupInfo): boolean => {
   const common = other.volumes.filter((name) => backup.volumes.includes(name));
   const shared = common.filter(
@@ -81,7 +81,7 @@ export function planRestores(
   const missing = new Set(backups.map(({ container }) => container));
   for (const { name } of present) missing.delete(name);
   const newest = [...missing].flatMap((name) => newestNamed(backups, name) ?? []);
-  // The first backup that has a shared volume fills it, so that must be the newest.
+  // A shared volume is filled from the first backup that is restored, so the newest backup must come first.
   const sharing = newest
     .filter(({ sharedVolumes }) => sharedVolumes.length > 0)
     .sort((a, b) => b.takenAtMs - a.takenAtMs);

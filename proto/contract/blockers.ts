@@ -1,4 +1,4 @@
-/** Kind of a blocker that CRIU reported when a dump was tried. Another try may show that it is gone. */
+/** Kind of a blocker that CRIU reported in a dump. A later rehearsal may show that the blocker is gone. */
 export const FOUND_BY_TRYING = "criu";
 
 /** Kind of a blocker that stalls the container itself, and also blocks cold moves. */

@@ -1,4 +1,4 @@
-/** The kinds of things that follow from a lost host, the gravest first. */
+/** The kinds of consequences of a lost host, the most severe first. */
 
 export const CONSEQUENCES = [
   ...["route-down", "service-down", "service-short", "job-held"],

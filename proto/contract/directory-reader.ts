@@ -16,13 +16,13 @@ import {
 export const privateKey = (network: string, address: string): string =>
   `${network}/${withoutPrefix(address)}`;
 
-/** An alias holds only within its project. */
+/** An alias is valid only within its project. */
 export const aliasKey = (project: string, alias: string): string => `${project}/${alias}`;
 
 /** The members of a private network know each other's names also across projects. */
 export const memberKey = (network: string, name: string): string => `${network}:${name}`;
 
-/** Names with dots are left out, or one project could hide a name of the outside from another. */
+/** Names with dots are left out. Otherwise one project could shadow an external DNS name for another. */
 const namesOf = ({ name, networking, service }: ListedContainer): string[] =>
   [shortName(service || name), ...(networking?.aliases ?? [])].filter((one) => !one.includes("."));
 

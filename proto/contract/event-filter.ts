@@ -7,10 +7,10 @@ export const isWanted = (patterns: readonly string[], kind: string): boolean =>
   patterns.length === 0 ||
   patterns.some((one) => (one.endsWith("*") ? kind.startsWith(one.slice(0, -1)) : kind === one));
 
-/** Nobody knows whose events such a gap had, so everybody sees it. */
+/** The projects of the events in such a gap are unknown, so every caller sees the gap. */
 export const isEverybodysGap = ({ gap }: Event): boolean => gap !== undefined && gap.events === undefined;
 
-/** A gap passes any filter of kinds and subjects, because the missing events might have. */
+/** A gap passes any filter of kinds and subjects, because the missing events might have matched it. */
 export function passes(filter: EventFilter | undefined, event: Event): boolean {
   if (filter === undefined || isEverybodysGap(event)) return true;
   const { kinds, project, subject } = filter;

@@ -14,8 +14,8 @@ export const shortName = (name: string): string => name.split(".", 1)[0] ?? "";
 export const projectInName = (name: string): string | undefined => name.split(".", 2)[1];
 
 /**
- * Returns the project of something new for which none is given, or "" for the default one.
- * @param own The caller may create it in these projects.
+ * Returns the project for a new resource whose request names none; "" means the default project.
+ * @param own The projects in which the caller may create the resource.
  */
 export const impliedProject = (own: readonly string[], name: string): string =>
   own.find((one) => one === projectInName(name)) || (own.length === 1 ? (own[0] ?? "") : "");

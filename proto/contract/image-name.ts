@@ -4,7 +4,7 @@ const NAME = /^[a-z0-9]([a-z0-9._/:@-]{0,253}[a-z0-9])?$/;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 const TAGGED = /^([^@]*:)([\w.-]+)(@.*)?$/;
 
-/** Only the tag of a name has a case. */
+/** Converts the name to lower case, except for its tag, which is case-sensitive. */
 export function withCaseOnlyInTag(name: string): string {
   const [, before = name, tag = "", digest = ""] = TAGGED.exec(name) ?? [];
   return before.toLowerCase() + tag + digest.toLowerCase();
@@ -13,7 +13,7 @@ export function withCaseOnlyInTag(name: string): string {
 export const isImageName = (text: string): boolean =>
   NAME.test(text.toLowerCase()) && text === withCaseOnlyInTag(text);
 export const isBuildableName = (text: string): boolean => isImageName(text) && !text.includes("@");
-/** In a plan, an image that is still to be pulled or built has this digest. */
+/** In a dry run, an image that is still to be pulled or built has this digest. */
 export const UNKNOWN_DIGEST = `sha256:${"0".repeat(64)}`;
 export const isImageDigest = (text: string): boolean => DIGEST.test(text);
 
@@ -21,7 +21,7 @@ export const isImageDigest = (text: string): boolean => DIGEST.test(text);
 export const isImageOfContainer = (name: string): boolean =>
   /^(snapshot\/|clone\/|restored\/|sha256:)/.test(name);
 
-/** Beside a digest a tag means nothing, as for Docker. */
+/** As in Docker, the tag is ignored if the reference has a digest. */
 export const withoutTagIfPinned = (reference: string): string => reference.replace(/:[^:/@]+(?=@)/, "");
 
 const withoutDefaultTag = (name: string): string => withoutTagIfPinned(name).replace(/:latest$/, "");

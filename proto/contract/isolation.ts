@@ -18,13 +18,13 @@ export const USUAL_CONTAINER_LIMITS = {
   containerDiskBytes: 2 * 2 ** 30,
 } as const;
 
-/** Returns the sandbox of a converted container. One without a sandbox has had no_new_privs, and keeps that. */
+/** Turns isolation on or off in a sandbox. A container without a sandbox ran with no_new_privs, and keeps that setting. */
 export const withIsolation = (sandbox: Sandbox | undefined, isOn: boolean): Sandbox => ({
   ...(sandbox ?? Sandbox.create({ noNewPrivileges: true })),
   isolated: isOn || undefined,
   seccompUnconfined: undefined,
 });
 
-/** Returns a spec that a host has had in its orders as the log needs it. */
+/** Removes the slot from a spec that came from a host's orders, because specs in the log have none. */
 export const withoutSlot = (spec: ContainerSpec): ContainerSpec =>
   spec.sandbox?.idSlot === undefined ? spec : { ...spec, sandbox: { ...spec.sandbox, idSlot: undefined } };

@@ -2,6 +2,6 @@
 
 /** A cluster that was made before 0.4 has this lease until an operator sets another. */
 export const LONG_LEASE_MS = 15_000;
-/** The lease of a new cluster. It is the shortest that outlasts a link that is away for three seconds. */
+/** The lease of a new cluster: the shortest that survives a network outage of three seconds. */
 export const SHORT_LEASE_MS = 6_000;
 export const LONGEST_LEASE_MS = 3_600_000;

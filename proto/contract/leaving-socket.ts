@@ -14,7 +14,7 @@ const ANSWER_WITHIN_MS = 15_000;
 /** The name is no longer than that of the shim's socket, whose length is checked. */
 const pathOf = (stateDir: string): string => `${stateDir}/down.sock`;
 
-/** Reads until the other side has ended its half. The socket stays open for writing. */
+/** Reads until the peer half-closes the connection. The socket stays open for writing. */
 async function readAll(socket: Socket): Promise<Buffer> {
   const chunks: Buffer[] = [];
   socket.on("data", (chunk: Buffer) => chunks.push(chunk));

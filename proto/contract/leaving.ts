@@ -1,4 +1,4 @@
-/** The times that a leaving host and the leader both go by. */
+/** Deadlines and time estimates that a leaving host and the leader share. */
 
 import type { ContainerSpec } from "../gen/godwit/v1/spec.ts";
 import { hasSharedVolume } from "./volumes.ts";
@@ -13,7 +13,7 @@ export const LEAVING_CHECKPOINT = "leaving";
 /** The message of a container that could not be saved begins with this. */
 export const STOPPED_FOR_SHUTDOWN = "stopped, because its host goes down and it could not be saved: ";
 
-/** These are cautious: a small cloud disk writes little more than this. */
+/** Conservative estimates of the time to save containers: a small cloud disk is only a little faster. */
 const SAVING = { firstMs: 3_000, eachMs: 500, bytesPerMs: 100_000 };
 
 /** The time for sending a stopped container's last writes to its replicas. */
@@ -51,7 +51,7 @@ export const noticeFault = (inMs: number): string | undefined =>
     ? undefined
     : "the time of a notice must be between one second and 24 hours";
 
-/** A host that has said that it reboots is not failed over for this long, nor is one of a cluster that boots. */
+/** Failover waits this long for a host that has announced a reboot, and for the hosts of a cluster that is booting. */
 export const BOOT_GRACE_MS = 600_000;
 
 export const cannotBeSaved = (

@@ -40,7 +40,7 @@ export const privateMacOf = (networkNumber: number, containerAddress: string): s
   return macText([0x06, networkNumber >>> 8, networkNumber, number >>> 16, number >>> 8, number]);
 };
 
-/** Whether the rest of its project can reach a container. A container with only private networks is isolated. */
+/** Whether the rest of its project can reach a container, which is not so if it has only private networks. */
 export const isInDefaultNetwork = (networking: Networking | undefined): boolean =>
   networking === undefined ||
   networking.networks.length === 0 ||
@@ -61,7 +61,7 @@ export const featuresOfConnectivity = (connectivity: Connectivity | undefined): 
 export const lastHostPortOf = ({ hostPort, lastHostPort }: PublishedPort): number => lastHostPort ?? hostPort;
 
 export const LOOPBACK = "127.0.0.1";
-/** Only the programs of the nodes reach such a port. */
+/** A loopback port is reachable only by programs that run on the nodes themselves. */
 export const isLoopbackPort = ({ hostAddress }: PublishedPort): boolean => hostAddress === LOOPBACK;
 
 /** Aliases may have underscores, because the names of compose files do. */

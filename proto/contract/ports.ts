@@ -1,4 +1,4 @@
-/** The ports on which Godwit's parts listen, unless their configuration names others. */
+/** The default ports of Godwit's daemons. */
 
 export const PORTS = {
   nats: 4222,

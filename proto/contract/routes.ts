@@ -57,8 +57,8 @@ export function checkDomains(domains: readonly string[]): void {
 const NOT_HTTP: readonly number[] = [22, 443];
 
 /**
- * Returns the route's port, or else the only one for HTTP among ports such as "80/tcp"; undefined means that there is none.
- * @param takesLowest makes it choose among several as Traefik does
+ * Returns the route's port, or else the only HTTP port among `offered` (such as "80/tcp"); undefined if there is none.
+ * @param takesLowest chooses the lowest of several ports, as Traefik does, instead of throwing
  */
 export function routePort(
   { host, path, port }: Route,

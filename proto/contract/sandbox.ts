@@ -44,7 +44,7 @@ export const Feature = {
   loopbackPorts: "loopback-ports",
   /** The agent restores containers that have their own boot id. */
   bootId: "boot-id",
-  /** As a source, it sends only files until its target is prepared. */
+  /** As the source of a move, the agent sends only files until the target is prepared. */
   filesFirst: "files-first",
   /** The agent restores dumps that an older release of CRIU than its own has made. */
   olderDumps: "older-dumps",

@@ -10,7 +10,7 @@ import type { JobSpec } from "../gen/godwit/v1/job.ts";
 type Schedule = Pick<JobSpec, "schedule" | "timeZone">;
 
 const WORDS = ["@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually"];
-/** The library reads more than this, such as seconds and dates. Godwit does not promise that. */
+/** The cron library also accepts seconds and dates, which Godwit does not support. */
 const FIVE_FIELDS = /^[\w*,/#-]+( +[\w*,/#-]+){3} +\+?[\w*,/#-]+$/;
 const MAX_LENGTH = 256;
 const MINUTE_MS = 60_000;

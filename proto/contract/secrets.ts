@@ -1,4 +1,4 @@
-/** Rules for secrets and configuration files that all parts share. Pure. */
+/** Rules for secrets and configuration files. Pure. */
 
 import type { SecretRef } from "../gen/godwit/v1/secret.ts";
 import type { SecretMount } from "../gen/godwit/v1/spec.ts";

@@ -14,7 +14,7 @@ export type Verdict = Omit<Finding, "check">;
 export interface Surroundings {
   readonly address?: string | undefined;
   readonly controlAddress?: string | undefined;
-  /** It is known not to be a control machine. */
+  /** True if this machine is known not to be a control machine. */
   readonly isOnlyHost?: boolean;
   /** Returns the time on the control machine. */
   readonly controlTimeMs?: (() => Promise<number>) | undefined;

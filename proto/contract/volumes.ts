@@ -1,4 +1,4 @@
-/** Rules for volumes that all parts share. Pure. */
+/** Rules for volumes. Pure. */
 
 import { derivedName } from "./full-names.ts";
 import type { ContainerSpec, VolumeMount } from "../gen/godwit/v1/spec.ts";
@@ -28,7 +28,7 @@ export const isVolume = ({ folder }: Pick<VolumeMount, "folder">): boolean => fo
 export const isOwnVolume = (mount: Pick<VolumeMount, "folder" | "shared">): boolean =>
   isVolume(mount) && !mount.shared;
 
-/** Lists where the volumes are, if that is more than one node. No container can mount all of them then. */
+/** Lists each volume with its node if they are on different nodes, in which case no container can mount them all. */
 export function placesIfApart(
   volumes: readonly { readonly name: string; readonly node: string }[],
 ): string | undefined {

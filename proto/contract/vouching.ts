@@ -7,8 +7,8 @@
 export const vouchMs = (leaseMs: number): number => Math.floor(leaseMs / 3);
 
 /**
- * A third of a short lease is too little for a link that is away for seconds, so voters from 0.4 on vouch for up to this
- * long. The leader still waits only for `vouchMs`, because a voter holds its confirmation back for the difference.
+ * A third of a short lease cannot bridge a network outage of seconds, so voters from 0.4 on vouch for up to this long.
+ * The leader still waits only for `vouchMs`, because a voter delays its confirmation by the difference.
  */
 export const LONG_VOUCH_MS = 5_000;
 

@@ -9,7 +9,7 @@ import type { Form, Table, Update } from "./setting.ts";
 import { flagsOf, fromKeys, keyNamesOf, sectionOf, toKeys } from "./table.ts";
 import type { Assignments } from "./parse/assignment.ts";
 
-/** Users do not write such a field, or only as a part of another one. */
+/** Marks a field that has no flag or key of its own. */
 export const UNWRITTEN = { flag: undefined, key: undefined } as const;
 
 /** Declares one flag and one key for several fields of a message. The other fields are UNWRITTEN. */
@@ -82,7 +82,7 @@ export const shownAs = <T>(name: string, title: string, textOf: (item: T) => str
   rows: (items: T[]) => ({ [title]: unlessEmpty(items.map(textOf).join(between)) }),
 });
 
-/** The keys of the members stand beside those of other settings. */
+/** Declares a group whose keys are not nested in files, but are at the same level as those of other settings. */
 export const flat = <M, V>(
   members: Table<M>,
   join: (given: Partial<M>) => V | undefined,
@@ -97,7 +97,7 @@ export const flat = <M, V>(
   },
 });
 
-/** A group of defaults is not sent, so that clusters which do not know it accept the container. */
+/** A group with only default values is left out, so that older clusters, which do not know it, accept the container. */
 export function group<M>(members: Table<M>, type: { create(given: Partial<M>): M }): Form<M> {
   const unlessDefault = (given: Partial<M>): M | undefined => sectionOf(members, given) && type.create(given);
   return flat<M, M>(members, unlessDefault, (message) => message);

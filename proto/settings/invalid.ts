@@ -1,4 +1,4 @@
-/** Helpers for the checks of specifications: the error for an invalid one, and quoting what it says. */
+/** Helpers for the checks of specifications: the error `invalid`, and quoting of users' values. */
 
 import { GodwitError } from "../../shared/error.ts";
 

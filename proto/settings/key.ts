@@ -4,8 +4,8 @@ import type { Fields, Plain } from "./plain.ts";
 import { wordOf } from "./words.ts";
 
 /**
- * Settings need this much of the reader of a mapping (services/manifest). A method returns undefined when the key is
- * missing, or when its value is wrong and was reported. `expected` describes a valid value for that report.
+ * The methods that settings need from the reader of a mapping (services/manifest). Each returns undefined when the key
+ * is missing, or when its value is invalid and was reported. `expected` describes a valid value for that report.
  */
 export interface KeyReader {
   has(key: string): boolean;

@@ -1,6 +1,6 @@
 /**
- * Keeps flags, keys and rows in the orders in which they were released. New ones need no entry here: what is not
- * listed follows the one that stands before it in the table.
+ * Keeps flags, keys and rows in the order in which they were released. New ones need no entry here: an unlisted item
+ * follows its predecessor in the table of settings.
  */
 
 const ORDERS = {

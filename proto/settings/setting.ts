@@ -47,7 +47,7 @@ export interface Member<V, M> extends Field<V, M> {
   readonly since: Release | ((value: NonNullable<V>, message: M) => Release | Release[]);
   /** Throws `invalid`. The state machine runs it on old entries of the log too, so it must never become stricter. */
   readonly check?: (value: NonNullable<V>, message: M) => void;
-  /** Returns its part of the JSON of `inspect`. Without this, that is the value under the field's name. */
+  /** Returns the setting's fields in the JSON of `inspect`. The default is the value under the field's name. */
   readonly json?: (value: V) => object;
   readonly rows?: (value: V, message: M) => Rows;
 }
@@ -73,7 +73,7 @@ export interface Change {
 }
 export type ReplicaChange = "none" | "in-place" | "rolling";
 
-/** The container's place was chosen by the setting, or its files and checkpoints depend on it. */
+/** For a setting that cannot change, because the container's placement, files or checkpoints depend on it. */
 export const FIXED: Change = { effect: "never", replicas: "rolling" };
 export const AT_RESTART: Change = { effect: "restart", replicas: "rolling" };
 /** The new value works as soon as the log has it. */

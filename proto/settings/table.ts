@@ -32,7 +32,7 @@ const build = <M>(table: Table<M>, valueOf: (form: ReturnType<typeof formOf>) =>
   gather(table, (entry, name) => fieldsSetBy(valueOf(formOf(entry)) ?? formOf(entry).absent, entry, name));
 export const fromFlags = <M>(table: Table<M>, given: GivenFlags): Partial<M> =>
   build(table, (form) => form.flag?.value(given));
-/** Reads the keys in the order of the table, in which messages name them. */
+/** Reads the keys in the order of the table, which is also their order in error messages. */
 export const fromKeys = <M>(table: Table<M>, map: KeyReader): Partial<M> =>
   build(table, (form) => form.key?.read(map));
 
@@ -76,7 +76,7 @@ export function checkFields<M>(table: Members<M>, message: M): void {
   }
 }
 
-/** Returns the releases that introduced what the message has beyond the defaults. */
+/** Returns the releases that introduced the message's fields with non-default values. */
 export const releasesOf = <M>(table: Members<M>, message: M, defaults: M): Release[] =>
   entriesOf(table).flatMap(([name, { since }]) => {
     const value = fieldOf(message, name);

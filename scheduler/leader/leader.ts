@@ -47,7 +47,7 @@ export class Leader implements AsyncDisposable {
   readonly reports: Reports;
   /** Epoch of this leadership, which all orders carry. */
   readonly epoch: number;
-  /** The lease that it grants. Another length takes another epoch. */
+  /** The length of the leases that this leader grants. Changing it requires a new epoch. */
   readonly leaseMs: number;
   /** Clock for leases and time limits. */
   readonly nowMs: () => number;
@@ -269,7 +269,7 @@ export class Leader implements AsyncDisposable {
         movesGroups: this.#options.logVersion() >= SINCE.v0_4,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });
-      // Replicas take over in a round of a tick, and should do so before other containers take their room.
+      // Volume replicas are promoted only in tick rounds. Force one after a fence, before other containers take the room.
       this.#isTick = commands.some(({ command }) => command?.$case === "nodeFenced");
       this.reports.fresh.clear();
       if (commands.length === 0) return;

@@ -70,7 +70,7 @@ export interface RunningSchedulerOptions {
   readonly machine: Machine;
   readonly id: string;
   readonly logger: Logger;
-  /** It overrides the cluster's setting. */
+  /** The hosts' lease. If set, it overrides the cluster's setting. */
   readonly leaseMs: number | undefined;
   readonly leaderLeaseMs: number;
   readonly addresses: readonly string[];
@@ -283,7 +283,7 @@ export class RunningScheduler implements Scheduler {
     this.#changes.notify();
   }
 
-  /** This is tried before and after a command, which may remove or create the event's subject. */
+  /** Adds the event's project. It runs before and after a command, because the command may remove or create the subject. */
   #withProject(draft: EventDraft): EventDraft {
     return { ...draft, project: draft.project ?? projectOfEvent(this.#cluster, draft) };
   }

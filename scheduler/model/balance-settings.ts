@@ -19,7 +19,7 @@ export const DEFAULT_BALANCE: BalanceSettings = {
   blackoutBudgetMs: 1_000,
   expectedStayMs: 600_000,
   gainOverCost: 2,
-  // A burst may end right after a move, so some predictions miss by chance, and in a large cluster soon three in a row.
+  // A burst may end right after a move, so some predictions miss by chance. A large cluster soon has three misses in a row.
   misses: 10,
   windows: [],
   freezeUntilMs: 0,

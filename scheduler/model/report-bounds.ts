@@ -41,7 +41,7 @@ export function boundReport(report: Report): void {
     checkpoint.error = shorten(checkpoint.error, LONGEST_WORDS);
     checkpoint.blackoutMs = amount(checkpoint.blackoutMs);
   }
-  // Those that are still invalid are dropped, as the log would refuse them.
+  // Records that are invalid even after correction are dropped, because the log would refuse them.
   report.standstills = report.standstills
     .slice(0, MAX_STANDSTILLS)
     .map(boundStandstill)
@@ -84,7 +84,7 @@ function boundAllocation(observed: ObservedAllocation): void {
     observed.needs = observed.needs.slice(0, MAX_BLOCKERS).map((need) => shorten(need, MAX_TEXT));
 }
 
-/** The log counts on from the generation, and adds up the sizes. */
+/** These values need bounds because the state machine increments the generation and sums the sizes. */
 function boundSleep(sleep: SleepReport): void {
   sleep.answeredGeneration = Math.min(sleep.answeredGeneration, 2 ** 31);
   sleep.failure = shorten(sleep.failure, LONGEST_WORDS);

@@ -59,10 +59,10 @@ export function resolveRouting(
   };
 }
 
-/** Follows the image's configuration, and clears the fields that say how. */
+/** Applies the image's configuration, and clears the fields that only control how it is applied. */
 const withImage = (given: ContainerSpec, { config = ImageConfig.create(), digest }: Image): ContainerSpec => {
   const hasCommand = given.command.length > 0;
-  // The image's check is meant for the image's own program. Any other would be restarted over and over.
+  // The image's health check tests the image's own program. Another command would fail it and be restarted repeatedly.
   const fitsCheck = given.keepEntrypoint || !hasCommand || given.keepUnhealthy === true;
   const isChecked = !given.noHealthcheck && given.sandbox?.system !== true && fitsCheck;
   return {
@@ -114,7 +114,7 @@ export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: bo
     stopGraceSeconds: given.stopGraceSeconds || SYSTEM_STOP_GRACE_SECONDS,
     sandbox: { ...sandbox, system: true },
   };
-  // Only the image may have shown that this is a system container.
+  // Check this now, because it may be the image and not the request that makes this a system container.
   checkUnconfined(resolved.sandbox);
   for (const mount of resolved.volumes) checkSubpath(mount, resolved);
   return resolved;

@@ -37,7 +37,7 @@ export const changedSettings = (
 ): string[] =>
   changes(before, after).flatMap(({ effect, name }) => (kind === undefined || effect === kind ? name : []));
 
-/** Whether an update is done only when the host says so. One that changes nothing may repeat one that has failed. */
+/** Whether an update must wait for the host's confirmation. An empty update must, because it may retry a failed one. */
 export function concernsHost(before: ContainerSpec, after: ContainerSpec): boolean {
   const changed = changes(before, after);
   return changed.length === 0 || changed.some(({ host }) => host === "reads" || host === "sets");

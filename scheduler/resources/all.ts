@@ -70,7 +70,7 @@ export type Apply<V> = (cluster: Cluster, value: V, context: ApplyContext) => Ou
 
 const all = Object.values(RESOURCES);
 
-/** The compiler names a command of log.proto that no resource declares. */
+/** This fails to compile if log.proto has a command that no resource declares. */
 export const COMMANDS: { readonly [C in Exclude<CommandName, "leaderElected">]: Apply<ValueOf<C>> } =
   Object.assign({}, ...all.map(({ commands }) => commands)) as Intersection<
     Resources[keyof Resources]["commands"]

@@ -24,7 +24,7 @@ const leaderElected = (
   return undefined;
 };
 
-/** These are the frequent commands. None of them changes which nodes a global service has. */
+/** These frequent commands cannot change the set of nodes on which a global service runs. */
 const LEAVES_NODES = /^(allocation|backup|call|checkpoint|container|job|migration|service|sleep)/;
 
 /**

@@ -34,7 +34,7 @@ export function dryRunOf(
   const cluster = copyOf(real.cluster);
   const { state } = cluster;
   const changes: VolumeChanged[] = [];
-  // The indexes do not count these volumes against the quota.
+  // The volumes that the dry run adds. The shared indexes do not count them against the quota.
   const more = { bytes: 0, volumes: 0 };
 
   function createVolume(volume: Volume): Outcome {

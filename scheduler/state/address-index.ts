@@ -1,4 +1,4 @@
-/** Records who has which address of the networks. It is derived from the state. */
+/** Indexes the owner of each address in each network. It is derived from the state. */
 
 import { numberOf } from "../../shared/net/ipv4.ts";
 import type { Addresses } from "../../proto/gen/godwit/v1/network.ts";

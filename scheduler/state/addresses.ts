@@ -19,7 +19,7 @@ export const usableRange = ({ range, routed }: Network): Range => {
   return range.includes("/") && !routed ? { first: first + 1, last: last - 1 } : { first, last };
 };
 
-/** Returns the address that `user` would get. It keeps one that it has. Undefined means that all are taken. */
+/** Returns the address that `user` would get, preferring its current one. Undefined means that all are taken. */
 const chosen = (
   { index }: Cluster,
   network: Network,

@@ -2,7 +2,7 @@
 
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 
-/** The container is about to begin with other files than it had, so its next backups get another identity. */
+/** Call this when a container's files are replaced, so that its next backups get a new identity. */
 export function endBackupSeries(container: Container): void {
   const { series, ...rest } = container.lastBackup ?? { endedAtMs: 0, error: "" };
   if (series !== undefined) container.lastBackup = rest;

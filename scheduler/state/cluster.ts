@@ -74,7 +74,7 @@ interface ClusterIndex {
   readonly stranded: Set<string>;
   /** Containers whose memory is on their node's disk. */
   readonly asleep: Set<string>;
-  /** Those of them that should wake, and for which their node has no room. */
+  /** The sleepers that should wake, but for which their node has no room. */
   readonly roomless: Set<string>;
   readonly removing: Set<string>;
   /** Containers that are removed when they have ended. */

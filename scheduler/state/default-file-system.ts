@@ -6,7 +6,7 @@ interface HasNodes {
   readonly nodes: Readonly<Record<string, { readonly info: Pick<NodeInfo, "prefersXfs"> | undefined }>>;
 }
 
-/** Below this size, the log of XFS would take more than a quarter as much again of the host's disk. */
+/** Below this size, the XFS journal would add more than a quarter to the space used on the host's disk. */
 const XFS_FROM_BYTES = 256 * 2 ** 20;
 
 /** Undefined means btrfs. No node of an earlier version's log prefers XFS, so its entries keep their meaning. */

@@ -23,7 +23,7 @@ export function hasEnded(container: Container): boolean {
   return spec?.restart === RestartPolicy.NEVER && (hasFailed || hasExited(container));
 }
 
-/** Whether the container is one that only prepares something, and has done so. */
+/** Whether this is a one-shot container that has exited with code 0 and will not restart. */
 export const hasCompleted = ({ state }: Cluster, container: Container): boolean =>
   state.services[container.service]?.spec?.likeCompose === true &&
   hasExited(container) &&

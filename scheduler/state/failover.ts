@@ -46,7 +46,7 @@ interface Waiter {
   readonly givenUpEpoch?: number;
 }
 
-/** Whether the container sleeps, and no policy, operator or notice lets it go on without that memory. */
+/** Whether the container sleeps, and no policy, operator or notice allows it to restart without its saved memory. */
 export const needsItsMemory = (container: Waiter): boolean =>
   container.allocation?.asleep !== undefined &&
   container.allocation.hasLastCheckpoint !== true &&

@@ -11,7 +11,7 @@ import { isAsleep } from "./sleep.ts";
 import { movingCheck } from "./volumes.ts";
 import { staysStopped } from "./conditions.ts";
 
-/** Both hosts work on all of them at once, and each of their moves lists the others. */
+/** Largest group that can move: both hosts handle all its containers at once, and each move lists all the others. */
 const MAX_CONTAINERS = 64;
 
 export interface Companion {

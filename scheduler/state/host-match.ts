@@ -50,12 +50,12 @@ const REGISTERS = ["xsave", "avx", "mpx", "avx512f", "ospke", "amx_tile"];
 const RESTART = "move the container with --mode cold, which restarts it";
 
 /**
- * Returns why processes cannot continue on a host that has all their instructions. Entries of the log from before
- * there were platforms did not follow this rule.
+ * Returns why processes cannot continue on a host although it has all their CPU instructions. The check is skipped if
+ * neither node has a `platform`, so that older log entries replay unchanged.
  */
 const otherPlatform = (from: NodeInfo, to: NodeInfo): string | undefined => {
   if (from.platform === undefined && to.platform === undefined) return undefined;
-  // The flags also tell it of agents that report no XSAVE area, and they give the difference a name.
+  // Compare the CPU flags first: they cover agents that report no XSAVE size, and they name the difference.
   const more = REGISTERS.filter((flag) => to.cpuFlags.includes(flag) && !from.cpuFlags.includes(flag));
   const difference =
     more.length > 0

@@ -14,7 +14,7 @@ function nodesWithSlot({ index, state }: Cluster, { id }: Container, slot: numbe
   });
 }
 
-/** Returns the nodes that the container's slot keeps it from. Without a node or a checkpoint, it can still take another. */
+/** Returns the nodes on which the container's slot is taken. With no node and no checkpoint, it can still change slots. */
 export function nodesWithSameIds(cluster: Cluster, container: Container): string[] {
   const { allocation, id, idSlot } = container;
   if (idSlot === undefined || (allocation === undefined && !cluster.index.checkpointsOf.has(id))) return [];
@@ -22,8 +22,8 @@ export function nodesWithSameIds(cluster: Cluster, container: Container): string
 }
 
 /**
- * Returns the container's slot, or a new one if it has none that is free on its node. The search begins at its address,
- * so a slot that was given back rests for as long as an address does.
+ * Returns the container's slot, or a new one if it has none that is free on its node. The search starts at a slot derived
+ * from the container's address, so a released slot stays unused for as long as a released address does.
  */
 export function slotFor(cluster: Cluster, container: Container): number | undefined {
   const { allocation, idSlot, spec } = container;
@@ -36,6 +36,6 @@ export function slotFor(cluster: Cluster, container: Container): number | undefi
   const isGood = (slot: number): boolean =>
     idSlots.size < SLOTS ? !idSlots.has(`${slot}`) : isFreeHere(slot);
   for (let at = first; at < first + SLOTS; at += 1) if (isGood(at % SLOTS)) return at % SLOTS;
-  // OWN_IDS keeps containers from a node that is so full, and an agent starts none without a slot.
+  // No slot is free. The filter OWN_IDS excludes such a node, and an agent starts no isolated container without a slot.
   return undefined;
 }

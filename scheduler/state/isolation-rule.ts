@@ -37,7 +37,7 @@ function lackOf(spec: ContainerSpec): string | undefined {
 export const breaksRule = (state: Projects, spec: ContainerSpec | undefined): boolean =>
   spec !== undefined && ruleOf(state, spec) !== undefined && lackOf(spec) !== undefined;
 
-/** Lets the rule's limits take the place of "none". Nobody can edit a backup, so a refusal would not help there. */
+/** Drops "none" limits so that the project's limits apply. A backup cannot be edited, so refusing it would not help. */
 export const withoutUnlimited = (state: Projects, spec: ContainerSpec): ContainerSpec =>
   spec.limits === undefined || ruleOf(state, spec) === undefined
     ? spec
@@ -55,7 +55,7 @@ export function underRule(state: State, spec: ContainerSpec): ContainerSpec {
     limits.diskEnforced = true;
     if (defaultFileSystem(state, limits.diskBytes) === "xfs") limits.diskOnXfs = true;
   }
-  // A wish to run without a filter stays, so that it is refused instead of ignored.
+  // Keep `seccompUnconfined`, so that the request is refused instead of silently changed.
   const sandbox = {
     ...withIsolation(spec.sandbox, true),
     seccompUnconfined: spec.sandbox?.seccompUnconfined,
@@ -66,7 +66,7 @@ export function underRule(state: State, spec: ContainerSpec): ContainerSpec {
 const refusal = ({ project }: ContainerSpec, words: string): Outcome =>
   reject("refused", `project ${project || DEFAULT_PROJECT} is isolated, and ${words}`);
 
-/** Returns why a container that is to be isolated, by its own wish or by the rule, cannot be. */
+/** Returns why a container cannot be isolated, if its spec or its project's rule requires isolation. */
 export function isolationCheck(cluster: Cluster, given: ContainerSpec): Outcome {
   const spec = underRule(cluster.state, given);
   if (!isIsolated(spec)) return undefined;
@@ -74,7 +74,7 @@ export function isolationCheck(cluster: Cluster, given: ContainerSpec): Outcome 
   return fault === undefined || isIsolated(given) ? fault : refusal(spec, fault.message);
 }
 
-/** Like `isolationCheck`, for settings that somebody has just written. Those may not ask for no limit either. */
+/** Like `isolationCheck`, for settings from a user's request. In an isolated project it also refuses the limit "none". */
 export function requestCheck(cluster: Cluster, spec: ContainerSpec): Outcome {
   const { memoryUnlimited, pidsUnlimited } = spec.limits ?? {};
   return (memoryUnlimited || pidsUnlimited) && ruleOf(cluster.state, spec) !== undefined

@@ -56,7 +56,7 @@ export function overlapRefusal({ runs, spec }: Job): string | undefined {
   }
 }
 
-/** Says why a time of the schedule that is dealt with so late leads to no run. */
+/** Returns why a scheduled run that is `lateMs` late is skipped; undefined means that it starts. */
 export function skipReason(job: Job, lateMs: number): string | undefined {
   const limitMs = (job.spec?.catchUpSeconds ?? 0) * 1_000;
   return limitMs > 0 && lateMs > limitMs
@@ -79,7 +79,7 @@ export function endingOf({ state }: Cluster, attempt: JobAttempt): Ending | unde
   const gone = (why: string): Ending => ({ failure: failed(why), lost: why });
   if (container === undefined) return gone("its container was removed");
   const { allocation, desired, migrationId, removing, spec } = container;
-  // A move decides first which node has the container.
+  // Wait for the move to end, because it decides which node has the container.
   if (migrationId !== "") return undefined;
   const isStopped = desired === DesiredState.STOPPED;
   if (allocation === undefined)
@@ -119,6 +119,6 @@ export function noteAttempt({ state }: Cluster, container: Container, atMs: numb
   if (allocation.state === AllocationState.RUNNING || hasEnded) attempt.startedAtMs ||= atMs;
 }
 
-/** A job's container gets only one node. It may outlast that while its output is awaited. */
+/** A job's container is placed only once, even if it outlives its node while its output is awaited. */
 export const hasHadItsRun = ({ allocation, job }: Container): boolean =>
   job !== undefined && allocation !== undefined;

@@ -52,7 +52,7 @@ export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersio
     info?.features.includes(Feature.diskQuota),
   );
   if (!isEverywhere) return spec;
-  // A spec that has its quota already may come with files, which need more room on XFS if they are small.
+  // A spec that already has a quota keeps its file system: it may come with files, and small files need more room on XFS.
   const isOnXfs =
     !spec.limits.diskEnforced &&
     logVersion >= SINCE.v0_4 &&
@@ -60,7 +60,7 @@ export const withDiskQuota = (spec: ContainerSpec, { state }: Cluster, logVersio
   return { ...spec, limits: { ...spec.limits, diskEnforced: true, ...(isOnXfs ? { diskOnXfs: true } : {}) } };
 };
 
-/** Gives a new container a way out and a resolver, once every scheduler and every agent knows them. */
+/** Gives a new container outbound access and a resolver, once every scheduler and every agent supports them. */
 export const withNetworking = (spec: ContainerSpec, { index }: Cluster, logVersion: number): ContainerSpec =>
   spec.networking === undefined && logVersion >= SINCE.v0_2 && index.nodesWithoutNetworks.size === 0
     ? { ...spec, networking: Networking.create() }
@@ -159,7 +159,7 @@ const withoutCauses = (command: Case): Case => {
   return { ...command, value: { moves } };
 };
 
-/** Leaves out the fields of a command that some scheduler would drop, which would give it another state. */
+/** Leaves out the fields of a command that an older scheduler would drop, because its state would then diverge. */
 export const commandForAll = (given: Command, logVersion: number): Command => {
   if (given.command === undefined) return given;
   const command = logVersion < SINCE.v0_3 ? withoutCauses(given.command) : given.command;

@@ -22,12 +22,12 @@ type Kind = "service" | "job";
 type Waiter = Pick<JobSpec, "after" | "name" | "template">;
 
 export interface Unmet {
-  /** Something works towards a dependency that is coming. A stuck one needs an operator, or luck. */
+  /** "coming" means that the dependency is making progress. A "stuck" one will probably need an operator. */
   readonly outlook: "coming" | "stuck" | "failed";
   readonly reason: string;
 }
 
-/** Finds "db" as "db.shop" or as "db". Things of other projects do not exist for the one who waits. */
+/** Resolves "db" as "db.shop" or as "db". Services and jobs of other projects are never found. */
 function findAwaited(
   waiter: Waiter,
   { name }: Dependency,
@@ -104,7 +104,7 @@ function serviceUnmet(
   if (ready.length > 0 && !service.removing) return undefined;
   if (rollout !== RolloutState.PAUSED)
     return { outlook: "stuck", reason: replicas === 0 ? `${waits}: it has no replicas` : waits };
-  // The same apply may be about to mend a failure from before the wait.
+  // A failure from before the wait counts only as stuck, because the same apply may be about to fix it.
   return endedAtMs >= sinceMs
     ? { outlook: "failed", reason: `the service ${name} has failed: ${failure}` }
     : { outlook: "stuck", reason: `${waits}: its roll-out has failed` };

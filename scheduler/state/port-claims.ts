@@ -63,7 +63,7 @@ export function countClaims(index: PortIndex, publisher: Publisher, spec: Contai
     const count = (index.claims.get(key)?.count ?? 0) + sign;
     if (count === 0) index.claims.delete(key);
     else index.claims.set(key, { ...claim, count });
-    // As long as no port is contested, only a new claim can change that.
+    // Invalidate the cached result, unless no port is contested and this claim was already examined.
     if (index.examined?.withheld.length !== 0 || !index.examined.keys.has(key)) index.examined = undefined;
   }
 }

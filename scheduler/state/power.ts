@@ -11,7 +11,7 @@ export const phaseOf = (node: Powered): PowerPhase => node?.power?.phase ?? Powe
 /** Whether the node is out of service to save power: it is being emptied, or is down. */
 export const isSavingPower = (node: Powered): boolean => phaseOf(node) !== PowerPhase.UNSPECIFIED;
 
-/** Whether the host was told to go off and is not in service again. It has nothing, and its silence is no fault. */
+/** Whether the host was told to power off and is not back in service. It is empty, and is expected to be silent. */
 export const isDown = (node: Powered): boolean =>
   isSavingPower(node) && phaseOf(node) !== PowerPhase.EMPTYING;
 
@@ -35,7 +35,7 @@ export function powerFaultOf(node: Powered): string | undefined {
   return phaseOf(node) === PowerPhase.STILL_OFF ? `did not wake: ${node?.power?.reason}` : undefined;
 }
 
-/** A node that is forgotten now could join again, and get containers before the command "off" takes effect. */
+/** Refuses to remove a node that is powering off: it could rejoin and get containers before "off" takes effect. */
 export const stoppingCheck = (name: string, node: Powered): Outcome =>
   phaseOf(node) === PowerPhase.STOPPING
     ? reject("refused", `node ${name} is being switched off: try again in a few minutes`)

@@ -1,4 +1,4 @@
-/** Keeps the copies and the schedule of backups that a cluster or a project has made its default. Pure. */
+/** The default number of volume copies and the default backup schedule, for the cluster and for projects. Pure. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { isName } from "../../proto/contract/ids.ts";

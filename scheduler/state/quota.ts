@@ -143,7 +143,7 @@ export const quotaCheck = (cluster: Cluster, spec: ContainerSpec, replaced?: Con
   for (const { of, text, what, flag } of MEASURES) {
     const [used = 0, most = 0] = [use[of], limits[of]];
     if (most === 0) continue;
-    // The size of its root volume is such a container's limit, and counts as that of any volume.
+    // A root volume's size is its container's disk limit, and is already counted with the project's volumes.
     if (of === "diskBytes" && hasRootVolume(spec)) continue;
     const wanted = spec.limits?.[of] ?? 0;
     const more = wanted - (replaced?.limits?.[of] ?? 0);

@@ -24,7 +24,7 @@ const plus = (use: Readonly<NodeUse>, containers: readonly Container[]): NodeUse
     { ...use },
   );
 
-/** Whether the containers of some one host could no longer fail over to this node once the others have arrived. */
+/** Whether the `arriving` containers would leave this node too little room for the failover of any one host. */
 export function takesReplicaRoom(
   cluster: Cluster,
   name: string,

@@ -1,6 +1,6 @@
 /**
- * Lets the replicas of a restored service begin with the files of their backups. Such a replica runs an image of its
- * own, and counts as made of the template all the same. Its successor gets the template's image.
+ * Lets the replicas of a restored service start with the files of their backups. Such a replica runs its own image, but
+ * still counts as matching the template. Its replacement gets the template's image.
  */
 
 import type {
@@ -25,7 +25,7 @@ export const adoptRestored = ({ state }: Cluster, name: string, restored: Restor
   const service = state.services[name];
   if (service === undefined) return;
   service.restored = { ...restored, list: restored.list.map((one) => ({ ...one, created: false })) };
-  // A replica has the name of the template's image, so it finds its own by the digest.
+  // A replica's spec names the template's image, so its own image must be stored under its digest.
   for (const { image, imageDigest } of restored.list) {
     const named = state.images[image];
     if (named !== undefined) state.images[imageDigest] ??= { ...named, name: imageDigest };
@@ -59,7 +59,7 @@ export function asMadeOfTemplate(
     ...ContainerSpec.fromPartial(spec),
     imageDigest: isRestored ? restored.templateDigest : spec.imageDigest,
     secrets: hasVersions && made ? made.secrets : spec.secrets,
-    // The rule of its project may have added to these.
+    // The project's isolation rule may have added to the limits and the sandbox.
     ...(isIsolated(spec) && made && { limits: made.limits, sandbox: made.sandbox }),
   };
 }

@@ -46,7 +46,7 @@ export function hostsCheck(cluster: Cluster, claimants: readonly Claimant[]): Ou
     if (kind === "container" && id === state.ingress?.containerId)
       return reject("refused", "the proxy itself cannot have routes");
     for (const { host } of routesIn(spec)) {
-      // A name that an admin has forbidden since does not stand in the way of other changes.
+      // An existing route whose host name an admin has since forbidden does not block other changes.
       const isKept = routesIn(presentSpec(cluster, claimant)).some((one) => one.host === host);
       const fault = isKept ? undefined : domainFault(state, project, host);
       if (fault !== undefined)

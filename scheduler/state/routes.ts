@@ -17,7 +17,7 @@ export interface ServedRoute extends Route {
 }
 
 export interface DeclaredRoute extends ServedRoute {
-  /** Says why the proxy must not serve the route. It is empty for all others. */
+  /** Says why the proxy must not serve the route; empty if it may. */
   readonly problem: string;
 }
 

@@ -22,7 +22,7 @@ export const refOf = (
 export const refsOf = (spec: Mounting | undefined): SecretRef[] =>
   spec?.secrets.map((mount) => refOf(spec, mount)) ?? [];
 
-/** Returns the secrets with the certificates of routes. The proxy has their present values, and the container none. */
+/** Returns the secrets that hold the routes' certificates. The proxy gets their current values; the container does not. */
 export const certificatesOf = (spec: ContainerSpec | undefined): SecretRef[] =>
   spec?.routing?.routes.flatMap(({ certificateSecret: name }) =>
     name === "" ? [] : { project: spec.project || DEFAULT_PROJECT, config: false, name },
@@ -57,7 +57,7 @@ export const withVersions = (
 export const presentVersion = ({ state }: Cluster, ref: SecretRef): number | undefined =>
   state.secrets[secretKey(ref)]?.version;
 
-/** A container of its own has no revision, even if it was restored from a replica. */
+/** A standalone container has no revision, and so no pinned secret versions, even if it was restored from a replica. */
 export const withoutVersions = (spec: ContainerSpec): ContainerSpec => withVersions(spec, () => undefined);
 
 interface Need {

@@ -35,7 +35,7 @@ export const userOf = (cluster: Cluster, volume: Pick<Volume, "name">): Containe
 const isExclusive = (cluster: Cluster, volume: Volume): boolean =>
   usersOf(cluster, volume).some(({ spec }) => !hasSharedVolume(spec));
 
-/** Returns the tied volumes on the node of these ones. If these have no node yet, that of a tied one counts. */
+/** Returns the volumes tied to `names` that are on their node. If `names` have no node yet, a tied volume's node is used. */
 function tiedOnNode(cluster: Cluster, project: string, names: readonly string[]): Volume[] {
   const { volumes } = cluster.state;
   const nodeOf = (name: string): string => volumes[name]?.node ?? "";
@@ -59,7 +59,7 @@ export function volumesWith(cluster: Cluster, user: User): readonly Volume[] {
   return tiedOnNode(cluster, spec.project || DEFAULT_PROJECT, names);
 }
 
-/** Returns the volumes that belong together with this one, and itself. */
+/** Returns this volume and the volumes that must stay on the same node. */
 export function volumesBeside(cluster: Cluster, volume: Volume): readonly Volume[] {
   const user = userOf(cluster, volume);
   if (user !== undefined && !hasSharedVolume(user.spec)) return volumesOf(cluster, user);
@@ -96,7 +96,7 @@ export function migrationOf(cluster: Cluster, volume: Pick<Volume, "name">): Mig
   return undefined;
 }
 
-/** Returns the moves of all containers that move together with this one's, and itself. Some may have ended. */
+/** Returns all moves of this move's group, including itself. Some may have ended. */
 export const movesWith = ({ state }: Pick<Cluster, "state">, migration: Migration): Migration[] =>
   migration.group?.migrationIds.flatMap((id) => state.migrations[id] ?? []) ?? [migration];
 

@@ -6,7 +6,7 @@ import type { Container, Drain } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "./cluster.ts";
 import { sharersOf } from "./sharing.ts";
 
-/** With less time than this, even honest containers could not move. */
+/** With less time than this, even well-behaved containers could not move. */
 export const SHORTEST_DRAIN_MS = 30_000;
 /** This leaves time for a kill, or for the end of a move. */
 export const SLACK_MS = 10_000;
@@ -41,7 +41,7 @@ export function tenantTimesOf(drain: Drain): TenantTimes {
   return { coldAtMs: stopAtMs - coldMs, stopAtMs, killAtMs, overAtMs: killAtMs + SLACK_MS };
 }
 
-/** Returns undefined unless the container is isolated, or moves together with one that is. A leaving host watches its own time. */
+/** Returns undefined unless the container or one of its sharers is isolated. A leaving host enforces its own deadline. */
 export function timesFor(
   cluster: Cluster,
   { drain, leaving }: { readonly drain?: Drain | undefined; readonly leaving?: unknown } = {},

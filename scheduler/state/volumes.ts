@@ -34,8 +34,8 @@ export const changeVolume = (cluster: Cluster, volume: Volume, fields: Partial<V
 };
 
 /**
- * Call this when a container has another node. If that had the replica, the two nodes change roles.
- * @param others names of further volumes that have gone with it
+ * Call this when a container has changed nodes. If the new node had a volume's replica, the two nodes swap roles.
+ * @param others names of further volumes that have moved with the container
  */
 export const carryVolumes = (
   cluster: Cluster,
@@ -96,7 +96,7 @@ export const groupIdsOf = (cluster: Cluster, volume: Volume): string[] => {
   return group.length > 1 ? group.map(({ id }) => id) : [];
 };
 
-/** Agents of earlier versions would make replicas of different moments, and a program may depend on their order. */
+/** Older agents would replicate a container's volumes at different moments, which breaks the order of writes across them. */
 export const replicaCheck = (
   cluster: Cluster,
   volumes: readonly Pick<Volume, "copies" | "name">[],
@@ -185,7 +185,7 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
   const placed = existing.filter(({ node }) => node !== "");
   const places = placesIfApart(placed);
   if (places !== undefined) return reject("refused", `its volumes are on different nodes: ${places}`);
-  // A move that takes only some of them along would leave them on different nodes.
+  // A move that takes only some of these volumes along would leave them on different nodes.
   const targets = new Set(placed.map((volume) => moveIdOf(migrationOf(cluster, volume))));
   const parting =
     targets.size > 1 ? placed.map((volume) => carriedCheck(cluster, volume)).find(Boolean) : undefined;

@@ -1,4 +1,4 @@
-/** Random commands of applications, for property tests. Their parts are those that other commands create and remove. */
+/** Random commands of applications, for property tests. Their components are those that other commands create and remove. */
 
 import * as fc from "fast-check";
 import { command } from "../plan/command.ts";

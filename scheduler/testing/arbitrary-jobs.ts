@@ -15,7 +15,7 @@ const template = fc
   .constantFrom("1", "2")
   .map((V) => ({ image: "redis", imageDigest: digestOf("a"), env: { V } }));
 
-/** They are one choice among the other commands, so that those keep their share. */
+/** All job commands count as one choice, so that they do not crowd out the other commands. */
 export const jobCommands: fc.Arbitrary<Command> = fc.oneof(
   fc
     .tuple(fc.record({ name, overlap, retries: small, template }), small)

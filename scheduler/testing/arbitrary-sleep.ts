@@ -7,7 +7,7 @@ import { idOf } from "./drive.ts";
 
 const containerId = fc.integer({ min: 1, max: 7 }).map(idOf);
 
-/** Its sleepers keep their room. A wake may overcommit a node, and the properties say that nothing else does. */
+/** These sleepers keep their reservations. Otherwise a wake could overcommit a node, which the tested properties forbid. */
 export const sleepCommands = fc.oneof(
   fc.constantFrom(32, 3).map((bytes) => command("sleepSecretSet", { secret: Buffer.alloc(bytes, 1) })),
   fc.record({ containerId, wake: fc.boolean() }).map((request) => command("sleepRequested", request)),

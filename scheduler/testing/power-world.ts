@@ -120,7 +120,7 @@ export class PowerWorld {
     }
   }
 
-  /** Goes on until the event, whose command has not run yet then. */
+  /** Runs until the event occurs, and stops before its power command is run. */
   until(event: string): void {
     const from = this.events.length;
     for (let seconds = 0; !this.events.includes(event, from); seconds += 1) {

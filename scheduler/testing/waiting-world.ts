@@ -71,7 +71,7 @@ export class WaitingWorld extends BalanceWorld {
       const id = this.guests.get(name)?.id ?? "";
       const epoch = this.cluster.state.containers[id]?.allocation?.epoch ?? 0;
       const cgroup = this.#cgroup(`${name} ${epoch}`);
-      // The kernel shares fairly: those that want least get all of it.
+      // The kernel shares the CPU fairly: the containers that want least get all that they want.
       const millis = Math.min(need(name, "cpuMillis"), (leftMillis * weightOf(name)) / leftWeight);
       leftWeight -= weightOf(name);
       leftMillis -= millis;

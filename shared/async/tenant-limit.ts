@@ -2,7 +2,7 @@
 
 import { ConcurrencyLimit, type Turn } from "./concurrency-limit.ts";
 
-/** A caller waits at most `shareMs` for each other tenant, however many turns that wants and however long they last. */
+/** A caller waits at most `shareMs` for each other tenant, however many turns that tenant wants and however long they last. */
 export class TenantLimit {
   readonly #places: number;
   readonly #shareMs: number;

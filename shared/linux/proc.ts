@@ -1,4 +1,4 @@
-/** Reads /proc, where processes may end at any moment. What is gone reads as empty. */
+/** Reads /proc, where processes may end at any moment. A file or folder that has vanished reads as empty. */
 
 import {
   closeSync,

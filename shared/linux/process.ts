@@ -174,8 +174,8 @@ export function isAlive(pid: number, startTicks?: number): boolean {
   const stat = processStat(pid);
   if (stat === undefined || (startTicks !== undefined && stat.startTicks !== startTicks)) return false;
   if (!isDead(stat.state)) return true;
-  // The list can miss a living thread while others end. So the dead ones must be as many as the kernel counts, and only
-  // those that are there both before and after its count are surely a part of it.
+  // The listing can miss a live thread while others exit. So the process is dead only if its dead threads match the kernel's
+  // thread count. Only threads that are listed both before and after that count is read are certainly included in it.
   const folder = `/proc/${pid}/task`;
   const hasEnded = (tid: string): boolean => isDead(fieldsOfStat(readText(`${folder}/${tid}/stat`))[0]);
   const ended = listFolder(folder).filter(hasEnded);

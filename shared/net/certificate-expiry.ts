@@ -23,7 +23,7 @@ export type Expiries = Record<string, number>;
 /** Agents ask with every report, so a file is parsed only when it has changed. */
 const parsed = new Map<string, { readonly stamp: string; readonly times: number[] }>();
 
-/** Returns when each certificate in a file expires. Whoever uses a file that cannot be read reports that. */
+/** Returns when each certificate in a file expires. Read errors are ignored, because the file's user reports them. */
 function timesIn(path: string): number[] {
   try {
     const { ctimeMs, ino, size } = statSync(path);
@@ -38,7 +38,7 @@ function timesIn(path: string): number[] {
   }
 }
 
-/** A certificate's file may have a chain, which needs all of its parts. Of several authorities, one is enough. */
+/** A certificate chain expires with its first certificate to expire, and a file of authorities with its last. */
 export function expiriesOf({
   caFile,
   certFile,
@@ -93,8 +93,8 @@ export function expiredAmong(expiries: Expiries, nowMs = Date.now()): string | u
 }
 
 /**
- * Says which expired certificates keep this machine from NATS; undefined if none does. The client library retries
- * without a word, and a server just closes the connection.
+ * Says which expired certificates keep this machine from connecting to NATS; undefined if none does. The client library
+ * retries silently, and a server just closes the connection.
  */
 export const expiredForNats = async (
   natsUrl: string,

@@ -1,4 +1,4 @@
-/** Speaks of expiring certificates in the same words everywhere. Pure. */
+/** Formats messages about expiring certificates. Pure. */
 
 export const DAY_MS = 24 * 3_600_000;
 /** `status` and `doctor` warn this long before a certificate expires. deploy/monitoring/alerts.yml has the same time. */

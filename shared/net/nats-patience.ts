@@ -1,14 +1,14 @@
 /** Says how long a client of NATS waits for a silent server. A machine without power closes none of its sockets. */
 
-/** Giving up costs the messages that are on their way, so a client that has no other server to turn to waits longer. */
+/** A reconnect loses the messages in flight, so a client with only one server uses longer timeouts. */
 export const patienceWith = (servers: readonly string[]) =>
   servers.length > 1
     ? { pingInterval: 1_000, maxPingOut: 5, timeout: 3_000 }
     : { pingInterval: 5_000, maxPingOut: 2, timeout: 5_000 };
 
 /**
- * A connection that only renews a lease has nothing to lose. After a link was away, a new one works sooner than the old
- * one, whose TCP has doubled its pauses meanwhile.
+ * A connection that only renews a lease can be dropped early. After a network outage, a new connection works sooner than
+ * the old one, which is in TCP's exponential backoff.
  */
 export const IMPATIENT = { pingInterval: 500, maxPingOut: 3, timeout: 3_000 };
 

@@ -14,7 +14,7 @@ const VARIABLES = [
   ...["http_proxy", "https_proxy", "no_proxy"].flatMap((name) => [name, name.toUpperCase()]),
   ...["SSL_CERT_FILE", "SSL_CERT_DIR"],
 ];
-/** A proxy on another machine would take these names for itself. restic and skopeo leave them out too. */
+/** These hosts bypass the proxy, which would resolve them to its own machine. restic and skopeo bypass it too. */
 const LOOPBACK = "localhost,127.0.0.1,[::1]";
 
 /** Picks the variables that another program needs to use the same proxies and authorities. */

@@ -43,7 +43,7 @@ export function textOf(pipe: Readable): Promise<string> {
   return new Promise((resolve) => pipe.once("close", () => resolve(text)));
 }
 
-/** Waits for `end`, or kills the program and rejects. One that hangs in the kernel is reaped whenever it ends. */
+/** Waits for `end`, or kills the program and rejects. A program that hangs in the kernel is reaped whenever it exits. */
 export async function inTime<T>(
   what: string,
   program: { kill(signal: "SIGKILL"): unknown },

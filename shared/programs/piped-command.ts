@@ -44,8 +44,8 @@ export function outputOf(path: string, args: readonly string[], signal: AbortSig
 }
 
 /**
- * A process that was started before it is needed. Starting one blocks a large Node process for 10 ms and more. It runs
- * once, and disposing of it ends it only if it has not.
+ * A process that is spawned in advance, because spawning blocks a large Node process for 10 ms and more.
+ * It can be used once. Disposal ends it only if it is still unused.
  */
 export interface Standby<Run> extends Disposable {
   /** Undefined means that the process is used or gone. */

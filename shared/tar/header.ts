@@ -76,7 +76,7 @@ export function* parseHeader(archive: Archive): Parser<TarHeader | undefined> {
     const bytes = sizeOf(block);
     if (bytes > MAX_EXTENSION_BYTES) break;
     const body = bytes === 0 ? Buffer.alloc(0) : (yield bytes + paddingOf(bytes)).subarray(0, bytes);
-    // Global records count only for members with records of their own, because hosts of earlier versions read them so.
+    // Global records apply only to members with PAX records of their own, to match how earlier versions read them.
     if (flag === "x") pax = { ...archive.globals, ...decodePax(body) };
     else if (flag === "g") archive.globals = decodePax(body);
     else long[flag === "K" ? "linkName" : "name"] = textIn(body, [0, bytes]);

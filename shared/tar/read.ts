@@ -17,7 +17,7 @@ export class TarScanner {
   readonly #archive: Archive;
   /** The bytes that are still to come of the current member, and of the parser's request. */
   readonly #left = { body: 0, padding: 0, header: 0 };
-  /** This exists only within a header. */
+  /** Set only while a header is being parsed. */
   #parser: Parser<TarHeader | undefined> | undefined;
   readonly #parsed: Buffer[] = [];
   readonly #unparsed: Buffer[] = [];
@@ -50,7 +50,7 @@ export class TarScanner {
       );
   }
 
-  /** Returns a piece when these bytes complete a header. The first call for a header has none, and starts the parser. */
+  /** Returns a piece when these bytes complete a header. The first call for a header passes no bytes, and starts the parser. */
   #parse(raw: Buffer): TarPiece | undefined {
     this.#unparsed.push(raw);
     if (this.#left.header > 0) return undefined;

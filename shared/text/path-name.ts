@@ -1,8 +1,8 @@
-/** Makes Godwit's names of paths, and of names with capitals, underscores and dots. Pure. */
+/** Derives valid Godwit names from paths, and from names with capitals, underscores and dots. Pure. */
 
 import { createHash } from "node:crypto";
 
-/** A name that is made of a path leaves room for the project's suffix. */
+/** A name derived from a path must leave room for the project's suffix. */
 const LONGEST_OF_A_PATH = 30;
 
 export const plainName = (given: string): string =>

@@ -20,7 +20,7 @@ import {
 import { invalid, quoted } from "../invalid.ts";
 
 const MAX_ENTRIES = 64;
-/** A system container has no higher ids. */
+/** The highest user or group id in a system container. */
 export const MAX_ID = 999_999_999;
 /** Limits on priorities are left out: they would let a container take the CPU from its host. */
 const ULIMITS =
@@ -28,7 +28,7 @@ const ULIMITS =
 /** Kernel settings that belong to the container's own network and IPC namespaces. */
 const OWN_SYSCTL =
   /^(net(\.[\w-]+)+|fs\.mqueue\.\w+|kernel\.(sem|msg(max|mnb|mni)|shm(all|max|mni|_rmid_forced)))$/;
-/** These settings of a network namespace decide how much it takes of tables that all namespaces share. */
+/** These sysctls set a network namespace's share of kernel tables that all namespaces use. */
 const SHARE_SYSCTL = /^net\.(ipv[46]\.neigh\.|ipv4\.tcp_max_tw_buckets$)/;
 /** An absolute path without "." and "..", of characters that mean nothing to CRIU or to mount(2). */
 const MOUNT_POINT = /^(\/(?!\.\.?(\/|$))[\w.@+-]+)+$/;
@@ -89,7 +89,7 @@ export const checkUnconfined = ({ capAdd, isolated, seccompUnconfined, system }:
     );
 };
 
-/** The C library ignores further ones. */
+/** The C library ignores any further name servers. */
 const MAX_NAME_SERVERS = 3;
 
 export const checkNameServers = (nameServers: string[]): void => {

@@ -62,7 +62,7 @@ export const checkSecretMounts = (spec: ContainerSpec): void => {
   for (const mount of secrets) {
     const [target, { name }] = [targetOf(mount), mount];
     if (mount.path !== "") checkMountPoint(target, name, "/etc/app.conf");
-    // The log has accepted links below each other.
+    // Only bound files are checked against each other, because existing log entries may have nested symbolic links.
     const others = mount.bound === true ? targets.filter((one) => one !== target) : [];
     const below = [...mounts, ...others].find((one) => isWithin(one, target));
     if (below !== undefined)

@@ -100,7 +100,7 @@ export const checkVolumeMounts = (spec: ContainerSpec): void => {
     ...(sandbox?.system === true ? ["/run", "/tmp"] : []),
   ];
   const below = volumes.filter((mount) => !isRootVolume(mount));
-  // Others can put links into shared storage at any time, and a system container's init mounts what it likes.
+  // Mounts cannot nest in shared storage, where others can add symlinks, or in a system container, whose init mounts freely.
   const isInClosed = (inner: string, outer: string): boolean =>
     isWithin(inner, outer) &&
     (sandbox?.system === true || below.some((one) => one.path === outer && !isVolume(one)));

@@ -40,7 +40,7 @@ export type LimitKind = (typeof KINDS)[number];
 export const LIMIT_KINDS: readonly LimitKind[] = KINDS;
 
 interface LimitChange {
-  /** Names its setter in agent/runtime/limits/container-limits.ts. Undefined means that it has none. */
+  /** Names the limit's setter in agent/runtime/limits/container-limits.ts; undefined if it has none. */
   readonly kind: LimitKind | undefined;
   readonly needsRestart?: true;
 }
@@ -56,7 +56,7 @@ function limit<V>(
   return { flag: flag(flags, help, parse), key: key(camelName(flags), read, write) };
 }
 
-/** Describes a limit for which a second field says "none", because 0 leaves the cluster's default. */
+/** Declares a limit whose value "none" is stored in a second field, because 0 means the cluster's default. */
 function liftable(
   [field, lifted]: readonly ["memoryBytes", "memoryUnlimited"] | readonly ["pids", "pidsUnlimited"],
   [name, expected]: readonly [string, string],

@@ -1,4 +1,4 @@
-/** A container's networks, and whom it may speak to. */
+/** A container's networks, and the connections that it is allowed. */
 
 import { malformed } from "../../../shared/error.ts";
 import { isAlias } from "../../contract/network.ts";

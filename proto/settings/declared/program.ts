@@ -25,7 +25,7 @@ export const checkString = (text: string, what: string): void => {
     );
 };
 
-/** The scheduler follows such a setting when it creates the container, and clears it. So the log never has it. */
+/** The scheduler applies such a setting when it creates the container and then clears it, so it never reaches the log. */
 const CLEARED = { since: "v0_1", change: FIXED, json: HIDDEN } as const;
 
 export const PROGRAM = {

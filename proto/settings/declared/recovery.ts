@@ -1,4 +1,4 @@
-/** What is left of a container when its node is lost: failover, checkpoints and backups. */
+/** Settings for recovering a container from a lost node: failover, checkpoints and backups. */
 
 import { formatDuration, parseSeconds } from "../../../shared/text/quantity.ts";
 import { DEFAULT_KEEP, MIN_BACKUP_SECONDS, parseKeep } from "../../contract/backups.ts";
@@ -29,8 +29,7 @@ export const FAILOVER = {
     ),
     key: key(
       "failover",
-      // The default is to restart them elsewhere, because containers of services have no files that must be
-      // preserved.
+      // By default, a service's containers restart elsewhere, because they have no files that must be preserved.
       (map, name) => map.choice(name, FAILOVERS) ?? FailoverPolicy.AUTO,
       (policy) => (policy === FailoverPolicy.NEVER ? "never" : undefined),
     ),

@@ -7,7 +7,7 @@ import { bareFlag, converted, flag, listFlag, oneOf } from "../flag.ts";
 import { list } from "../forms.ts";
 import { type Settings, STORED_BY_HOST } from "../setting.ts";
 
-/** Returns the name in lower case and in punycode. What is no host name is left for the check to refuse. */
+/** Returns the name in lower case and in punycode. An invalid host name is refused later, by `checkRoutes`. */
 export function asciiHost(text: string): string {
   const isInternational = /\P{ASCII}/u.test(text) && /^[a-zA-Z0-9.\P{ASCII}-]+$/u.test(text);
   const host = (isInternational && URL.parse(`https://${text}`)?.hostname) || text.toLowerCase();
@@ -41,7 +41,7 @@ export const routeText = ({ certificateSecret, host, path, port }: Route): strin
     .filter(Boolean)
     .join();
 
-/** Returns a line for each address. The cluster's notices say if one is not served. */
+/** Returns a line with the URL of each route, whether or not the proxy serves it. */
 export const addressLines = (name: string, given: Routing | undefined): string[] =>
   given?.routes.map(({ host, path }) => `${name}: https://${host}${path}`) ?? [];
 
@@ -76,7 +76,7 @@ export const routing: Settings["routing"] = {
     },
   },
   since: "v0_4",
-  // The host stores the routes with the files that it keeps.
+  // The host records the routes, so that a container restored from kept files has them.
   change: STORED_BY_HOST,
   check: ({ routes }) => checkRoutes(routes),
   json: (given) => ({ routes: given?.routes.map(routeText) ?? [] }),

@@ -53,7 +53,7 @@ const parseSysctl = (text: string): Sysctl => {
   return { name, value };
 };
 
-/** Returns what an option of mount(8) says of a tmpfs; undefined if Godwit does not have it. */
+/** Parses one mount(8) option of a tmpfs; undefined if Godwit does not support it. */
 export function tmpfsOption(option: string): Partial<Tmpfs> | undefined {
   if (/^(|rw|exec|nosuid|nodev|(no|rel)atime|mode=0?1777|[ug]id=0)$/.test(option)) return {};
   const [, size, mode, owner, id] =

@@ -49,7 +49,7 @@ export function volumeText(mount: VolumeMount): string {
   return [name, folder, path, options.filter(Boolean).join()].filter(Boolean).join(":");
 }
 
-/** The size, the copies and the file system belong to the volume, and change beneath its container. */
+/** Clears the size, copies and file system, which belong to the volume and can change independently of the container. */
 const mountsOf = (spec: ContainerSpec): VolumeMount[] =>
   spec.volumes.map((mount) => ({ ...mount, sizeBytes: 0, copies: 0, fileSystem: "" }));
 

@@ -73,7 +73,7 @@ export class Candidacy implements AsyncDisposable {
     this.#isHeard = true;
   }
 
-  /** Notes that the leader's process has spoken, or could not have been heard until now. */
+  /** Notes that the leader may be alive: its process has sent a message, or none could be received until now. */
   leaderMayLive(): void {
     this.#mayLiveAtMs = this.#options.machine.monotonicMs();
   }

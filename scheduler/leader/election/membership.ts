@@ -1,7 +1,4 @@
-/**
- * Makes this scheduler one of several: it tells the others that it lives, knows who they are,
- * and leads when its turn comes.
- */
+/** Membership among the schedulers: sends heartbeats, tracks the other schedulers, and stands for election. */
 
 import type { Expiries } from "../../../shared/net/certificate-expiry.ts";
 import type { Logger } from "pino";

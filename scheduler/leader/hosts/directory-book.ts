@@ -7,7 +7,7 @@ import { DirectoryPage, type DirectoryPosition, Listing } from "../../../proto/g
 const LISTING_TAG = (3 << 3) | 2;
 /** A slice stays far below the size of a NATS message, so that it does not hold up the orders behind it. */
 const SLICE_BYTES = 256 * 1024;
-/** A new edition begins when this many more changes are outdated than there are listings. */
+/** A new edition begins when the outdated changes outnumber the listings by this many. */
 const MAX_OUTDATED = 4_096;
 
 interface Change {

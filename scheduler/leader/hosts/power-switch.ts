@@ -9,8 +9,8 @@ import type { Cluster } from "../../state/cluster.ts";
 
 export interface PowerSwitch extends PowerTimes {
   /**
-   * Rejects if the command fails. The command must be gone when `leftMs` reaches 0, even if this process is killed or
-   * stands still. So ask `leftMs` at the last moment, and start nothing if no time is left.
+   * Rejects if the command fails. The command must have ended when `leftMs` reaches 0, even if this process is killed or
+   * suspended. So call `leftMs` just before the start, and start nothing if no time is left.
    */
   run(action: PowerAction, node: string, leftMs: () => number): Promise<void>;
 }

@@ -164,8 +164,7 @@ export class ReportService implements Disposable {
     }
     const name = report.info?.name ?? nodeOfReport(message.subject);
     const known = reports.nodes.get(name);
-    // A report of changes leaves out the description if that is the same. If it is not known here, the
-    // agent has to send a full report.
+    // A report of changes omits an unchanged NodeInfo. If this leader does not have it, the agent must send a full report.
     const isSame = known?.place.incarnation === report.incarnation;
     const info = report.info ?? (isSame ? known.info : undefined);
     if (info === undefined) {
@@ -235,8 +234,7 @@ export class ReportService implements Disposable {
     if (known === undefined) return {};
     const node = cluster.state.nodes[name];
     const voters = votersOf(cluster);
-    // Other hosts learn from the log where this host can be asked and which key it has. Before
-    // that, it is told no voters.
+    // A host is told no voters until the log has the address and key that other hosts need in order to query it.
     const version = node !== undefined && canVouch(node) ? voters.version : 0;
     const { withholding } = reports;
     const isListed = !withholding.hasNewest(known);
@@ -363,7 +361,7 @@ export class ReportService implements Disposable {
   #isSame({ info: logged }: Node, info: NodeInfo): boolean {
     if (logged !== undefined && this.#same.get(info) === logged) return true;
     if (logged === undefined || !sameInfo(logged, infoForAll(info, this.#options.logVersion()))) return false;
-    // A description without its newer fields is replaced once all schedulers are upgraded.
+    // Do not cache a logged description that lacks newer fields: it is replaced once all schedulers are upgraded.
     if (logged.platform !== undefined && logged.prefersXfs === info.prefersXfs) this.#same.set(info, logged);
     return true;
   }

@@ -34,10 +34,10 @@ export class Reports implements ObservedCluster {
   /** Time of the last report or beat, by node. */
   readonly #lastHeardMs = new Map<string, number>();
   readonly withholding: Withholding;
-  /** The cluster's peers when nodes were last forgotten. */
+  /** The value of `cluster.peers` when `forget` last looked for removed nodes. */
   #peers: Cluster["peers"] | undefined;
   #peersVersion = 0;
-  /** When ended containers are started again, by container. Only a few have to wait for that. */
+  /** The time of each pending automatic restart, by container. Few containers have one. */
   readonly #restartsAtMs = new Map<string, number>();
   /**
    * A host's silence counts from this time at the earliest. Before it, the leader could not receive reports,
@@ -101,7 +101,7 @@ export class Reports implements ObservedCluster {
   }
   /**
    * Restarts the timeouts of all hosts, after a time in which no report could be received.
-   * @param sinceMs from when on hosts could look for a nats-server that works
+   * @param sinceMs the time from which hosts could reconnect to a working nats-server
    */
   grace(nowMs: number, sinceMs = nowMs): void {
     this.#silentFromMs = Math.max(this.#silentFromMs, nowMs, sinceMs + wayBackMs(this.#leaseMs));

@@ -64,7 +64,7 @@ const keptWarning = (name: string, load: Load | undefined): string[] => {
       ];
 };
 
-/** Runs over thousands of nodes for everybody who asks, so only nodes with a problem are examined more closely. */
+/** This scans every node on each call, so only nodes with a problem are examined more closely. */
 export const nodeWarnings = (
   cluster: Cluster,
   watch: Watch | undefined,

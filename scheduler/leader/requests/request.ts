@@ -1,6 +1,6 @@
 /**
- * Keeps the client's request that is being worked on. It is carried beside the calls and not in their
- * parameters, because a client may repeat any call that changes something.
+ * Tracks the current client request. It is kept in async context and not passed as a parameter, because a client may
+ * retry any call that changes something.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";

@@ -37,7 +37,7 @@ const giveUp = (trail: AuditTrail, calls: readonly AuditRecord[], error: string,
   for (const call of calls) chain(trail, { ...call, result: "unknown", error }, atMs);
 };
 
-/** Finds the oldest call of the name that has the most, so that nobody can spoil the results of another's calls. */
+/** Finds the oldest open call of the caller with the most, so that one caller cannot evict the open calls of others. */
 const oldestOfBusiest = (open: readonly AuditRecord[]): number => {
   const byName = [...Map.groupBy(open, ({ who }) => who).values()];
   const [oldest] = byName.reduce((most, one) => (one.length > most.length ? one : most));
@@ -79,7 +79,7 @@ export const closeOpenCalls = ({ state: { audit } }: Cluster, atMs: number): voi
     giveUp(audit, audit.open.splice(0), "the leader changed before the call ended", atMs);
 };
 
-/** Each revision is taken once, so a segment that was made from an outdated index is rejected. */
+/** Each revision is accepted only once, so a segment that was made from an outdated index is rejected. */
 export const auditArchived = ({ state }: Cluster, { segment }: AuditArchived): Outcome => {
   const trail = state.audit;
   if (segment === undefined || trail === undefined) return reject("invalid", "there is nothing to archive");

@@ -24,12 +24,12 @@ export class AccessOperations extends Operations {
     return this.logVersion >= SINCE.v0_2;
   }
 
-  /** Returns the binding that counts for a name. If the name is stored in several spellings, that is the last one set. */
+  /** Returns a name's effective binding. If the name is stored in several spellings, the one that was set last applies. */
   bindingOf(subject: string): Readonly<Binding> | undefined {
     return this.#spellingsOf(subject).at(-1);
   }
 
-  /** Sets every stored spelling of the name, because schedulers of 0.2 tell them apart. A secret's binding must be new. */
+  /** Sets every stored spelling of the name, because schedulers of 0.2 tell them apart. A binding with a secret must be new. */
   async set(binding: Binding): Promise<void> {
     await this.#changeAll(binding.subject, (subject) =>
       command("bindingSet", { binding: { ...binding, subject } }),
@@ -40,7 +40,7 @@ export class AccessOperations extends Operations {
     await this.#changeAll(subject, (one) => command("bindingRemoved", { subject: one }));
   }
 
-  /** The binding that counts is changed last, so that a removal that is cut short does not bring older roles back. */
+  /** The effective binding is changed last, so that an interrupted removal does not bring older roles back. */
   async #changeAll(given: string, change: (subject: string) => Command): Promise<void> {
     if (this.isRequestDone) return;
     const subjects = this.#spellingsOf(given).map(({ subject }) => subject);

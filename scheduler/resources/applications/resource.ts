@@ -11,8 +11,8 @@ export class ApplicationOperations extends Operations {
   protected override readonly since = SINCE.v0_3;
 
   /**
-   * Begins a request that makes several changes. If it is repeated, it makes those that are still missing, so none of
-   * them may be skipped for having the request's id. Returns that id.
+   * Begins a request that makes several changes, and returns its id. The id is consumed here so that no change is
+   * skipped as a duplicate: a retry must make the changes that are still missing.
    */
   beginRequest(): string {
     return this.context.takeRequestId() ?? "";

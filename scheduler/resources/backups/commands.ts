@@ -29,7 +29,7 @@ export const imageChangeCheck = ({ index }: Cluster, container: Container): Outc
 /** The earlier image stays, because the container's kept files need it. "image prune" removes it after them. */
 export const changeImage = (cluster: Cluster, container: Container, image: Image): void => {
   const spec = { ...ContainerSpec.fromPartial(container.spec ?? {}), imageDigest: image.digest };
-  // Under its digest, the image stays for as long as the container exists, also if the container snapshot is removed.
+  // Store the image under its digest, so that the container keeps it even if the container snapshot is removed.
   if (imageOf(cluster, spec) === undefined)
     cluster.state.images[image.digest] = { ...image, name: image.digest };
   reindex(cluster, container, () => {

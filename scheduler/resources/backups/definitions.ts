@@ -1,4 +1,4 @@
-/** The log keeps this record of the backups of the cluster's definitions. */
+/** Records in the log the backups of the cluster's definitions. */
 
 import { LONGEST_WORDS, shorten } from "../../../shared/text/shorten.ts";
 import type { DefinitionsNoted } from "../../../proto/gen/godwit/v1/log.ts";

@@ -51,7 +51,7 @@ export class BackupOperations extends Operations {
     await this.noteHealth({ verifyEverySeconds });
   }
 
-  /** If a verification is due, returns the time since which an earlier one still counts. */
+  /** If a verification is due, returns a cutoff time: backups verified since then can be skipped. */
   dueVerification(): number | undefined {
     return dueVerification(this.cluster, this.context.nowMs());
   }

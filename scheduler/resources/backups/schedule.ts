@@ -32,7 +32,7 @@ export const nextBackup = (cluster: Cluster, nowMs: number): string | undefined 
     .filter((container) => isDue(container, backupSecondsOf(cluster.state, container) * 1_000, nowMs))
     .sort((a, b) => (a.lastBackup?.endedAtMs ?? 0) - (b.lastBackup?.endedAtMs ?? 0))[0]?.id;
 
-/** If a verification is due, returns the time since which an earlier one of a backup still counts. */
+/** If a verification is due, returns a cutoff time: backups verified since then can be skipped. */
 export function dueVerification({ state }: Cluster, nowMs: number): number | undefined {
   const { round, verifyEverySeconds = 0 } = state.backupHealth ?? {};
   const everyMs = verifyEverySeconds * 1_000;

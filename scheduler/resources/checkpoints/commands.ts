@@ -304,7 +304,7 @@ export const containerRestored = (
   const container = cluster.state.containers[containerId];
   if (container === undefined) return reject("not-found", `there is no container ${containerId}`);
   const refused =
-    // After the loss of its node, the checkpoint is all that is left of it, and a conversion would need that removed.
+    // Skip the isolation rule if the node is lost: converting the container would mean removing the checkpoint, its only copy.
     (cluster.index.unplaced.has(containerId) ? undefined : changeCheck(cluster, container)) ??
     replaceCheck(cluster, container, epoch) ??
     restoreCheck(cluster, containerId, checkpointId, node) ??

@@ -258,7 +258,7 @@ export const containerRemoved = (
   leave(cluster, container);
   if (container.nominatedNode !== "") cluster.news.freed.add(container.nominatedNode);
   delete state.containers[id];
-  // Clients choose the ids of new containers, so the proxy's must not stay behind.
+  // Clear the proxy's id. Clients choose container ids, so a new container could otherwise pose as the proxy.
   if (state.ingress?.containerId === id) cluster.state.ingress = { ...state.ingress, containerId: "" };
   state.freeAddresses.push(hostOf(container.address));
   if (keepsImages) state.keepsImages = true;

@@ -82,7 +82,7 @@ export const events: Events = {
     const kind = isOfHealth ? HEALTHS[health] : OBSERVED[state];
     const code = state === AllocationState.EXITED ? ` with code ${exitCode}` : "";
     const ofSleep = sleepEventsOf(cluster, seen);
-    // A wake is no start, and neither is the answer to a request.
+    // Emit no start event for a wake, or for a report that only answers a sleep request.
     const goesOn =
       seen.sleep !== undefined &&
       state === AllocationState.RUNNING &&

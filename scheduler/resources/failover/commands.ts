@@ -37,8 +37,8 @@ export const nodeFenceSet = (cluster: Cluster, { node: name, fenceMs, fault }: N
 };
 
 /**
- * Whether a switched move stays open while its target is lost. A group returns to its source only if all of it may, and
- * otherwise fails over if any of it may.
+ * Whether a switched move stays open while its target is lost. A group returns to its source only if all its containers
+ * may. If the source no longer holds the group, it fails over if any of its containers may.
  */
 export const waitsForTarget = (
   cluster: Cluster,
@@ -74,7 +74,7 @@ export const endMovesOf = (
   },
 ): void => {
   const { index, state } = cluster;
-  // An index has another order after a snapshot, and the first move of a group may end the others.
+  // Sort for determinism: the index's order differs after a log snapshot, and a group's first move may end the others.
   for (const id of [...index.moving].sort()) {
     const migration = index.moving.has(id) ? state.migrations[id] : undefined;
     if (migration === undefined || (migration.from !== name && migration.to !== name)) continue;
@@ -193,7 +193,7 @@ export const leaseOf = ({ leaseMs = LONG_LEASE_MS }: { readonly leaseMs?: number
 export const leaseSet = ({ state }: Cluster, { leaseMs }: LeaseSet): Outcome => {
   if (leaseMs < SHORT_LEASE_MS || leaseMs > LONGEST_LEASE_MS)
     return reject("invalid", "a lease must be between 6 s and one hour");
-  // A host may have been granted the lease that held until now, and not have reported that yet.
+  // A host may hold a lease of the previous length that it has not reported yet.
   for (const node of Object.values(state.nodes))
     if (node.fenceMs > 0) node.fenceMs = Math.max(node.fenceMs, leaseOf(state));
   state.leaseMs = leaseMs;

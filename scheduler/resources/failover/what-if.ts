@@ -1,4 +1,4 @@
-/** Plays the sudden loss of hosts through on a copy of the state, with the leader's own planners. Pure. */
+/** Simulates the sudden loss of hosts on a copy of the state, with the leader's own planners. Pure. */
 
 import { quorum, withholders } from "../../../proto/contract/vouching.ts";
 import { Fate, type WhatIfResponse } from "../../../proto/gen/godwit/v1/failover.ts";
@@ -45,7 +45,7 @@ export interface Loss {
   readonly schedulers: { readonly all: number; readonly silent: number; readonly dying: number };
 }
 
-/** Says why the leader would start nothing of this node elsewhere. */
+/** Returns why the leader would fail over none of this node's containers. */
 function obstacleOn(cluster: Cluster, node: string, { nodes, schedulers }: Loss): Partial<Fate> | undefined {
   const { state } = cluster;
   if (schedulers.all - schedulers.silent - schedulers.dying < quorum(schedulers.all))
@@ -102,7 +102,7 @@ function play(copy: Cluster, { nodes }: ObservedNodes, loss: Loss): Played {
   let ids = 0;
   const newId = (): string => (ids += 1).toString(16).padStart(16, "0");
   const waiting = new WaitingRoom();
-  // The planner has to know who waits already, because those come first.
+  // Plan once before the loss, because containers that are already waiting are placed first.
   planNodes(copy, seen, new PlannedDisruptions(copy), { newId, nowMs, waiting });
   for (const node of loss.nodes)
     take(command("nodeStateChanged", { node, state: NodeState.LOST, reason: "" }));

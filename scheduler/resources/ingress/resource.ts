@@ -14,7 +14,7 @@ import { events } from "./events.ts";
 export class IngressOperations extends Operations {
   protected override readonly since = SINCE.v0_4;
 
-  /** Only the API speaks to the proxy, so it sets this. */
+  /** The API sets this function, because only the API talks to the proxy. */
   warnings = (): { text: string; projects: string[] }[] => [];
 
   routes(): DeclaredRoute[] {

@@ -33,7 +33,7 @@ import { sameValue } from "../../../shared/same-value.ts";
 const MAX_JOBS = 2_000;
 const MAX_JOBS_OF_PROJECT = 500;
 
-/** A change that a running container could take over, such as that of a label, does not run a job again. */
+/** A change that can be applied in place, such as a new label, does not run a job again. */
 const isNewRevision = (job: Job | undefined, { template }: JobSpec): boolean =>
   job?.spec?.template === undefined ||
   template === undefined ||
@@ -114,7 +114,7 @@ function applyJob(
     cluster.state.jobs[spec.name] = Object.assign(job, { spec, version: job.version + 1 });
   });
   dropUnused(cluster, before);
-  // A new schedule has missed nothing.
+  // A new schedule starts now, so it has no missed runs to catch up on.
   if (before?.schedule !== spec.schedule || before.timeZone !== spec.timeZone)
     Object.assign(job, {
       scheduledUntilMs: context.atMs,
@@ -123,7 +123,7 @@ function applyJob(
     });
   if (isNew) {
     job.revision += 1;
-    // A container that runs is left to end, because half a migration may be worse than an outdated one.
+    // A running attempt may finish, because half a database migration may be worse than an outdated one.
     for (const run of job.runs.filter((one) => isOpen(one) && liveAttempt(one) === undefined))
       if (runs || run.attempts.length > 0) stopRun(cluster, job, run, "the job was changed", context);
       else run.revision = job.revision;
@@ -152,7 +152,7 @@ export const jobSuspended = (
   const job = state.jobs[name];
   if (job === undefined) return noSuchJob(name);
   if (job.spec?.schedule === "") return reject("refused", `the job ${name} has no schedule`);
-  // The times that were left out on purpose are not made up for.
+  // Do not catch up on the runs that were due while the job was suspended.
   if (job.suspended && !suspended) job.scheduledUntilMs = atMs;
   job.suspended = suspended;
   return undefined;

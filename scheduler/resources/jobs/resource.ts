@@ -110,7 +110,7 @@ export class JobOperations extends Operations {
       const action = job === undefined ? "create" : isSame ? "none" : "update";
       return { name: after.name, action, runs, version, before: structuredClone(job?.spec), after };
     });
-    // A repeated request would be refused because of the versions that it has raised itself.
+    // Skip the check on a retry, which would conflict with the versions that its first attempt raised.
     if (applied.jobs.length > 0 && !this.isRequestDone) {
       checkCommandSize(encoded(Command, command("jobsApplied", applied)));
       allow(jobsCheck(this.cluster, applied));
@@ -140,7 +140,7 @@ export class JobOperations extends Operations {
     return run.number;
   }
 
-  /** Run 0 stands for all that have not ended. */
+  /** Run 0 means all open runs. */
   stop(name: string, run: number): Promise<void> {
     return this.propose(command("jobStopRequested", { name, run }));
   }

@@ -40,7 +40,7 @@ export const noSuchJob = (name: string): Outcome =>
 export const beingRemoved = (name: string): Outcome => reject("refused", `the job ${name} is being removed`);
 const overtaken = (name: string): Outcome => reject("refused", `the job ${name} has gone on meanwhile`);
 
-/** Forgets the oldest ended runs. One that still has a container stays, because the next run waits for that. */
+/** Drops the oldest ended runs. A run that still has a container is kept, because the next run waits for that container. */
 function prune(cluster: Cluster, job: Job): void {
   const ended = job.runs.filter((run) => !isOpen(run));
   const surplus = new Set(ended.slice(0, -(job.spec?.keepRuns || DEFAULT_KEPT_RUNS)));
@@ -68,7 +68,7 @@ function stopAttempt(cluster: Cluster, attempt: JobAttempt, failure: string, con
   containerDesiredSet(cluster, { id, desired: DesiredState.STOPPED, restartGeneration: 0 }, context);
 }
 
-/** A run that has a container ends when that has stopped. */
+/** If the run has a container, the run ends only when the container has stopped. */
 export function stopRun(
   cluster: Cluster,
   job: Job,

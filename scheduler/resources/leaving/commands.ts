@@ -26,7 +26,7 @@ export const leavingStarted = (cluster: Cluster, started: LeavingStarted, contex
     if (notice !== undefined) leaving.notice = notice;
     return undefined;
   }
-  // A host that is switched off to save power comes back into service by the rules of that.
+  // A host that is down to save power stays cordoned, because power saving decides when it returns to service.
   const staysCordoned = isSavingPower(node) ? isDown(node) : !node.schedulable;
   if (drain?.outcome === "") endDrain(cluster, name, "cancelled", context.atMs);
   if (node.return?.outcome === "")

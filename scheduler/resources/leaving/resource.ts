@@ -55,7 +55,7 @@ export class LeavingOperations extends Operations {
     const here = [...(index.onNode.get(name) ?? [])].flatMap((id) => state.containers[id] ?? []);
     for (const container of here.sort(byImportance)) {
       if (container.allocation?.state !== AllocationState.RUNNING) continue;
-      // A container that fits nowhere may get a checkpoint, which takes the link to some other node.
+      // A container that fits nowhere may get a checkpoint instead, so forecast the transfer to any other node.
       const to = findTarget(this.cluster, this.seen, container) ?? other;
       if (to !== undefined) yield { containerId: container.id, to };
     }

@@ -22,7 +22,7 @@ export const drainCheck = ({ state }: Cluster, name: string): Outcome => {
   const node = state.nodes[name];
   if (node === undefined) return noSuchNode(name);
   if (node.leaving !== undefined) return reject("refused", describeLeaving(name, node.leaving));
-  // This drain replaces one that only saves power.
+  // A drain that only saves power does not block a new one, which replaces it.
   if (node.drain?.outcome === "" && !isSavingPower(node))
     return reject("refused", `node ${name} is being drained already`);
   if (node.return?.outcome === "")
@@ -63,7 +63,7 @@ export const drainStarted = (cluster: Cluster, started: DrainStarted, { atMs }: 
     if (service !== "") cluster.unsettled.add(service);
   }
   // Moves to this node are aborted, because the container would have to move again. Switched moves continue.
-  // The first of a group names the reason for all, and an index has another order after a snapshot.
+  // Sort for determinism: a group's first move sets the reason for all, and the index's order differs after a log snapshot.
   for (const id of [...(cluster.index.arriving.get(started.node) ?? [])].sort())
     abortMigrationOf(cluster, id, drainAbortReason(started.node), atMs);
   return undefined;
@@ -79,7 +79,7 @@ export const endDrain = (cluster: Cluster, name: string, outcome: string, atMs: 
   cluster.index.draining.delete(name);
 };
 
-/** Takes a node that is being emptied to save power out of that. It stays cordoned. */
+/** Stops emptying a node to save power. The node stays cordoned. */
 export const stopEmptying = (cluster: Cluster, name: string, atMs: number): void => {
   const { drain, power } = cluster.state.nodes[name] ?? {};
   if (power?.phase !== PowerPhase.EMPTYING) return;

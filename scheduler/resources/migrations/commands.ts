@@ -54,7 +54,7 @@ const forgetOldest = (cluster: Cluster): void => {
   }
 };
 
-/** Returns why a move is aborted that goes along with one which is aborted for this reason. */
+/** Returns the abort reason for the other moves of a group, when this move is aborted for `reason`. */
 export const abortedWith = ({ cancelRequested, containerName }: Migration, reason: string): string =>
   cancelRequested ? reason : `${reason} (in the move of ${containerName}, which shares a volume with it)`;
 
@@ -136,7 +136,7 @@ const stolenCheck = ({ state }: Cluster, node: string): Outcome =>
     ? reject("refused", `node ${node} is marked as stolen and cannot run containers`)
     : undefined;
 
-/** Returns the container of a move, if it is where the move has put it or found it. */
+/** Returns the move's container, if it still belongs to this move and is on this node with this epoch. */
 const containerOn = (
   { state }: Cluster,
   { containerId, id }: Migration,
@@ -224,8 +224,8 @@ export const migrationAborted = (
 };
 
 /**
- * Whether the source of a switched migration still has its frozen copy, as far as the log shows. In a group, that must
- * hold for all: once one has run on the target, only that has the volumes' files.
+ * Whether the source of a switched migration still has its frozen copy, as far as the log shows. In a group, this must
+ * hold for every container: once one has run on the target, only the target has the volumes' current files.
  */
 export const isHeldBySource = (cluster: Cluster, migration: Migration): boolean =>
   cluster.state.nodes[migration.from] !== undefined &&

@@ -27,7 +27,7 @@ export const abortedFor = (cluster: Cluster, containerId: string, reason: string
   return migration?.state === MigrationState.RUNNING ? allAborted(cluster, migration, reason) : [];
 };
 
-/** The reason may be the target's error or the source's report of it, so the words can stand anywhere. */
+/** The reason may be the target's error or the source's report of it, so the text can occur anywhere in it. */
 const damaged = (migration: Migration, reason: string): EventDraft[] => {
   const at = reason.indexOf(VERIFICATION_FAILED);
   if (migration.verify !== true || at < 0) return [];

@@ -47,10 +47,7 @@ export interface MoveRequest {
   readonly reason: string;
   /** Forecast of the move by the source's agent. */
   readonly predicted?: MigrationForecast;
-  /**
-   * Set only for a plan whose caller next asks the source's agent whether CRIU can dump the container. The
-   * result of an earlier test is then ignored.
-   */
+  /** Set only for a plan whose caller next asks the source's agent for a rehearsal. An earlier one's result is then ignored. */
   readonly isTried?: boolean;
 }
 

@@ -15,7 +15,7 @@ import { verificationOf, verifyCheck } from "../../state/verification.ts";
 import { balanceCheck } from "../balancing/commands.ts";
 import { yieldCheck } from "../placement/commands.ts";
 
-/** Returns the starts of the moves that go along with this one, whose mode is resolved. Their ids follow from its id. */
+/** Returns the start commands for the sharers' moves, with ids derived from `start.id`. `start.mode` must be resolved. */
 export const startsAlong = (
   cluster: Cluster,
   container: Container,

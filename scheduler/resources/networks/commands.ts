@@ -51,7 +51,7 @@ export const networkCreated = (
   return undefined;
 };
 
-/** Refuses while the network has users, or with a project, users of that one. */
+/** Refuses while the network has users. If `project` is given, only that project's users count. */
 const unusedCheck = ({ index, state }: Cluster, name: string, project?: string): Outcome => {
   const counts = (spec: ContainerSpec | undefined): boolean =>
     project === undefined || projectOfSpec(spec) === project;
@@ -81,7 +81,7 @@ export const networkShared = (cluster: Cluster, { ends, name, project }: Network
   const refused = ends ? unusedCheck(cluster, name, project) : undefined;
   if (refused !== undefined) return refused;
   const others = network.guests?.projects.filter((one) => one !== project) ?? [];
-  // A dry run shares the record, so it is replaced.
+  // Replace the record instead of mutating it, because a dry run shares it with the real state.
   cluster.state.networks[name] = {
     ...network,
     guests: { projects: ends ? others : [...others, project].sort() },

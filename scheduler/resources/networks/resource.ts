@@ -17,7 +17,7 @@ import { Operations } from "../operations.ts";
 import { connectivitySet, entryMoved, networkCreated, networkRemoved, networkShared } from "./commands.ts";
 import { events } from "./events.ts";
 
-/** The ranges of private networks that name none. */
+/** A private network that specifies no range gets one of these. */
 const USUAL_RANGES = Array.from({ length: 256 }, (_, at) => `10.78.${at}.0/24`);
 
 export class NetworkOperations extends Operations {

@@ -159,14 +159,14 @@ export const nodeSchedulableSet = (
     return undefined;
   }
   if (node.leaving !== undefined) {
-    // The node takes no containers for now in any case, so this decides what it does when it is back.
+    // A leaving node takes no containers anyway. The request only decides whether it is cordoned when it is back.
     node.leaving.staysCordoned = !set.schedulable;
     return undefined;
   }
   stopEmptying(cluster, set.node, atMs);
   node.schedulable = set.schedulable;
   cluster.altered.add(set.node);
-  // Without this node, another place may be the one with the fewest containers of a service.
+  // A cordon can unblock placements too: spread rules ignore cordoned nodes when they look for the emptiest place.
   (set.schedulable ? cluster.news.freed : cluster.news.gained).add(set.node);
   // A node that takes containers again cannot be drained at the same time.
   if (set.schedulable && node.drain?.outcome === "") endDrain(cluster, set.node, "cancelled", atMs);

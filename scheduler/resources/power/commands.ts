@@ -13,7 +13,7 @@ import { drainStarted, endDrain } from "../maintenance/commands.ts";
 
 const { EMPTYING, OFF, STARTING, STILL_OFF, STILL_ON, STOPPING, UNSPECIFIED: ON } = PowerPhase;
 
-/** A phase follows itself when its command is run again. */
+/** The allowed transitions. A phase may follow itself when its power command is retried. */
 const NEXT: Readonly<Record<PowerPhase, readonly PowerPhase[]>> = {
   [ON]: [EMPTYING],
   [EMPTYING]: [STOPPING, ON],

@@ -1,4 +1,4 @@
-/** The events of saving power. "power.off" is among those of nodes, because a lease's end brings it about. */
+/** The events of saving power. "power.off" is declared with the events of nodes, because an expired lease causes it. */
 
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
 import { event, type Events } from "../event.ts";

@@ -14,7 +14,7 @@ import { events } from "./events.ts";
 export class PowerOperations extends Operations {
   protected override readonly since = SINCE.v0_3;
 
-  /** Says what is done, or would be done, to save power, and why no more. */
+  /** Describes what is done, or would be done, to save power, and what prevents further savings. */
   remarks(): readonly string[] {
     return this.context.reports()?.power?.remarks ?? [];
   }

@@ -74,7 +74,7 @@ export const secretSet = (
   const sealed = Buffer.from(secret.sealed);
   const added = { ...secret, sealed, version: nextVersion(cluster, secret), setAtMs: atMs };
   if (replaced !== undefined) earlierSecrets[versionKey(replaced)] = replaced;
-  // The values of old revisions give way to new ones, the oldest first.
+  // To make room, evict the values that only old revisions need, the oldest first.
   const spare = former
     .filter((one) => needs.get(versionKey(one))?.isInUse === false)
     .sort((a, b) => b.setAtMs - a.setAtMs || (versionKey(a) < versionKey(b) ? 1 : -1));

@@ -83,7 +83,7 @@ const addRevision = (service: Service, template: ContainerSpec, atMs: number, re
   }
 };
 
-/** Templates without versions are left alone, because the log has accepted those whose secrets were gone. */
+/** Templates without secret versions are not checked, because existing log entries may name secrets that were gone. */
 const versionsCheck = (cluster: Cluster, template: ContainerSpec): Outcome =>
   template.secrets[0]?.version === undefined ? undefined : secretsCheck(cluster, template);
 
@@ -125,7 +125,7 @@ const update = (
     const isNew = restarts || revives || templateChange(before, template) !== "none";
     const isStuck = service.rollout?.state === RolloutState.PAUSED;
     if (!isNew && !isStuck && service.spec !== undefined && sameValue(service.spec, spec)) return;
-    // A restart repeats a revision, and waits only if that is still waiting.
+    // A restart waits for the service's dependencies only if the revision that it repeats is still waiting for them.
     if (restarts && !revives && spec.after.length > 0 && !isGated(service))
       service.clearedRevision = service.lastRevision + 1;
     service.spec = spec;
@@ -280,7 +280,7 @@ export const serviceRolledBack = (
   return undefined;
 };
 
-/** Going back mends nothing if no container was replaced, and a container without a new volume would lack its data. */
+/** With `likeCompose`, do not roll back if no container was replaced, or if that would unmount a new writable volume. */
 const mayReturnTo = (stable: ContainerSpec, { likeCompose, template = stable }: ServiceSpec): boolean =>
   likeCompose !== true ||
   (templateChange(stable, template) === "rolling" &&

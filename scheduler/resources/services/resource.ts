@@ -242,7 +242,7 @@ export class ServiceOperations extends Operations {
     });
     const list = joinedChanges(plans.flatMap(({ volumes }) => volumes));
     const applied = { services, ...(list.length > 0 && { volumes: { list } }), checksPorts: true };
-    // A repeated request would be refused because of the versions that it has raised itself.
+    // Skip the check on a retry, which would conflict with the versions that its first attempt raised.
     if (services.length > 0 && !this.isRequestDone) {
       checkCommandSize(encoded(Command, command("servicesApplied", applied)));
       allow(servicesCheck(this.cluster, applied));
@@ -301,7 +301,7 @@ export class ServiceOperations extends Operations {
     const service = this.#service(name);
     // After a rollback there may be no earlier revision left, so a repeated request must not look for one.
     if (this.isRequestDone) return;
-    // A revision that has only started the containers again is no step back.
+    // Skip revisions with the current template, because a rollback to one of them would change nothing.
     const isRepeated = (template: ContainerSpec | undefined): boolean =>
       service.spec?.likeCompose === true && sameValue(template, service.spec.template);
     const earlier = service.history.filter(
@@ -328,7 +328,7 @@ export class ServiceOperations extends Operations {
     await this.propose(command("servicesApplied", { services }));
   }
 
-  /** Lists the failed containers whose last lines are still to be kept. */
+  /** Lists the failed containers whose last lines of output have yet to be stored. */
   awaitedOutputs(): { name: string; containerId: string }[] {
     return [...this.cluster.unsettled].flatMap((name) =>
       (this.cluster.state.services[name]?.history ?? []).flatMap(({ awaitedContainer: containerId }) =>
@@ -376,7 +376,7 @@ export class ServiceOperations extends Operations {
     const holdUp = holdUpOf(cluster, service, members);
     if (holdUp === undefined) return undefined;
     const { isOfRevision, reason } = holdUp;
-    // In the other case the planner ends the roll-out.
+    // If the revision itself causes the wait, the planner ends the roll-out.
     const mayLast = !isOfRevision && isRollingOut(service) && !service.removing;
     const clock = {
       leaderSinceMs: this.context.reports()?.leaderSinceMs ?? Infinity,

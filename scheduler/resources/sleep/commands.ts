@@ -62,7 +62,7 @@ type Seen = Pick<AllocationObserved, "sleep" | "state">;
 
 const asleepAfter = ({ allocation, migrationId }: Container, { sleep, state }: Seen): Asleep | undefined => {
   if (state === AllocationState.ASLEEP) return sleep?.asleep ?? Asleep.create();
-  // The target of a sleeper's move has yet to take it in.
+  // A moving sleeper stays asleep in the log while its target reports STARTING.
   return state === AllocationState.STARTING && migrationId !== "" ? allocation?.asleep : undefined;
 };
 
@@ -72,7 +72,7 @@ export const answers = (container: Container, { sleep, state }: Seen): boolean =
   return open !== undefined && (isOver(state) || (sleep?.answeredGeneration ?? 0) >= open.generation);
 };
 
-/** A host has answered requests that the log does not know if the cluster was restored from a backup. */
+/** After the cluster was restored from a backup, a host may have answered requests that the log does not have. */
 const isAhead = ({ sleepRequests }: Container, { sleep }: Seen): boolean =>
   (sleep?.answeredGeneration ?? 0) > (sleepRequests?.last?.generation ?? 0);
 

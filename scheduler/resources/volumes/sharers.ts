@@ -1,4 +1,4 @@
-/** Takes the containers that share volumes to the node on which those continue with other files. */
+/** Reassigns containers that share volumes to the node on which a replica or a kept copy replaces those volumes. */
 
 import { AllocationState, type Container, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import { FailoverPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -26,7 +26,7 @@ function whySharerWaits({ state }: Cluster, sharer: Container): string | undefin
     : undefined;
 }
 
-/** Returns why another container of the group keeps all of it waiting for their lost node. */
+/** Returns why another container of the group makes the whole group wait for its lost node. */
 export function sharersWaitCheck(cluster: Cluster, container: Container): Outcome {
   for (const sharer of sharersOf(cluster, container)) {
     const why = whySharerWaits(cluster, sharer);

@@ -70,7 +70,7 @@ export interface Demand {
   /** The trust zone that the container must stay in; undefined means any. */
   readonly zone: string | undefined;
   readonly volumes: readonly Volume[];
-  /** Name of one of them that other containers are taking to another node. */
+  /** Name of one of `volumes` that the move of other containers is taking to another node. */
   readonly leavingVolume: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export function jointDemand(own: Demand, others: readonly Demand[]): Demand {
     sameIds: all.flatMap(({ sameIds }) => sameIds),
     apart: all.flatMap(({ apart }) => apart),
     shunned: all.flatMap(({ shunned }) => shunned),
-    // An affinity within the group holds wherever it goes, and no node spreads its containers better than another.
+    // Affinities within the group hold on any node. Spread rules are dropped, because the group cannot be split.
     beside: all
       .flatMap(({ beside }) => beside)
       .filter(({ label }) => !all.some(({ container }) => hasLabel(container, label))),

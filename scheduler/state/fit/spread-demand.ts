@@ -14,7 +14,7 @@ export interface SpreadDemand {
   readonly label: string;
   readonly maxSkew: number;
   readonly counts: ReadonlyMap<string, number>;
-  /** Number of containers in the place that has the fewest of those that take containers. */
+  /** The lowest count among the places that accept containers. */
   readonly least: number;
 }
 
@@ -56,7 +56,7 @@ const fewest = (
 ): number => {
   let least = Infinity;
   for (const [name, node] of Object.entries(state.nodes)) {
-    // A host that saves power counts, so that it is switched on rather than the rule bent.
+    // A host that saves power counts too, so that it is switched on when the spread rule needs it.
     if (!isInReserve(node) && (node.state !== NodeState.READY || !node.schedulable)) continue;
     if (spec?.constraints.every((constraint) => satisfies(name, node, constraint)) === false) continue;
     const place = placeOf(name, node, label);
