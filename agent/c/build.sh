@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Builds Godwit's C code into $tools. deploy/setup.sh includes this file.
 #
-# With GODWIT_SANITIZE=1, it builds a second copy instead, which tests use with GODWIT_PREFIX=$prefix/sanitized. All of that
-# ends at undefined behaviour, and programs also at a wrong access to memory. The address sanitizer cannot be loaded into
+# With GODWIT_SANITIZE=1, it builds a second copy instead, which tests use with GODWIT_PREFIX=$prefix/sanitized. That copy traps
+# on undefined behaviour, and its programs also on invalid memory accesses. The address sanitizer cannot be loaded into
 # CRIU, Node or a static program, and the fence could not lock its memory with it.
 
 c=$repo/agent/c
@@ -16,7 +16,7 @@ if [ "${GODWIT_SANITIZE:-}" = 1 ] && ! $is_dry; then
   tools=$prefix/sanitized/tools
 fi
 
-# Compiles the code that runs inside containers' tasks into plain bytes, which crowd/tracee.c includes.
+# Compiles the code that runs inside containers' tasks into plain bytes, which crowd/lending.c includes.
 build_inside() { # SOURCE
   gcc -Os "${warnings[@]}" -ffreestanding -nostdlib -static -fpie -mgeneral-regs-only -fno-jump-tables -fno-stack-protector \
     -fcf-protection=none -fno-asynchronous-unwind-tables -Wl,--oformat=binary,--build-id=none,-e0 -T "${1%.c}.ld" \

@@ -149,7 +149,7 @@ export class Lease {
     };
   }
 
-  /** Whether a withheld host may have a vouch of this one that lasts longer than a leader would wait from now on. */
+  /** Whether this host may have given a withheld host a vouch that lasts longer than a leader would wait from now on. */
   get #isBoundByVouch(): boolean {
     const { leaseMs, withheld } = this.#stored;
     const longerMs = LONG_VOUCH_MS - vouchMs(leaseMs);

@@ -1,4 +1,4 @@
-/** Keeps the process of stand-in-main.ts waiting while the host's lease is short. */
+/** Keeps a standby process (stand-in-main.ts) running while the host's lease is short. */
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";

@@ -26,7 +26,7 @@ export interface Deadline {
   readonly totalMs: number;
 }
 
-/** The next agent of this host learns from this what the last one was doing. */
+/** The persisted progress of a shutdown, for the next agent of this host. */
 export interface LeavingMemo {
   /** The incarnation of the host that is going down. Empty: its agent was stopped, so the shutdown is complete. */
   readonly incarnation: string;
@@ -47,7 +47,7 @@ export interface LeavingSurroundings {
   readonly containers: LeavingContainers;
   /** `write` must not throw. Undefined means that there is no memo. */
   readonly memo: { read(): LeavingMemo | undefined; write(memo: LeavingMemo | undefined): void };
-  /** Has a report sent soon. */
+  /** Triggers a report to the leader. */
   readonly changed: () => void;
   readonly logger: Pick<Logger, "info">;
 }

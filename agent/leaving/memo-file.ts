@@ -22,7 +22,7 @@ export function memoFile(stateDir: string, logger: Pick<Logger, "warn">): Leavin
         if (memo === undefined) rmSync(path, { force: true });
         else replaceFileSync(path, JSON.stringify(memo), "synced");
       } catch (error) {
-        // Containers can be moved off a full disk all the same. No memo is better than an outdated one.
+        // Containers can still be moved off a full disk. Delete the memo, because a stale one is worse than none.
         logger.warn({ err: error }, "could not record that this host goes down");
         if (memo !== undefined) this.write(undefined);
       }

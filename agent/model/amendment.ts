@@ -11,7 +11,7 @@ const LATER = SETTING_NAMES.filter((name) => ["stores", "reads"].includes(SETTIN
 const picked = <M>(message: M, names: readonly (keyof M)[]) =>
   Object.fromEntries(names.map((name) => [name, message[name]])) as Partial<M>;
 
-/** A part of a spec that a host applies, or fails to, whatever becomes of the other parts. */
+/** A group of settings that a host applies, or fails to apply, independently of the other groups. */
 export type Amendment = LimitKind | "rules" | "later";
 
 const NO_LIMITS = Resources.create();
@@ -19,7 +19,7 @@ const NO_LIMITS = Resources.create();
 const rulesText = ({ networking, ports }: ContainerSpec): string =>
   JSON.stringify([ports, networking && Networking.toJSON(networking)]);
 
-/** Returns the spec with one part of the wanted one. */
+/** Returns `spec` with one group of settings taken from `wanted`. */
 export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, part: Amendment): ContainerSpec {
   if (part === "later") return { ...spec, ...picked(wanted, LATER) };
   if (part === "rules") {
@@ -35,7 +35,7 @@ export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, part: Amen
   return { ...spec, limits: Resources.fromPartial({ ...spec.limits, ...changed }) };
 }
 
-/** Returns the parts in which the specs differ. */
+/** Returns the groups of settings in which the specs differ. */
 export function amendmentsOf(spec: ContainerSpec, wanted: ContainerSpec): Amendment[] {
   if (spec === wanted) return [];
   const [before, after] = [spec.limits ?? NO_LIMITS, wanted.limits ?? NO_LIMITS];

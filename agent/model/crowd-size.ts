@@ -12,7 +12,7 @@ const CONNECTION_SHARE = 0.12;
 const saved = (count: number, least: number, share: number): number =>
   Math.round(Math.max(0, count - least) * (1 - share));
 
-/** Returns the size of a container that CRIU alone would move in the same time. A sibling takes as long as CRIU does for a thread. */
+/** Returns the size of a container that CRIU alone would move in the same time. A sibling counts as one thread. */
 export function withCrowd(size: MoveSize, siblings: number): MoveSize {
   const { connections = 0, descriptors = 0, processes, threads = 0 } = size;
   const fewerConnections = saved(connections, MIN_CROWD.connections, CONNECTION_SHARE);

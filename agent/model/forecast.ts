@@ -18,7 +18,7 @@ import { type CopiedRound, type CopyDecision, decideAfterRound, HOT_AFTER_MS } f
 const MAX_ROUNDS = 100;
 /** The first round is simulated in this many steps. */
 const SLICES = 32;
-/** On a full host, each round takes this long for each process. That keeps the last round of a busy database from becoming short. */
+/** On a saturated host, each process adds this much to every round, so a busy database's last round never becomes short. */
 const BUSY_PROCESS_MS = 20;
 /** Files outside volumes are counted before their copy, scanned after it and then deleted, which adds this share to it. */
 const AROUND_COPY = 0.3;

@@ -91,7 +91,7 @@ export function decideAfterRound(view: CopyView): CopyDecision {
   const least = Math.max(MIN_CPU_PERCENT, budgetMs === 0 ? (view.leastCpuPercent ?? 0) : 0);
   const mayThrottle =
     !fits && view.canThrottle && cpuPercent > least && (budgetMs > 0 || !keepsForking(rounds));
-  // Only a second round measures what the container writes, and a budget needs more than a sample's word.
+  // Only a second round measures what the container writes, and samples alone are too inexact for a budget.
   const isUnmeasured = budgetMs > 0 && rounds.length === 1;
   if (fits && left <= SMALL_CHANGE_PAGES && !isUnmeasured) return { kind: "freeze", expectedMs };
   const isWorthARound = isShrinking(rounds, left) && atThisPace.length < MAX_ROUNDS;

@@ -16,7 +16,6 @@ export interface HealthOptions {
   readonly startPeriodMs: number;
 }
 
-/** Fills in the defaults. */
 export const healthOptionsOf = (check: HealthCheck): HealthOptions => ({
   intervalMs: check.intervalMs || INTERVAL_MS,
   timeoutMs: check.timeoutMs || TIMEOUT_MS,

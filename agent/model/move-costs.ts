@@ -235,7 +235,7 @@ export const filesMs = (costs: MoveCosts, size: StoredSize): number =>
   expectedCost(costs.files, filesMeasures(size));
 
 /**
- * Returns how many times as long a copy takes beside the host's busy containers. It wants two cores, and on a full host
+ * Returns the factor by which busy containers slow a copy down. A copy uses two cores, and on a saturated host
  * the kernel gives the agent as much time as all containers together.
  */
 export const slowdownOf = (busyCores: number, cores: number): number =>
@@ -247,7 +247,7 @@ export function rateWhenBusy(costs: MoveCosts, bytesPerSecond: number, slowdown 
   return Math.min(bytesPerSecond, Math.max(bytesPerSecond, (1000 * MEGABYTE) / megabyteMs) / slowdown);
 }
 
-/** A shorter copy shows mostly how busy the hosts are. A drain has many of them, which would spoil the costs of bytes and files. */
+/** Shorter copies are not learned from: they mostly measure load, and a drain has enough of them to skew the costs. */
 const MEASURES_FILES_MS = 150;
 
 export function learnFiles(costs: MoveCosts, size: StoredSize, measuredMs: number): MoveCosts {
@@ -294,7 +294,7 @@ export const learnArrival = (costs: MoveCosts, size: MoveSize, measuredMs: numbe
   arrival: learn(costs.arrival, arrivalMeasures(costs, size), measuredMs, ARRIVAL_PRIOR),
 });
 
-/** With less memory, a slow round has waited for something. Learning from it would add seconds to the forecast for gigabytes. */
+/** Smaller scans are not learned from: their time is mostly waiting, which would add seconds to a forecast for gigabytes. */
 const MEASURES_SCAN_BYTES = 64e6;
 
 export const learnScan = (costs: MoveCosts, memoryBytes: number, measuredMs: number): MoveCosts =>

@@ -16,7 +16,7 @@ export interface Situation {
   readonly record: ContainerRecord;
   readonly desired: DesiredAllocation | undefined;
   readonly step: Step;
-  /** This is what the kernel says, which the record may not know. */
+  /** The freezer's state in the kernel, which may differ from the record. */
   readonly isFrozen: boolean;
   /** Why the last step has failed; undefined if it has not. */
   readonly failure: string | undefined;

@@ -65,7 +65,7 @@ export interface Sleep {
   readonly description: string;
   /** This says who may use its shared volumes meanwhile. */
   readonly tolerance?: Tolerance;
-  /** A restore has been begun, and the container has not run. */
+  /** Set if a restore was attempted and the container did not run. */
   readonly wasTried?: true;
 }
 

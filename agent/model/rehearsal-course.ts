@@ -47,7 +47,7 @@ export const beginCourse = (nowMs: number): RehearsalCourse => ({
 /** CRIU has dumped this process before: in the move that brought it here, or for a checkpoint. */
 export const DUMPED: RehearsalCourse = { dueAtMs: Infinity, reason: "", refusals: 0, delays: 0 };
 
-/** Whether the obstacle may pass by itself. criu.ts says "try again" in the reason then. */
+/** Whether the obstacle may be transient. Such reasons say "try again"; see agent/criu/reasons.ts. */
 export const mayPass = (reason: string): boolean => /\btry again\b/.test(reason);
 
 export function afterRehearsal(

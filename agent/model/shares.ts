@@ -1,9 +1,9 @@
-/** Says how much an isolated container may take of what its host shares. All hosts give the same, so a move changes nothing. */
+/** An isolated container's quotas of shared host resources. They are the same on all hosts, so a move changes nothing. */
 
 export const SHARES = {
   /** A host tracks this many connections that the container has opened. */
   outbound: 16_384,
-  /** This is more than one isolated client may open, so that such a client cannot lock a server's others out. */
+  /** Higher than `outbound`, so that one isolated client cannot lock out a server's other clients. */
   inbound: 32_768,
   /** Each DNS query is a tracked connection for some seconds. There is room for all that the resolver answers. */
   queries: 24_576,

@@ -22,7 +22,7 @@ export type SleepStep =
 export interface SleeperObservation {
   /** A packet, a request, an exec or a boot wants the container awake. */
   readonly isCalled: boolean;
-  /** The caller has waited for this long; 0 if there is none. */
+  /** How long the request to wake has waited; 0 if there is none. */
   readonly calledForMs: number;
   readonly isListening: boolean;
   /** This is asked only when the container should wake, because the answer depends on all others of the host. */
@@ -55,7 +55,7 @@ export function sleeperStep(
   return shouldWake ? { kind: "wait", untilMs: againAtMs ?? nowMs } : undefined;
 }
 
-/** Most moves of sleepers end within this time. A caller waits no longer, because a live move would not hold it up. */
+/** Most moves of sleepers end within this time. A wake waits no longer, because a live move would not delay a client. */
 const MOVE_PATIENCE_MS = 2_000;
 
 /**
@@ -128,7 +128,7 @@ const OF_HOST: readonly ErrorCode[] = ["cancelled", "deadline", "exhausted", "un
 
 export interface WakeFailures {
   readonly all: number;
-  /** Failures for which the host is to blame do not count here. They pass, so they never cost the memory. */
+  /** Excludes failures caused by the host. Those are transient, so the saved memory is never discarded for them. */
   readonly counted: number;
 }
 

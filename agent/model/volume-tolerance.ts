@@ -1,6 +1,6 @@
 /**
- * Decides who may use a volume while a container sleeps that mounts it. Its dump fits only the files that it had open
- * as they were then, and nobody keeps its locks or answers at its sockets meanwhile. No I/O.
+ * Decides who may use a volume that a sleeper mounts. The sleeper's dump is valid only while the files that it had open
+ * stay unchanged, and meanwhile nobody holds its locks or answers on its sockets. No I/O.
  */
 
 import { isVolume } from "../../proto/contract/volumes.ts";
@@ -13,16 +13,16 @@ export type Tolerance = Readonly<Record<string, "readers" | "writers">>;
 export interface VolumeUse {
   readonly volume: string;
   readonly writes: boolean;
-  /** It names the user in messages. */
+  /** The user's name in messages. */
   readonly by: string;
 }
 
-/** A container's processes depend on this in a volume. */
+/** Something in a volume that a container's processes depend on, such as an open file. */
 export interface Hold {
   readonly volume: string;
   /** These words follow "it", such as "has /data/log open". */
   readonly what: string;
-  /** Even a container with a read-only mount could take it, or would miss it. */
+  /** Whether the hold conflicts even with a container that mounts the volume read-only. */
   readonly isExclusive: boolean;
 }
 

@@ -147,7 +147,7 @@ export class ShimClient implements Disposable {
       this.#waiting.get(id)?.reject(new GodwitError("unavailable", "the shim does not answer"));
       this.#waiting.delete(id);
     };
-    // If it was this process that stood still, the answer is read before the immediate runs.
+    // If this process was stalled, setImmediate lets it read a waiting answer before it times out.
     using _late = setTimeout(() => setImmediate(giveUp), ANSWER_WITHIN_MS);
     return await new Promise((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });

@@ -93,7 +93,7 @@ async function main(): Promise<void> {
   table.reap();
   const sweep = setInterval(() => table.sweep(), SWEEP_MS);
   agent.start();
-  // Node would write its compile cache only at the exit, and a shim seldom has one.
+  // Node would write its compile cache only at exit, and a shim seldom exits.
   flushCompileCache();
   log(`running as ${process.pid}`);
 

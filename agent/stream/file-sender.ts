@@ -1,4 +1,4 @@
-/** Takes the place of the stream to a target where a copy goes into files of this host. */
+/** A sender that writes a copy to local files instead of streaming it to a target. */
 
 import type { Abilities, ImageSender } from "./sender.ts";
 

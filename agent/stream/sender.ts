@@ -44,7 +44,7 @@ export interface SenderOptions {
   readonly threads?: BulkThreads;
 }
 
-/** The receiver has said this of itself; stream.proto explains each field. A missing one means no. */
+/** The capabilities that the receiver has announced; stream.proto explains each. A missing field means unsupported. */
 export type Abilities = Partial<Pick<Credit, "offersPages" | Extract<keyof Credit, `takes${string}`>>>;
 
 export interface ImageSender extends AsyncDisposable {
@@ -279,7 +279,7 @@ class StreamSender implements LinkedSender {
     this.#setPace();
   }
 
-  /** Follows the blackouts of both hosts, and sends what may be sent then. */
+  /** Sets the stream's priority from the blackouts on both hosts, and transmits what the new rate allows. */
   #setPace(): void {
     const givesWay = this.#host.hasBlackout || this.#said?.giveWay === true;
     this.#pace.set(

@@ -18,7 +18,7 @@ export class Spares<T extends object> {
     return this.#make();
   }
 
-  /** Nothing may use it any more, not even a thread. */
+  /** Nothing may use `spare` afterwards, not even another thread. */
   giveBack(spare: T): void {
     this.#idle.push(new WeakRef(spare));
   }

@@ -32,7 +32,7 @@ export class StreamHost implements Disposable {
   readonly #users = new Set<NatsLineUser>();
   readonly #blackouts = new Set<Disposable>();
   readonly #watchers = new Set<() => void>();
-  /** This runs from the first of overlapping blackouts, for as long as streams give way to them. */
+  /** This timer starts with the first of overlapping blackouts. Other streams are throttled while it is set. */
   #givingWay: NodeJS.Timeout | undefined;
   #isClosed = false;
 

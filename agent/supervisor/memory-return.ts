@@ -19,7 +19,7 @@ export interface OwnMemory {
 
 const THIS_PROCESS: OwnMemory = {
   usedBytes: () => {
-    // Buffers bring the next collection nearer, also those that were hardly touched.
+    // External buffers count towards V8's next collection, even if few of their pages are resident.
     const { external, rss } = process.memoryUsage();
     return rss + external;
   },

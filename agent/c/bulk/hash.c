@@ -57,7 +57,7 @@ static ssize_t read_fully(int descriptor, uint8_t *into, size_t length, off_t po
 	return done;
 }
 
-/* Reads a part of a file and hashes its blocks. The content is kept in `into`, if that is given. Returns the bytes read, or -errno. */
+/* Reads a range of a file and hashes its blocks. Keeps the content in `into`, if given. Returns the bytes read, or -errno. */
 ssize_t godwit_hash_file(int descriptor, off_t position, size_t length, size_t block_bytes, struct digest *digests, uint8_t *into)
 {
 	size_t piece_bytes = block_bytes >= PIECE_BYTES ? block_bytes : PIECE_BYTES - PIECE_BYTES % block_bytes;

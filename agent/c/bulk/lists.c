@@ -1,4 +1,4 @@
-/* Gives the agent the types and lists of ../kernel. btf.ts and listing.ts in agent/native call these. */
+/* Exposes the BTF lookups and BPF listings of ../kernel to btf.ts and listing.ts in agent/native. */
 #define _GNU_SOURCE
 #include <pthread.h>
 #include <stdlib.h>
@@ -75,8 +75,8 @@ static void *confine_and_compare(void *given)
 }
 
 /*
- * Returns the word of a thread's row that Landlock fills in, or 0 on a kernel without it. The row begins with the thread's id.
- * Where Landlock has its word depends on the other security modules, so a thread that then ends tries it out.
+ * Returns the index of Landlock's word in a thread's row, or 0 on a kernel without Landlock. Word 0 is the thread's id.
+ * The index depends on the other security modules, so a throwaway thread confines itself to see which word changes.
  */
 int godwit_find_landlock(int program, int words)
 {

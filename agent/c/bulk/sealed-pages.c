@@ -6,9 +6,9 @@
 
 #include "seal.h"
 
-/* The disk may be this far behind. Syncing gigabytes at once would hold up the commits of every database on it. */
+/* Writeback may lag by this much. Syncing gigabytes at once would hold up the commits of every database on the disk. */
 #define BEHIND_BYTES (32 << 20)
-/* The largest folio has this size. One that is still being filled would be written twice. */
+/* The size of the largest folio. Writeback of a folio that is still being filled would write it twice. */
 #define FOLIO_BYTES (2 << 20)
 
 /* Seals `count` blocks in place, and writes them to their places in the file, from block `first` on. Returns 0 or an errno. */

@@ -23,7 +23,7 @@ struct __attribute__((packed)) file {
 	uint32_t bytes, mode, uid, gid;
 };
 
-/* The source keeps this of each file that it has read. */
+/* Identifies the version of a file that the source has read. */
 struct origin {
 	uint64_t name_index, inode, changed_ns;
 };
@@ -53,7 +53,7 @@ static bool has_attributes(int file)
 	return bytes != 0 && (bytes != sizeof list || memcmp(list, LABEL, sizeof list) != 0);
 }
 
-/* The container may put a device or a FIFO in a file's place at any time. So this opens the inode that it has looked at. */
+/* The container may replace a file with a device or a FIFO at any time, so this reopens the very inode that it has checked. */
 static int open_plain(int own_descriptors, int folder, const char *name, struct stat *status)
 {
 	char number[16];
@@ -113,7 +113,7 @@ static bool fill(int made, const struct file *file, const uint8_t *content, bool
 	return fchown(made, file->uid, file->gid) == 0 && fchmod(made, file->mode) == 0 && futimens(made, times) == 0;
 }
 
-/* Makes the files, each in the place of anything but a folder. Returns 0, or the number of the first error. */
+/* Creates the files, replacing any existing entry except a folder. Returns 0, or the first errno. */
 int godwit_write_small_files(int folder, const char *name, uint32_t count, const struct file *file, const uint8_t *content)
 {
 	const int flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC;

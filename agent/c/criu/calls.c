@@ -1,6 +1,6 @@
 /*
- * Every function that the library replaces in CRIU. Each only decides whose case a call is, and hands it on.
- * agent/criu/changes.ts says which change needs which function, and docs/criu.md guides through this folder.
+ * Every function that the library replaces in CRIU. Each only dispatches the call to the code that handles it.
+ * agent/criu/changes.ts says which change needs which function, and docs/criu.md is a guide to this folder.
  */
 #define _GNU_SOURCE
 #include <linux/sched.h>
@@ -293,7 +293,7 @@ static long trace_in_dump(enum __ptrace_request request, pid_t tid, uintptr_t ad
 		return 0;
 	if (request == PTRACE_SYSCALL)
 		skip_signal_return(tid);
-	/* A dump that fails never says that it has dumped. */
+	/* A failed dump never announces "post-dump", so the changes to the tasks are undone at the detach too. */
 	if (request == PTRACE_DETACH)
 		put_tasks_back();
 	return trace_in_private_code(request, tid, address, data);

@@ -19,7 +19,7 @@
 
 struct clone_args;
 
-/* Returns zeros that all processes of a restore share. Call this before CRIU forks. */
+/* Returns zeroed memory that all processes of a restore share. Call this before CRIU forks. */
 static inline void *shared_zeros(size_t bytes)
 {
 	void *memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);

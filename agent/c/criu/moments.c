@@ -19,11 +19,11 @@ static void read_on(void)
 __attribute__((constructor)) static void start(void)
 {
 	const char *lacking = find_private_symbols();
-	/* A script that starts CRIU leaves the plan to it. */
+	/* In a wrapper script that starts CRIU, the library does nothing. */
 	if (getenv("GODWIT_DUMP") == NULL || criu.get_service_fd == NULL)
 		return;
 	run = (struct run){ .folder = getenv("GODWIT_DUMP"), .criu = getpid() };
-	/* The programs that CRIU starts, such as tar, run as they are. */
+	/* The programs that CRIU starts, such as tar, run without this library. */
 	unsetenv("LD_PRELOAD");
 	find_agent();
 	read_on();
@@ -65,8 +65,8 @@ static void at_dumped(void)
 
 /*
  * Where huge pages are always on, each page that CRIU fills in would bring 2 MiB of zeros with it: CRIU gives mappings their
- * advice only later. A program with many stacks would outgrow its limit, and the pager could not replace the zeros. So there
- * are none until CRIU restores each process's own setting. `addEmptyParents` in the agent has all pages filled in by then.
+ * advice only later. A program with many stacks would outgrow its limit, and the pager could not replace the zeros. So huge pages
+ * are off until CRIU restores each process's own setting. `addEmptyParents` in the agent has all pages filled in by then.
  */
 static void use_small_pages(void)
 {

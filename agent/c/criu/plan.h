@@ -1,6 +1,6 @@
 /*
- * The plan says what the agent wants of this run of CRIU. agent/criu/plan.ts writes the file and explains each entry. It adds to the file
- * while CRIU waits, and the library reads on at the moments in moments.c.
+ * The plan says what the agent wants of this run of CRIU. agent/criu/plan.ts writes the file and explains each entry. The agent
+ * appends to the file while CRIU waits, and the library reads the new entries at the moments in moments.c.
  */
 #pragma once
 

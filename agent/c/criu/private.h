@@ -1,4 +1,4 @@
-/* All that the library uses of CRIU's own symbols and numbers. None of it is an interface, so check each with a new release. */
+/* The private symbols and constants of CRIU that the library uses. They are not stable, so check each with a new release. */
 #pragma once
 
 #include <stddef.h>

@@ -15,7 +15,7 @@ extern struct run {
 	struct bytes traced;
 	/* The restored container's first process, once it exists. Only CRIU's first process knows it. */
 	pid_t init;
-	/* A line could not be written, so no proof will be. */
+	/* Set if a line could not be written. prove() then writes nothing. */
 	int has_lost_line;
 } run;
 

@@ -1,4 +1,4 @@
-/* PAGEMAP_SCAN of linux/fs.h, which on some systems that build this is older than the call. */
+/* PAGEMAP_SCAN, copied from linux/fs.h because older headers lack it. */
 #pragma once
 
 #include <stdint.h>

@@ -15,7 +15,7 @@
 /* Queues take more room in the kernel when they are filled in one go. */
 #define AMPLE_BUFFER (1 << 30)
 
-/* These are the options that CRIU carries. ../sockets/sockets.c sees to the rarer ones, whoever moves the socket. */
+/* The options that CRIU restores. ../sockets/sockets.c handles the rarer ones, for CRIU's sockets and the crowd's alike. */
 static const struct option {
 	uint32_t level, name;
 	socklen_t bytes;

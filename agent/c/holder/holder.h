@@ -45,16 +45,16 @@ extern long slowness;
 
 /* Says that the state is set up, and returns when it is to be checked. */
 void hold(void);
-/* The same without waiting, for a kind that keeps working. Returns 0 when it is to end. */
+/* Like hold(), but does not block, for a kind that keeps working. Returns 0 when the kind must end. */
 int goes_on(void);
 /* Waits as hold() does, for the other tasks of a kind. */
 void stand_by(void);
-/* Returns 1 in a new child. In the parent it returns 0, when the child has called stand_by(). A kind ends when its children have. */
+/* Forks. Returns 1 in the child, and 0 in the parent once the child has called stand_by(). A kind ends after its children. */
 int in_child(void);
 
 __attribute__((noreturn)) void wrong(const char *what, int line);
 #define MUST(condition) ((condition) ? (void)0 : wrong(#condition, __LINE__))
-/* Ends the kind without a complaint if this kernel, sandbox or user does not offer what it needs. */
+/* Skips the kind if this kernel, sandbox or user lacks a feature that it needs. */
 void needs(int is_offered);
 
 long below(long bound);

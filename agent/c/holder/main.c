@@ -2,8 +2,8 @@
  * holder [--enter=ROOT] [--seed=N --all --only=KIND,… --without=KIND,… --crowd --slowness=N]
  *
  * Holds some kinds of state, or with --all each once, and prints "ready". At SIGUSR1 it checks about half of them and starts
- * others in their place, and at SIGUSR2 it checks all. It then prints "checked N", and for each kind how often it was right and how
- * often it was not offered. A difference is a line that begins with "WRONG". With --crowd, kinds run as siblings and in threads.
+ * others in their place, and at SIGUSR2 it checks all. It then prints "checked N", and for each kind how often it passed and how
+ * often it was skipped. A difference is a line that begins with "WRONG". With --crowd, kinds run as siblings and in threads.
  */
 #include "holder.h"
 
@@ -39,7 +39,7 @@ void add_kind(const char *name, void (*run)(void))
 	kinds[kind_count++] = (struct kind){ dashed, run, 0, 0 };
 }
 
-/* The self-test has no pipe to give to a restored copy, and CRIU insists that an open file keeps its size. */
+/* The self-test has no pipe for a restored copy. Its file is reopened for each line: CRIU refuses an open file that has grown. */
 static void say(const char *line)
 {
 	const int file = is_self_test ? open("/out", O_WRONLY | O_APPEND) : dup(STDOUT_FILENO);
@@ -181,7 +181,7 @@ static void say_counts(int round)
 	say(line);
 }
 
-/* Makes a container of the namespaces in which it was started, and starts again in there. */
+/* Sets up a container in the namespaces in which the holder was started, and executes the holder again inside. */
 static void enter(const char *root, char **words)
 {
 	MUST(setsid() > 0 && mount(root, root, NULL, MS_BIND, NULL) == 0 && chdir(root) == 0);
@@ -239,7 +239,7 @@ int main(int argc, char **words)
 	fill(count, takes_all);
 	say("ready");
 	for (int round = 1;;) {
-		/* Nobody else would end this if the self-test's agent has died. */
+		/* The timeout ends the holder if the self-test's agent has died. */
 		const int signal = sigtimedwait(&signals, NULL, is_self_test ? &(struct timespec){ 10 * PATIENCE_S, 0 } : NULL);
 		if (signal == SIGTERM || (signal < 0 && errno == EAGAIN))
 			return 0;

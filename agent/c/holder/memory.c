@@ -88,7 +88,7 @@ KIND(filled_segments)
 	MUST(*(char *)map_page(MAP_SHARED, segment) == 'f');
 }
 
-/* Only a system container keeps this. Where its root is the host's, the file is not writable. */
+/* Only a system container keeps a memory pressure trigger. If a container's root is the host's, the file is not writable. */
 KIND(pressure)
 {
 	static const char trigger[] = "some 200000 2000000";

@@ -6,7 +6,7 @@
 
 enum { SET_MDWE = 65, GET_MDWE, SET_MEMORY_MERGE, GET_MEMORY_MERGE, GET_REGISTERS = 0x1022, REQUEST_REGISTERS, TILES = 18 };
 
-/* Each timer fires once and is set again when its signal has come. They take turns, so that one is due at any moment of a dump. */
+/* One-shot timers, each rearmed when its signal arrives. They are staggered, so that one is due at any moment of a dump. */
 KIND(due_timers)
 {
 	enum { TIMERS = 150 };
@@ -61,7 +61,7 @@ KIND(calls)
 	MUST((hour.tv_sec - left.tv_sec - 1) * 1000 * MS <= clock_ns(CLOCK_MONOTONIC) - began);
 }
 
-/* The sequence lasts for as long as the kernel knows of it, so it must never come to its end. */
+/* The rseq critical section spins while `rseq_cs` is set. Reaching its end means that an abort was lost. */
 KIND(sequences)
 {
 	static struct rseq_cs sequence;

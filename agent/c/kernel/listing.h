@@ -23,7 +23,7 @@ struct listing {
 /*
  * Returns 0 if this kernel cannot run the program. Each path names a word of a row, starting from a task_struct, a file or a
  * vm_area_struct: "signal.tty" follows pointers, and yields 0 behind a null pointer. "a|b" is the first that exists, "a|" is 0
- * if the kernel lacks it, "a:t" takes the pointer a for one to a struct t, "a@8" is the second word of a, and "fd" is a file's
+ * if the kernel lacks it, "a:t" casts the pointer a to struct t *, "a@8" is the second word of a, and "fd" is a file's
  * descriptor. The first word must differ from row to row. Call forget_types() when all listings are loaded.
  */
 int load_listing(struct listing *listing, enum listed listed, const char *const *paths, size_t words);

@@ -212,7 +212,7 @@ static bool take_input(uint64_t offset, const uint8_t *data, size_t size)
 {
 	if (offset > in_offset + in_used)
 		return false;
-	// After a new connection, the client repeats what it does not know to be taken.
+	// After a reconnect, the client resends all unacknowledged input.
 	uint64_t known = in_offset + in_used - offset;
 	if (known >= size)
 		return true;
@@ -357,7 +357,7 @@ static void give_up(void)
 	set_session(0);
 	if (child == 0)
 		start_command();
-	// The command must not take the part of its input that has arrived for the whole.
+	// Hang up, so that the command does not mistake truncated input for complete input.
 	if (is_owned && has_input && !in_ends && exit_code < 0)
 		kill(-child, SIGHUP), in_ends = true;
 	is_owned = false;

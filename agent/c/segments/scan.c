@@ -31,7 +31,7 @@
 #define FEW_PAGES 64
 #define MAX_SEGMENTS 256
 
-/* A length of 0 ends an answer. After a scan, `pages` then counts all pages of the segment that exist, and otherwise those in the batch. */
+/* A length of 0 ends an answer. `pages` counts the batch's pages or, at the end of a scan, all existing pages of the segment. */
 struct found {
 	uint32_t length, pages;
 };

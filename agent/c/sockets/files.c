@@ -71,7 +71,7 @@ void write_owner(FILE *file, int pid, const char *number, struct owner owner)
 	fprintf(file, "U %d %s %u %u %o\n", pid, number, owner.uid - first_id, owner.gid - first_id, owner.mode & ACCESSPERMS);
 }
 
-/* The line comes from another host, which must not get at the owner of any real file by it. */
+/* The line comes from another host, which must not be able to change the owner of a real file with it. */
 static int restore_owner(int descriptor, const char *rest)
 {
 	struct owner owner = { 0 };
@@ -113,7 +113,7 @@ void write_timer(FILE *file, int pid, const char *number, int descriptor)
 	struct timer timer;
 	if (!read_timer(descriptor, &timer))
 		exit(1);
-	/* One that is due at this very moment shows neither time nor a tick until the kernel has handled its interrupt. */
+	/* A timer that expires right now shows neither time nor a tick until the kernel has handled its interrupt. */
 	if (ns_of(timer.times.it_value) == 0 && timer.ticks == 0 && (usleep(100), !read_timer(descriptor, &timer)))
 		exit(1);
 	const int64_t now = now_ns(timer.clock), interval = ns_of(timer.times.it_interval);
@@ -143,7 +143,7 @@ static int restore_timer(int descriptor, const char *rest)
 
 /* --- folders --- */
 
-/* The agent has waited until no folder of the container's own is half read. Other file systems have the same positions everywhere. */
+/* The agent has waited until none of the container's own folders is half read. Other file systems have portable offsets. */
 void write_folder(FILE *file, int pid, const char *number, int folder)
 {
 	struct statfs system;

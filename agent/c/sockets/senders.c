@@ -9,7 +9,7 @@
 /* A socket that is shut down seems to have empty datagrams for ever. */
 #define MAX_DATAGRAMS 4096
 
-/* Each is filled up with zeros, so a socket without a name has only those. */
+/* The addresses are zero-padded, so an unnamed socket's path is all zeros. */
 struct route {
 	struct sockaddr_un from, to;
 };

@@ -24,8 +24,8 @@
  *   B ADDRESS                       the address to which a ping or raw socket is bound: a struct sockaddr, in hexadecimal
  *   C ADDRESS                       the address to which it is connected
  *   F                               descriptors are on their way to this unix socket
- *   P INODE UID GID UID GID         the user that a unix socket reports for its peer, and that of its holder; the agent reads this
- *   T PID FD OUTPUT INPUT           the master of a terminal whose other end is closed, with its unread data: "x", then hexadecimal
+ *   P INODE UID GID UID GID         the user that a unix socket reports for its peer, and that of its holder; for the agent
+ *   T PID FD OUTPUT INPUT           the master of a terminal whose slave is closed, with its unread data: "x", then hexadecimal
  *   U, W, E                         see files.h
  *
  * `save` ends with code 3 and a reason on standard error if CRIU would lose something that is not saved here.

@@ -23,7 +23,7 @@ static inline int64_t clock_offset_ns(pid_t tid, clockid_t clock)
 	return count == 4 ? seconds[at] * SECOND_NS + nanoseconds[at] : 0;
 }
 
-/* Programs wait "for ever" with the largest time that there is, and the kernel cuts such sums off too. */
+/* Saturates, as the kernel does, because programs wait "for ever" by passing the largest possible time. */
 static inline int64_t later_by(int64_t ns, int64_t more_ns)
 {
 	return __builtin_add_overflow(ns, more_ns, &ns) ? (more_ns > 0 ? INT64_MAX : INT64_MIN) : ns;

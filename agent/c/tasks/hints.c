@@ -32,7 +32,7 @@ const struct hints *hints_of(const struct hint_list *list, pid_t tid)
 	return list->all == NULL ? NULL : bsearch(&(struct hints){ .tid = tid }, list->all, list->count, sizeof(*list->all), by_tid);
 }
 
-/* A child takes the setting, because with it a look at the clock is fatal, and some allocators take one. */
+/* Sets PR_SET_TSC in a child, because the setting makes reading the clock fatal, and some allocators read it. */
 static uint64_t cpu_flags_with(int counter)
 {
 	const pid_t child = fork();
@@ -53,7 +53,7 @@ int load_hints(void)
 {
 	if (!load_listing(&listing, LIST_THREADS, paths, sizeof(paths) / sizeof(*paths)))
 		return 0;
-	/* TIF_NOTSC has another number in each few kernels, and its neighbours come and go. */
+	/* Find the bit of TIF_NOTSC by trial, since it varies between kernels. Retry, since other flags change at any time. */
 	no_counter = ~0ULL;
 	for (int tries = 0; tries < 100 && __builtin_popcountll(no_counter) > 1; tries += 1)
 		no_counter &= cpu_flags_with(PR_TSC_SIGSEGV) & ~cpu_flags_with(PR_TSC_ENABLE);

@@ -27,10 +27,10 @@ struct hint_list list_hints(pid_t pid);
 /* Returns NULL for a thread that is not listed. The functions below accept that. */
 const struct hints *hints_of(const struct hint_list *list, pid_t tid);
 
-/* These tell whether it may have an attribute that a new thread or process lacks. */
+/* These tell whether the task may have an attribute that a new thread or process lacks. */
 int is_unusual_thread(const struct hints *hints);
 int is_unusual_process(const struct hints *hints);
-/* Whether it has given up the time stamp counter (PR_SET_TSC). */
+/* Whether the task has disabled the time stamp counter (PR_SET_TSC). */
 int forbids_counter(const struct hints *hints);
 /* Returns the flags of mlockall(2) that apply to its new mappings. */
 int future_locking(const struct hints *hints);

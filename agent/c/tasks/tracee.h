@@ -61,8 +61,8 @@ struct call {
 };
 
 /*
- * Every task has the top of its stack. No task misses those bytes for a moment, because all are stopped. In a dump they are
- * free only until the agent hears that the tasks are seized: then it begins to copy their memory.
+ * Scratch memory is the page at the top of the task's stack, which is safe to borrow while all tasks are stopped. In a dump, that
+ * holds only until the agent hears that the tasks are seized, because it then begins to copy their memory.
  */
 static inline uint64_t scratch_of(const struct tracee *tracee)
 {
@@ -84,6 +84,6 @@ struct extended_registers {
 };
 /* Returns NULL if it fails. */
 struct extended_registers *save_extended(pid_t tid);
-/* This frees them. */
+/* Also frees `saved`. */
 int restore_extended(pid_t tid, struct extended_registers *saved);
 uint64_t components_in_use(const char *area);

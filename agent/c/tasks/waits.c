@@ -8,10 +8,10 @@
 
 #include "clocks.h"
 
-/* Smaller numbers are clocks, and larger ones addresses. */
+/* A system call argument below this is a clock id, and a larger one is an address. */
 #define CLOCKS 16
 
-/* These calls end with EINTR at any stop. With a timeout they must, because nothing says how much of it is left. */
+/* These calls fail with EINTR at any stop. Only those without a timeout can be restarted: the remaining time is unknown. */
 static int is_endless_wait(const struct user_regs_struct *registers)
 {
 	switch (registers->orig_rax) {
@@ -38,7 +38,7 @@ static long first_number(const struct user_regs_struct *registers, const struct 
 {
 	if (registers->orig_rax != SYS_restart_syscall || hints == NULL)
 		return (long)registers->orig_rax;
-	/* A sleep has its clock in the place of the address, and above it whether the rest of its time is wanted. */
+	/* For a sleep, this word holds the clock id, and bit 32 says whether the caller wants the remaining time. */
 	const uint64_t clock = hints->wait_object & ~(1ULL << 32);
 	if (clock == CLOCK_MONOTONIC || clock == CLOCK_BOOTTIME)
 		return registers->rdi < CLOCKS ? SYS_clock_nanosleep : SYS_nanosleep;
@@ -48,7 +48,7 @@ static long first_number(const struct user_regs_struct *registers, const struct 
 	return is_futex && hints->futex_value == (uint32_t)registers->rdx ? SYS_futex : SYS_poll;
 }
 
-/* Returns -1 for a call that is not known, and for a sleep by CPU time. A span of real time is measured as a monotonic one. */
+/* Returns -1 for an unknown call, and for a sleep by CPU time. A relative CLOCK_REALTIME sleep uses the monotonic clock. */
 static clockid_t clock_of(const struct user_regs_struct *registers)
 {
 	const uint64_t number = registers->orig_rax;
@@ -86,14 +86,14 @@ struct interrupted_call settle_call(struct tracee *tracee, const struct hints *h
 	struct user_regs_struct *registers = &tracee->registers;
 	const struct user_regs_struct before = *registers;
 	if (registers->rax == SYS_restart_syscall && is_syscall_at(tracee, registers->rip)) {
-		/* This stop has come between the kernel's decision to go on with a wait and the call that does so. */
+		/* The task stopped after the kernel had set up restart_syscall(2), but before it made that call. */
 		registers->rip += SYSCALL_BYTES;
 		registers->orig_rax = SYS_restart_syscall;
 		registers->rax = -RESTART_BLOCK;
 	}
 	if (restart_code(registers) == RESTART_BLOCK) {
 		registers->orig_rax = first_number(registers, hints);
-		/* The first has no timeout, and the second one that names a point in time. */
+		/* Both can simply be repeated: this poll has no timeout, and this futex wait has an absolute one. */
 		if ((registers->orig_rax == SYS_poll && (int)registers->rdx < 0) ||
 		    (registers->orig_rax == SYS_futex && futex_command(registers) == FUTEX_WAIT_BITSET))
 			registers->rax = -RESTART_WITHOUT_HANDLER;
@@ -106,7 +106,7 @@ struct interrupted_call settle_call(struct tracee *tracee, const struct hints *h
 	return code == RESTART_BLOCK ? timed_wait(tracee, hints) : (struct interrupted_call){ (long)registers->orig_rax, code, 0 };
 }
 
-/* The task makes its call with the time that is left, and is interrupted at once. If the call ends by itself, that is its result. */
+/* The task repeats its call with the remaining time, and is interrupted at once. If the call completes, it keeps that result. */
 int wait_until(struct tracee *tracee, int64_t deadline_ns)
 {
 	struct user_regs_struct *own = &tracee->registers;

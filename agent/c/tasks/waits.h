@@ -1,6 +1,6 @@
 /*
  * A stop interrupts the system call in which a task waits, and leaves a code in its registers by which the kernel repeats the
- * call. For a wait with a timeout (RESTART_BLOCK) the kernel also keeps when it ends. These functions carry that to another kernel.
+ * call. For a timed wait (RESTART_BLOCK) the kernel also keeps the deadline. These functions carry both to another kernel.
  */
 #pragma once
 

@@ -63,7 +63,7 @@ static enum place place_of(int file, char path[PATH_MAX], struct stat *status)
 	if (strncmp(whole, top, length) != 0 || (whole[length] != '/' && whole[length] != '\0'))
 		return ELSEWHERE;
 	strcpy(path, whole + length + (whole[length] == '/'));
-	/* The name may be one that the file has lost. */
+	/* The kernel's path may be stale, so check that it still leads to this inode. */
 	struct stat named;
 	int found = open_beneath(live, path, O_PATH);
 	if (found < 0)
@@ -86,7 +86,7 @@ static enum place locate(const struct row *logged, char path[PATH_MAX], struct s
 	return place;
 }
 
-/* Adds the entries of a folder that are not in their place. The live folder comes first, and fills `settled` for its copy. */
+/* Adds a folder's new, renamed or deleted entries. Call it for the live folder first, which fills `settled` for the mirror. */
 static bool add_entries(struct paths *paths, int folder, const char *path, struct table *settled, bool is_live)
 {
 	char child[PATH_MAX + NAME_MAX + 1], *name = stpcpy(child, path);

@@ -109,7 +109,7 @@ static bool take_operation(const unsigned char *head, uint64_t position, struct 
 	struct region *region = regions;
 	while (region < regions + MOST_SPLIT && (went_on ? region->position == 0 || region->transaction != transaction : region->position != 0))
 		region++;
-	/* A region that began before the first record tells of an earlier change. */
+	/* Skip a region that began before the first record: it describes an earlier change. */
 	if (region == regions + MOST_SPLIT)
 		return went_on;
 	if (!went_on)
@@ -134,7 +134,7 @@ static uint64_t take_record(unsigned char *record, uint64_t position, uint64_t e
 	if (word_at(record) != RECORD_MAGIC || word_at(record + RECORD_CYCLE) * ring_sectors + word_at(record + RECORD_SECTOR) != position ||
 	    MAX(bytes, word_at(record + RECORD_SIZE)) > LONGEST_RECORD_BYTES || position + sectors > end)
 		return 0;
-	/* Each sector begins with the number of the ring's cycle. The head has the words that belong there. */
+	/* XFS overwrites the first word of each sector with the cycle number. The record's head has the original words. */
 	for (uint64_t at = 1; at < sectors; at++) {
 		if (word_at(record + at * SECTOR_BYTES) != (position + at) / ring_sectors)
 			return 0;

@@ -63,7 +63,7 @@ void load_origins(const char *notes, struct tree *tree)
 	if (file == NULL)
 		return;
 	struct stat status;
-	/* The rows are in the order of their hashes, in which they would pile up in a table that is still small. */
+	/* Size the table first: the rows come in hash order, so they would collide in a table that is still growing. */
 	if (fstat(fileno(file), &status) == 0) {
 		tree->origins.room = 2 * (status.st_size / sizeof(struct row)) + 1;
 		tree->origins.rows = checked(calloc(tree->origins.room, sizeof(struct row)));

@@ -17,7 +17,7 @@
 
 /* A command of the stream's first version must stay below 64 KiB. */
 #define WRITE_BYTES (48 << 10)
-/* Listing the parent's blocks takes longer than sending this much, and this much more for each inode if all are listed. */
+/* The parent's blocks are listed only after this much was sent. Listing the whole tree needs a further amount per inode. */
 #define WORTH_A_SEARCH_BYTES (16 << 20)
 #define SEARCH_BYTES_PER_INODE 1024
 #define READ_AHEAD_BYTES (16 << 20)
@@ -158,7 +158,7 @@ static void check_links(int folder, const char *name, const char *path, const st
 		scope = NULL;
 }
 
-/* A stream cannot begin again, so hard links in the scope are looked for first. */
+/* A stream cannot be restarted, so check first for hard links in the scope, which need a walk of the whole tree. */
 static void compare_with_parent(const char *notes, struct tree *tree, const struct scope *given, const struct changes *changes)
 {
 	if ((scope = given) != NULL) {

@@ -1,4 +1,4 @@
-/* Has XFS write what is only in its log to its place, so that a copy of the file system's blocks mounts quickly. */
+/* Makes XFS write back the changes in its log, so that a copy of the file system's blocks mounts without a long replay. */
 #include "trees.h"
 
 #include <err.h>

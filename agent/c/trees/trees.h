@@ -205,7 +205,7 @@ struct tree {
 struct tree open_tree(const char *path, bool is_live);
 /* Returns the path of one of a tree's tables, which is valid until the next call. */
 const char *note_of(const char *notes, const struct tree *tree, const char *kind);
-/* Only a walk of the whole tree is worth this. */
+/* Loading the table pays off only for a walk of the whole tree. */
 void load_origins(const char *notes, struct tree *tree);
 /* Call this before a tree is changed without a new table. */
 void outlast_origins(const char *notes, const struct tree *tree);

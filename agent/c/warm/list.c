@@ -35,7 +35,7 @@ static void list_file(int file, uint64_t pages, size_t path_bytes)
 			fwrite(path, 1, path_bytes, stdout);
 			path_bytes = 0;
 		}
-		/* The agent may not wait for the end of the list, and much would be lost with this entry. */
+		/* Flush after a large entry, because the agent may stop reading before the list ends. */
 		if (cached >= 256)
 			fflush(stdout);
 	}

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #define PIECE_PAGES 256
-/* The disk has this much to do at once. The container's own reads queue behind it, and the kernel cannot reclaim it. */
+/* Limits the reads in flight. The container's own reads queue behind them, and the kernel cannot reclaim their pages. */
 #define AHEAD_PIECES 16
 #define AHEAD_PAGES (2 * PIECE_PAGES)
 
@@ -46,7 +46,7 @@ void read_list(char **trees, int count, uint64_t room_pages)
 {
 	int folders[count + 1], file = -1;
 	uint64_t file_pages = 0, added = 0;
-	/* No honest list names more than a host can cache. This ends one that repeats its runs for ever. */
+	/* A valid list names no more pages than a host can cache. This limit ends a list that repeats its runs for ever. */
 	uint64_t may_name = 4 * (uint64_t)sysconf(_SC_PHYS_PAGES);
 	nowhere = open("/dev/null", O_WRONLY);
 	for (int tree = 0; tree < count; tree += 1)

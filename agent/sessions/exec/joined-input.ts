@@ -1,4 +1,4 @@
-/** Joins small frames while a process does not read. The limit of its input counts bytes, and a queued write takes far more. */
+/** Joins small frames while a process does not read. The input limit counts only bytes, not each queued write's overhead. */
 
 import type { ExecInput } from "./exec-input.ts";
 

@@ -94,7 +94,7 @@ function pidNamespaceOf(pid: number): Promise<string | undefined> {
   return readlink(`/proc/${pid}/ns/pid`).catch(() => undefined);
 }
 
-/** Returns the pids of the host's own processes that have `text` as an argument. Those of containers can have gigabytes of them. */
+/** Returns the pids of host processes that have `text` as an argument. Skips containers, whose arguments can take gigabytes. */
 export async function processesWithArgument(text: string): Promise<number[]> {
   const found: number[] = [];
   const own = await readlink("/proc/self/ns/pid");

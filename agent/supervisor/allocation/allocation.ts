@@ -552,7 +552,7 @@ export class Allocation {
           if (!this.#container.host.fence.isClosed) await this.#thaw();
         });
       case "settle-asleep":
-        // Once it has settled, its group counts as having run here.
+        // Wait first: once this sleeper has settled, its group counts as having run here.
         await this.#group.awaitOthers(this.#currentStep.signal);
         this.#sleeping.sleeper.settle();
         return this.#account.startedAfterSwitch(this.#desired);

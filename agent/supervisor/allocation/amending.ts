@@ -11,7 +11,7 @@ const AGAIN_MS = 5_000;
 export class Amending {
   readonly #container: RecordedContainer;
   #failed: { readonly wanted: ContainerSpec; readonly why: string; readonly atMs: number } | undefined;
-  /** Every report asks about every container, whose settings hardly ever change. */
+  /** Caches the last two specs that compared equal, because every report repeats the comparison for every container. */
   #equal: readonly ContainerSpec[] = [];
 
   constructor(container: RecordedContainer) {

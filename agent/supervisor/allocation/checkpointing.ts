@@ -71,7 +71,6 @@ export class Checkpointing implements Disposable {
     }
   }
 
-  /** Stops sending the checkpoint. */
   [Symbol.dispose](): void {
     this.#sending.abort(new GodwitError("cancelled", "the checkpoint is no longer wanted"));
   }

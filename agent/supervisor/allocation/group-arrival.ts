@@ -11,7 +11,7 @@ import type { Step } from "../../model/next-step.ts";
 import type { Gathering } from "../../volumes/gathering.ts";
 import type { RecordedContainer } from "./container.ts";
 
-/** A container that has been removed meanwhile never comes. */
+/** Timeout of the wait for the group, because a container that was removed meanwhile never arrives. */
 const WAITS_MS = 60_000;
 
 export class GroupArrival {

@@ -66,7 +66,7 @@ export class IdleWatch implements Disposable {
     if (!this.#isChecking) this.#measure(() => this.#look());
   }
 
-  /** A failure only begins the wait again. */
+  /** A failed measurement only resets the idle time. */
   #measure(work: () => void): void {
     try {
       work();
@@ -80,7 +80,7 @@ export class IdleWatch implements Disposable {
     const { host, id, record, runtime } = this.#container;
     const afterMs = (record?.spec.sleepAfterSeconds ?? 0) * 1_000;
     const status = record?.status;
-    // A checkpoint or a rehearsal freezes the container for a moment, and is no use of it.
+    // The brief freeze of a checkpoint or a rehearsal does not reset the idle time.
     if (record === undefined || afterMs === 0 || (status?.kind !== "running" && status?.kind !== "frozen"))
       return this[Symbol.dispose]();
     const [nowMs, cpuUsec] = [performance.now(), runtime.cgroup.cpuUsageUsec()];

@@ -22,7 +22,7 @@ const PUT_OFF: readonly Step["kind"][] = [
   "give-up",
   "finish",
 ];
-/** A save is repeated once after a fault that passes, such as the renewal of the lease in the middle of it. */
+/** A save is retried once after a transient failure, such as a renewal of the lease during the save. */
 const TRIES = 2;
 
 export interface LastSurroundings {
@@ -79,7 +79,7 @@ export class LastSteps {
     return this.#saving !== undefined;
   }
 
-  /** Whether the container runs, and nothing has been begun to end that. */
+  /** Whether the container runs, and neither a save nor a stop has begun. */
   get isOpen(): boolean {
     return this.#container.status?.kind === "running" && !this.isSaving && this.stopsBecause === undefined;
   }

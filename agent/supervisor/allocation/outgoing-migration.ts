@@ -42,7 +42,7 @@ export class OutgoingMigration implements Disposable {
   /** The outcome of the completed copy to the target, and when the move was ordered. */
   #copied: (CopyOutcome & { readonly migrationId: string; readonly orderedAtMs: number }) | undefined;
 
-  /** A forecast is that of a move alone, so only such moves teach their overhead. */
+  /** Forecasts assume a single move, so the overhead is learned only from moves that overlapped no other. */
   #company = { isAlone: true };
   #service: Service | undefined;
   #crowd: CrowdHistory | undefined;
@@ -216,7 +216,6 @@ export class OutgoingMigration implements Disposable {
     ]);
   }
 
-  /** Stops measuring. */
   [Symbol.dispose](): void {
     this.#measured?.sampler[Symbol.dispose]();
     this.#measured = undefined;

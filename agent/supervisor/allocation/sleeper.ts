@@ -5,7 +5,7 @@
  * | --- | --- |
  * | frozen | The container is thawed, and the files that were begun are removed. |
  * | asleep | The files are complete. Processes that are left are killed without running again. |
- * | waking | The dump's folder tells whether the container has run. If a reboot has taken that, it counts as having run. |
+ * | waking | The dump's folder tells whether the container has run. If a reboot has erased it, assume that it has. |
  */
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
@@ -115,7 +115,7 @@ export class Sleeper {
     const { runtime, status } = this.#container;
     if (status?.kind !== "asleep") return;
     if (status.sent !== "no") this.#container.setStatus({ kind: "asleep", sleep: status.sleep, sent: "no" });
-    // A prepared place belongs to the namespace that is about to be replaced.
+    // A prepared wake depends on the network namespace, which is about to be replaced.
     if (!runtime.sleeper.isPluggedIn) this.#takePlace()?.[Symbol.dispose]();
     await clearRemains(runtime);
     await runtime.listenAsleep(this.#record, this.#onPacket);

@@ -1,4 +1,4 @@
-/** Knows who wants a container asleep or awake, and tells them and the leader what came of it. */
+/** Tracks requests ("wishes") to put a container to sleep or wake it, and reports their results to callers and the leader. */
 
 import { type DesiredAllocation, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { SleepCause, type SleepReport, WakeCause } from "../../../proto/gen/godwit/v1/sleep.ts";
@@ -21,7 +21,7 @@ interface Wish<Cause> {
 }
 
 function wishOf<Cause>(cause: Cause): Wish<Cause> {
-  // Nobody waits for the wish of a packet.
+  // If a packet caused the wish, nobody awaits the promise, so a rejection must not count as unhandled.
   return { cause, atMs: performance.now(), done: quietResolvers() };
 }
 
@@ -31,7 +31,7 @@ export interface SleepSurroundings {
   readonly sharers: Sharers;
   /** Makes the allocation decide its next step again. */
   readonly changed: () => void;
-  /** Returns the resource of which the host has promised too much to wake the container. */
+  /** Returns the resource that the host lacks to wake the container, because other containers have reserved it. */
   readonly lackToWake: () => string | undefined;
 }
 
@@ -41,7 +41,7 @@ export class Sleeping {
   readonly #around: SleepSurroundings;
   #toSleep: Wish<SleepCause> | undefined;
   #toWake: Wish<WakeCause> | undefined;
-  /** The last request of the log that has become a wish. */
+  /** The generation of the last sleep or wake request taken from the orders. */
   #generation = 0;
   /** This agent has saved the container for a shutdown, so the host is not back yet. */
   #isSaved = false;
@@ -74,7 +74,7 @@ export class Sleeping {
     if (sleepOf(this.#container.status) === undefined && this.#around.currentStep.step.kind !== "sleep")
       return Promise.resolve();
     const wish = (this.#toWake ??= wishOf(cause));
-    // A later request to sleep takes back a request to wake, but not a packet or a command that waits too.
+    // A later sleep request cancels a wake request, but not a wake that a packet or a command also waits for.
     if (wish.cause === WakeCause.REQUEST) wish.cause = cause;
     this.#around.changed();
     return wish.done.promise;
@@ -135,12 +135,12 @@ export class Sleeping {
   isDue(desired: DesiredAllocation | undefined, isChecking = false): boolean {
     const { record } = this.#container;
     if (this.#toSleep === undefined || desired === undefined || record === undefined) return false;
-    // The answers to a health check's packets would call the sleep off. Nothing calls a shutdown's off.
+    // The replies to a health check's packets would cancel the sleep, unless it is for a shutdown.
     if (isChecking && this.#toSleep.cause !== SleepCause.SHUTDOWN) return false;
     return maySleepNow(desired, record, this.#toSleep.cause);
   }
 
-  /** Whether the wake's place is still to be prepared. */
+  /** Whether the sleeper still needs the step "prepare-wake". */
   needsPreparing(desired: DesiredAllocation | undefined): boolean {
     const isOwned = desired?.role === Role.OWNER && desired.sleep?.held === false;
     return isOwned && this.#container.status?.kind === "asleep" && !this.#isSaved && !this.sleeper.isPrepared;

@@ -31,7 +31,7 @@ export class Watchdog {
   look(desired: DesiredAllocation | undefined): void {
     const situation = this.#situation(desired);
     const holdup = situation && holdupOf(situation);
-    // A wake gets its own time when its turn has come.
+    // The timeout restarts when a queued wake begins.
     const isWaking = situation?.record.status.kind === "waking";
     const heldUpMs = this.#heldUp.read(holdup && `${holdup.condition} ${isWaking}`);
     const overdue =

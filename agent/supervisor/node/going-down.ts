@@ -14,7 +14,7 @@ import { tenantOf } from "../../../proto/contract/tenant.ts";
 
 /** While one container is dumped, another can sync its files. More would only delay the important ones. */
 const SAVES_AT_A_TIME = 2;
-/** After this share of the host's time, the saves of a tenant count only against that tenant. */
+/** After this share of the time to go down, a tenant's saves no longer count against other tenants' SAVES_AT_A_TIME. */
 const TENANTS_SHARE = 1 / 20;
 /** An agent that has just started waits this long for its orders, which have the keys for saving. */
 const ORDERS_PATIENCE_MS = 15_000;

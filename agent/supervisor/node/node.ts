@@ -291,7 +291,7 @@ export class Node implements AsyncDisposable {
 
   #lackToWake(id: string): string | undefined {
     const { allocations } = this.#orders;
-    // A container that waits for a wake must not keep the room from it.
+    // A container that waits for a sleeper to wake must not reserve the capacity that the wake needs.
     const sleeps = (other: string): boolean =>
       this.#allocations.get(other)?.isDormant === true || this.sharers.isWaiting(other);
     return lackToWake(

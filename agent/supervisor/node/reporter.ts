@@ -35,7 +35,7 @@ const REPORTS_PER_LEASE = 3;
 const ANSWER_WITHIN_MS = 3_000;
 /** A blackout delays a report for no longer than this. */
 const QUIET_MS = 200;
-/** Measuring the host's use reads the cgroup of each container, and a move causes a dozen reports within this time. */
+/** The host's usage is cached for this long: measuring reads every container's cgroup, and a move causes a dozen reports. */
 const USE_HOLDS_MS = 900;
 
 interface Use {

@@ -1,6 +1,6 @@
 /*
- * Keeps what a task has set for itself and CRIU does not know, most of it for its own protection. Only a task whose hints are
- * unusual is asked, because each question takes two stops. It sets the attribute again itself, with its own rights.
+ * Preserves task attributes that CRIU does not know, mostly hardening settings. Only a task whose hints are unusual is queried,
+ * because each query takes two ptrace stops. The restored task sets the attribute itself, with its own privileges.
  */
 #define _GNU_SOURCE
 #include <cpuid.h>
@@ -32,7 +32,7 @@ static const struct setter {
 	const char *what;
 	/* The value is the argument after `count` others. */
 	uint64_t call, count, words[2];
-	/* It belongs to a processor or a service of the kernel, which the target may not have. */
+	/* The attribute needs a CPU or kernel feature that the target may lack, so a failure to set it is ignored. */
 	int is_optional;
 } setters[ATTRIBUTE_COUNT] = {
 	[NO_NEW_CODE] = { "PR_SET_MDWE", SYS_prctl, 1, { SET_MDWE }, 0 },
@@ -109,7 +109,7 @@ static void note_traps(const struct seized *task)
 	append(&trap_ignorers, &task->tracee.pid, sizeof(pid_t));
 }
 
-/* The agent may still be copying the stack, so the action gets a page of its own. With this access it joins no neighbour. */
+/* The agent may still be copying the stack, so the sigaction gets its own page: write-only, to merge with no other mapping. */
 static long ignore_traps(struct tracee *task)
 {
 	const uint64_t handler = (uintptr_t)SIG_IGN;

@@ -1,6 +1,6 @@
 /*
  * Corrections make CRIU dump and restore what it otherwise refuses or loses. Only ../calls.c and ../moments.c call these
- * functions. One whose correction is off does what CRIU has asked for, or nothing.
+ * functions. If its correction is off, a function does what CRIU has asked for, or nothing.
  */
 #pragma once
 

@@ -1,4 +1,4 @@
-/* Three kinds of lock that a restored task would not hold as before. */
+/* Restores POSIX locks, semaphore adjustments and robust mutexes, which a task would otherwise not hold as before. */
 #define _GNU_SOURCE
 #include <linux/futex.h>
 #include <sys/sem.h>
@@ -52,8 +52,8 @@ void restore_adjustments(void)
 }
 
 /*
- * When a thread dies, the kernel marks its robust mutexes as abandoned. In a mapped file that outlasts a restore that is
- * called off, another thread could then take one that is still held. So the agent removes such a thread's list from the dump.
+ * When a thread dies, the kernel marks its robust mutexes as abandoned. In a mapped file, that mark outlasts an aborted restore,
+ * so another thread could take a mutex that is still held. The agent therefore removes such a thread's list from the dump.
  */
 void note_robust_list(const struct seized *task)
 {

@@ -3,7 +3,7 @@
  *
  * Guarded code. CRIU touches the first bytes of executable mappings: it looks there for a mark of its own, and puts an
  * instruction there. A guard page (MADV_GUARD_INSTALL) in that place would kill the process, and each thread's stack is such a
- * mapping in a program with executable stacks. CRIU reads of these that they are not executable, and the agent corrects the dump.
+ * mapping in a program with executable stacks. CRIU is shown these as not executable, and the agent corrects the dump.
  *
  * Protections. CRIU knows neither protection keys nor seals (mseal). The restored process applies both again.
  */
@@ -47,7 +47,7 @@ static void examine_line(struct examination *it, char *line)
 	if (line[strspn(line, "0123456789abcdef")] == '-')
 		return examine_head(it, line);
 	const int key = strncmp(line, "ProtectionKey:", 14) == 0 ? atoi(line + 14) : 0;
-	/* The kernel gives a key of its own to code that cannot be read. */
+	/* The kernel assigns a protection key to execute-only mappings by itself. */
 	if (key != 0 && it->protection != PROT_EXEC && is_on(PROTECTIONS))
 		report("note key %d %lu %lu %d %d", it->inner, it->start, it->end - it->start, it->protection, key);
 	if (strncmp(line, "VmFlags:", 8) == 0 && strstr(line, " sl") != NULL && is_on(PROTECTIONS))
@@ -83,7 +83,7 @@ int examine_mappings(int folder, int smaps)
 	return -1;
 }
 
-/* A key that no mapping has is noted as one with an empty mapping. */
+/* Notes each allocated protection key with an empty range, so that keys that no mapping uses are restored too. */
 void note_keys(const struct seized *task)
 {
 	if (task->hints == NULL || task->tracee.tid != task->tracee.pid || !is_on(PROTECTIONS))
@@ -93,7 +93,7 @@ void note_keys(const struct seized *task)
 			report("note key %d 0 0 0 %d", task->inner, key);
 }
 
-/* The kernel hands out the lowest free key, and changes the thread's register of rights for it. */
+/* pkey_alloc(2) returns the lowest free key, and changes the thread's PKRU register for that key. */
 static void allocate_key(struct tracee *task, int64_t wanted)
 {
 	struct extended_registers *registers = save_extended(task->tid);

@@ -1,6 +1,6 @@
 /*
  * A file that was opened with O_TMPFILE can be given a name later, and a deleted one cannot. CRIU restores both by making a
- * file and deleting it. Here the first process that opens such a file copies it into a new one with O_TMPFILE, and all get that.
+ * file and deleting it. Here the first process that opens such a file copies it into a new O_TMPFILE, which all processes get.
  */
 #define _GNU_SOURCE
 #include <libgen.h>

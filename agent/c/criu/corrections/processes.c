@@ -20,7 +20,7 @@ void take_personality(void)
 	personality((unsigned int)wanted);
 }
 
-/* CRIU keeps only the lower seven bits of the exit code of a process that has ended and was not waited for yet. */
+/* CRIU keeps only the lower seven bits of a zombie's exit code. */
 int whole_exit_code(int code)
 {
 	EACH_ENTRY(exit, one)

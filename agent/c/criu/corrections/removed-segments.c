@@ -8,7 +8,7 @@
 
 #include "corrections.h"
 
-/* The container belongs to this host by now, and a segment too many is no reason to give it up. */
+/* Errors are ignored: the container belongs to this host by now, and a leaked segment is no reason to kill it. */
 void remove_segments(void)
 {
 	char path[32];

@@ -34,7 +34,7 @@ static void find_place(pid_t pid, uintptr_t address)
 	FILE *maps = fopen(path, "re");
 	if (maps == NULL)
 		return;
-	/* A path has no longest length, and the rest of one must not be taken for a line. */
+	/* Uses getline because paths have no length limit, and the tail of a path must not be parsed as a line. */
 	for (size_t room = 0; getline(&line, &room, maps) > 0;) {
 		if (sscanf(line, "%lx-%lx %4s", &start, &end, access) != 3)
 			continue;

@@ -3,7 +3,7 @@
  * neither list. So the source notes each timer whose signal is pending after the dump. If the restored process has neither that
  * signal nor the running timer, the timer fires there.
  *
- * For a timer that signals the main thread, CRIU saves that thread's id before it has learned it. So it reads of thread 0,
+ * For a timer that signals the main thread, CRIU saves that thread's id before it has learned it. So CRIU is shown thread 0,
  * which it leaves out, and the agent fills the id in.
  */
 #define _GNU_SOURCE

@@ -7,7 +7,7 @@
  * Where the agent answers that it has sent a segment of shared memory, CRIU finds no data in that segment but a
  * last page that is incomplete.
  *
- * CRIU keeps what it finds out about its kernel in this way in a separate file, because any other CRIU that believed it would
+ * CRIU caches these faked kernel features in a separate file, because any other CRIU that relied on them would
  * lose memory.
  */
 #define _GNU_SOURCE

@@ -1,10 +1,10 @@
 /*
  * CRIU writes a file for each thread and each TCP connection, and each would be created and read on both hosts. If the
- * dump's folder has the archive, they become parts of that one file instead. The agent creates it empty before a dump,
+ * dump's folder has the archive, they become members of that one file instead. The agent creates it empty before a dump,
  * and checks it before a restore (agent/criu/dump-files/archive.ts).
  *
  * CRIU reads only as far as the lengths inside these files say. So it can be given a descriptor of the archive itself,
- * positioned at the part.
+ * positioned at the member.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -44,13 +44,13 @@ static int open_plainly(int folder, const char *name, int flags, int mode)
 
 /* --- writing --- */
 
-/* The part that CRIU has open. */
+/* The archive member that CRIU has open. */
 static struct {
 	int descriptor;
 	struct head head;
 	off_t at;
 } part = { .descriptor = -1 };
-/* The file of a process's first thread stays open while those of the others are written, so it cannot be a part. */
+/* The file of a process's first thread stays open while those of the others are written, so it cannot be in the archive. */
 static int first_thread = -1;
 
 static int begin_part(int folder, const char *name, struct head head, int flags, int mode)

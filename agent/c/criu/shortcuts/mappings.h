@@ -15,6 +15,6 @@ struct mapping {
 
 /* Returns the process's pid if it surely has no guard pages, and otherwise 0. */
 pid_t process_without_guards(void);
-/* Tells whether it has ever written to a mapping. Only ordinary private mappings are known. Ask in rising order. */
+/* Tells whether the process has ever written to a mapping. Only ordinary private mappings are known. Ask in address order. */
 enum use { UNKNOWN, UNWRITTEN, WRITTEN };
 enum use use_of_mapping(uint64_t start, uint64_t end);

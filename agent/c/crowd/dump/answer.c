@@ -1,4 +1,4 @@
-/* Tells the agent what it needs to know about the crowd, in JSON. agent/migration/crowd/outgoing-crowd.ts describes the fields. */
+/* Describes the crowd to the agent, in JSON. agent/migration/crowd/outgoing-crowd.ts explains the fields. */
 #define _GNU_SOURCE
 #include <fcntl.h>
 

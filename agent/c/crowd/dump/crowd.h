@@ -222,7 +222,7 @@ int can_leave_its_place(const struct task *task);
 /* Returns a digest of the task's privileges, or 0 if they cannot be read. */
 uint64_t rights_of(const struct task *task);
 int has_children(const struct task *task);
-/* Tells whether the task has nothing that only the corrections in CRIU keep. */
+/* Returns 0 if the task has state that only the corrections in CRIU can preserve. */
 int needs_no_correction(const struct task *task);
 /* Stores the task's settings and registers in task->state. */
 int describe_task(struct task *task);

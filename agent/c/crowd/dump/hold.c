@@ -1,6 +1,6 @@
 /*
- * Stops all tasks of a frozen container by tracing them, so that it can be thawed and single tasks can do jobs. It is frozen again
- * before CRIU gets the tasks that are not of the crowd.
+ * Stops all tasks of a frozen container by tracing them, so that it can be thawed and single tasks can run jobs. It is frozen
+ * again before CRIU gets the tasks that are not in the crowd.
  */
 #define _GNU_SOURCE
 #include <errno.h>

@@ -1,13 +1,13 @@
 /*
  * godwit-crowd FOLDER FREEZER KINDS CRIU
  *
- * Takes the crowd (../format.h) of the container in the cgroup FREEZER aside, and writes it into the FOLDER of its dump. KINDS has
+ * Takes the crowd (../format.h) of the container in the cgroup FREEZER aside, and writes it into its dump's FOLDER. KINDS has
  * some of the words threads, stacks, siblings and connections, "all" if even a small gain is wanted, and how writes are tracked.
  * CRIU is the pid that will dump the rest.
  *
  * Each line on standard input is answered with a line of JSON:
  *   1. The pids of the running container, its init first: whether it has a crowd that is worth the trouble.
- *   2. The same of the frozen container: nothing, once its tasks are held. It has to be unplugged then.
+ *   2. The pids of the frozen container: nothing, once its tasks are held. The container must then be taken off the network.
  *   3. An empty line: the crowd. The container is frozen again, and CRIU may begin.
  *   4. An empty line when CRIU has dumped: nothing, once the file is complete. The answer also proves that the crowd has not run.
  *

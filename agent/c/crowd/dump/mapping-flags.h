@@ -27,7 +27,7 @@ enum {
 	NO_HUGE_PAGES = 1 << 30,
 };
 #define DROPPABLE (1ULL << 40)
-/* Linux has moved this flag. */
+/* The bit of this flag depends on the kernel version. */
 #define SEALED (1ULL << 42 | 1ULL << 63)
 #define PROTECTION (READ | WRITE | EXECUTE)
 /* These say nothing about what a program can do with the mapping. */

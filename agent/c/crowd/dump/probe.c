@@ -154,7 +154,7 @@ static void end_probe(size_t at)
 	struct process *process = task->process;
 	if (!is_first(task) || process->probe == NULL || !end(task, process->probe, probe_bytes(process)))
 		return;
-	/* The answer comes from the container's memory. Root names files and tasks by this id; the rest only the task itself applies. */
+	/* The answer is untrusted. Root names files and tasks by this id, so it is checked. The task applies the rest itself. */
 	if (process->probe->thread.id != task->settings.id)
 		return (void)leave_to_criu("a process has given a wrong answer");
 	task->settings = process->probe->thread;
@@ -163,7 +163,7 @@ static void end_probe(size_t at)
 		file->closes_at_exec = process->probe->descriptors[file - process->files] & FD_CLOEXEC;
 }
 
-/* The limit counts all tasks of its user on the target, which may be many more than these. */
+/* RLIMIT_NPROC counts all of the user's tasks on the target, which may be many more than the container's. */
 static int may_start_tasks(const struct process *process)
 {
 	return process->probe->settings.limits[RLIMIT_NPROC].rlim_cur >= 2 * crowd.task_count ||

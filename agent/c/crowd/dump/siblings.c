@@ -50,7 +50,7 @@ static struct process *model_among(struct process **family, size_t count)
 			return one;
 		leader = one;
 	}
-	/* The one with the most shared files lacks none, so there is a leader if there is no other. */
+	/* Never NULL: the process with the most shared files lacks none, so it must be a group leader. */
 	return leader;
 }
 

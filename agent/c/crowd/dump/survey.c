@@ -155,7 +155,7 @@ static void note(struct bytes *ids, long id)
 	append(ids, &(pid_t){ (pid_t)id }, sizeof(pid_t));
 }
 
-/* Each further descriptor of an epoll instance costs the container nothing, and would cost this program a whole list. */
+/* Bounds the work: a container can duplicate an epoll descriptor for free, and each duplicate adds a whole watch list here. */
 #define MAX_WATCHES (1 << 21)
 static size_t watch_count;
 

@@ -70,7 +70,7 @@ static long probe_thread(struct thread_settings *own)
 	return SYS(sigaltstack, NULL, &own->signal_stack);
 }
 
-/* A sibling gets no pending signals. So a timer that has fired since the survey found none will fire again. */
+/* Pending signals are not restored in a sibling. So a timer that has fired since the survey is set to fire again at once. */
 static long probe_timer(int which, struct itimerval *timer)
 {
 	const int signal = which == ITIMER_REAL ? SIGALRM : which == ITIMER_VIRTUAL ? SIGVTALRM : SIGPROF;

@@ -32,7 +32,7 @@ struct maker {
 	size_t lent_bytes;
 	/* Siblings that are giving the lent memory back, as struct leaver. */
 	struct bytes leavers;
-	/* These tasks may have stopped, as pid_t. The first `asked` of those that were resumed have been asked already. */
+	/* Tasks that may have stopped, as pid_t. The first `asked` entries of `resumed` have been polled already. */
 	struct bytes neighbours, resumed;
 	size_t asked;
 };

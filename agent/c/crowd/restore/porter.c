@@ -1,6 +1,6 @@
 /*
- * The porter does what the container's tasks have no right to. It makes the connections while CRIU restores the rest. It then
- * enters the container's pid namespace, hands the connections and the files of pages to the tasks, and chooses the ids of new ones.
+ * The porter is the privileged helper of the container's tasks. It creates the connections while CRIU restores the rest. It then
+ * enters the container's pid namespace, hands the tasks their connections and page files, and chooses the ids of new tasks.
  * It is gone before anything of the container runs.
  */
 #define _GNU_SOURCE
@@ -204,7 +204,7 @@ void send_porter_inside(pid_t init)
 
 void pass_channel_to_porter(int channel)
 {
-	/* The process has named the descriptor, and the porter reads and writes it as root. */
+	/* Check the descriptor: the container's process has chosen it, and the porter reads and writes it as root. */
 	int type = 0;
 	if (getsockopt(channel, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){ sizeof(type) }) != 0 || type != SOCK_SEQPACKET)
 		give_up("a process has not opened a socket for its crowd");
