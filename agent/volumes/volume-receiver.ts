@@ -9,7 +9,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRound } from "../../proto/gen/godwit/v1/volume.ts";
 import { collect, joinedBodies } from "../stream/record-bodies.ts";
-import { whileRoom } from "../../shared/files/disk-room.ts";
+import { roomIn, whileRoom } from "../../shared/files/disk-room.ts";
 import type { StreamRecord } from "../stream/records.ts";
 import { ImagePass } from "./image/format.ts";
 import { IncomingImage } from "./image/incoming-image.ts";
@@ -92,10 +92,9 @@ export class VolumeReceiver implements Disposable {
       throw new GodwitError("refused", `a move has brought ${order.name} to this host`);
     else volume.note({ group: order.group });
     await files.recover();
-    const mayGetImage =
-      this.#kind === "move" && files.hasLive && ofKind(files.snapshots(), "move").length === 0;
+    const canWait = this.#kind === "move" && mayGetImage(volume);
     await files.dropLive();
-    if (mayGetImage) this.#uncleared.add(volume);
+    if (canWait) this.#uncleared.add(volume);
     else await volume.makeRoom();
     this.#opened.add(volume);
   }
@@ -237,6 +236,14 @@ export class VolumeReceiver implements Disposable {
     void this.#behind.then(() => this.#closeImages()).then(() => this.#transfers.dispose());
   }
 }
+
+/** Whether a move may replace this host's old copy by an image, and the disk has ample room for both. */
+const mayGetImage = ({ disk, files, folder, order }: LocalVolume): boolean =>
+  files.hasLive &&
+  disk.xfsFeatures !== undefined &&
+  order.copies <= 1 &&
+  ofKind(files.snapshots(), "move").length === 0 &&
+  roomIn(folder).freeBytes > 2 * order.sizeBytes;
 
 /** Returns the snapshot from which the volume would continue if its replica took over now. */
 function presentState(volume: LocalVolume, group: readonly LocalVolume[]): string | undefined {
