@@ -41,7 +41,10 @@ export function ownedBy(
 
 /** Returns the entry that a tar header describes. `keepsAttribute` says which extended attributes the tar may set. */
 export function entryOf(header: TarHeader, keepsAttribute: (name: string) => boolean = isPortable): NewEntry {
-  const { name, pax } = header;
+  const { name, pax, sparse } = header;
+  if (sparse !== undefined || Object.keys(pax).some((key) => key.startsWith("GNU.sparse."))) {
+    throw corrupt(name, "is a GNU sparse file; create the archive without --sparse");
+  }
   const attributes = new Map<string, Buffer>();
   for (const [key, value] of Object.entries(pax)) {
     const acl = ACL_ATTRIBUTES.get(key);
@@ -90,10 +93,7 @@ function aclOf(name: string, text: string): Buffer {
   }
 }
 
-function fileOf({ bodyBytes, name, pax, sparse }: TarHeader, owned: Owned): NewEntry {
-  if (sparse !== undefined || Object.keys(pax).some((key) => key.startsWith("GNU.sparse."))) {
-    throw corrupt(name, "is a GNU sparse file; create the archive without --sparse");
-  }
+function fileOf({ bodyBytes, name, pax }: TarHeader, owned: Owned): NewEntry {
   if (pax[SPECIAL_TYPE] === "socket") return { kind: "socket", ...owned };
   const map = pax[SPARSE_MAP];
   const cleared = pax[PATCH];
