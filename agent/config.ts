@@ -61,7 +61,7 @@ export interface AgentConfig {
   readonly takesAllCrowds?: boolean;
   /** Path of criu. Default: Godwit's own copy, else the one in PATH. */
   readonly criuPath?: string;
-  /** Has no effect: that library is a part of the one that set-up builds. */
+  /** Has no effect: set-up builds the tracking into its one library for CRIU. */
   readonly criuTrackingLibrary?: string;
   /** Path of runc. Default: Godwit's own copy, else the one in PATH. */
   readonly runcPath?: string;

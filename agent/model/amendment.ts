@@ -20,9 +20,9 @@ const rulesText = ({ networking, ports }: ContainerSpec): string =>
   JSON.stringify([ports, networking && Networking.toJSON(networking)]);
 
 /** Returns `spec` with one group of settings taken from `wanted`. */
-export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, part: Amendment): ContainerSpec {
-  if (part === "later") return { ...spec, ...picked(wanted, LATER) };
-  if (part === "rules") {
+export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, amendment: Amendment): ContainerSpec {
+  if (amendment === "later") return { ...spec, ...picked(wanted, LATER) };
+  if (amendment === "rules") {
     const { allow = [], noOutbound = false } = wanted.networking ?? {};
     return {
       ...spec,
@@ -30,7 +30,7 @@ export function amendedIn(spec: ContainerSpec, wanted: ContainerSpec, part: Amen
       networking: spec.networking && { ...spec.networking, allow, noOutbound },
     };
   }
-  const names = LIMIT_NAMES.filter((name) => LIMITS[name].kind === part);
+  const names = LIMIT_NAMES.filter((name) => LIMITS[name].kind === amendment);
   const changed = picked(wanted.limits ?? NO_LIMITS, names);
   return { ...spec, limits: Resources.fromPartial({ ...spec.limits, ...changed }) };
 }
@@ -48,7 +48,7 @@ export function amendmentsOf(spec: ContainerSpec, wanted: ContainerSpec): Amendm
 }
 
 export const amended = (spec: ContainerSpec, wanted: ContainerSpec): ContainerSpec =>
-  amendmentsOf(spec, wanted).reduce((before, part) => amendedIn(before, wanted, part), spec);
+  amendmentsOf(spec, wanted).reduce((before, amendment) => amendedIn(before, wanted, amendment), spec);
 
 export const isAmended = (spec: ContainerSpec, wanted: ContainerSpec): boolean =>
   amendmentsOf(spec, wanted).length > 0;

@@ -27,7 +27,7 @@ const CONVERSION_WAITS_MS = 30_000;
 const NEVER = new AbortController().signal;
 
 /** The parts of its host that a volume needs. */
-export interface VolumeHost {
+export interface VolumeSurroundings {
   readonly node: string;
   readonly logger: Logger;
   readonly byId: (id: string) => LocalVolume | undefined;
@@ -57,7 +57,7 @@ export class LocalVolume {
   /** The outcome of the present move without a container; undefined until there is one. */
   moveReport: VolumeMoveReport | undefined;
   #order: VolumeOrder;
-  readonly #host: VolumeHost;
+  readonly #host: VolumeSurroundings;
   readonly #changes = new ConcurrencyLimit(1);
   readonly #mounts = new ConcurrencyLimit(1);
   readonly #earlier: Promise<void> | undefined;
@@ -71,7 +71,7 @@ export class LocalVolume {
   #isKnownCopy: boolean;
 
   /** @param earlier resolves when nothing else works on the folder any more */
-  constructor(folder: string, order: VolumeOrder, host: VolumeHost, earlier?: Promise<void>) {
+  constructor(folder: string, order: VolumeOrder, host: VolumeSurroundings, earlier?: Promise<void>) {
     this.#earlier = earlier;
     this.folder = folder;
     this.#order = order;

@@ -10,7 +10,7 @@ import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { type ReplicaReport, type VolumeOrders, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { Gathering } from "./gathering.ts";
 import { KeptVolumes } from "./kept-volumes.ts";
-import { LocalVolume, type VolumeHost } from "./local-volume.ts";
+import { LocalVolume, type VolumeSurroundings } from "./local-volume.ts";
 import { commonMoment } from "./snapshot-names.ts";
 import { tidyVolume } from "./tidy-volume.ts";
 import { makeFolder } from "./volume-folders.ts";
@@ -27,10 +27,10 @@ export class VolumeStore implements Disposable {
   /** Called after new orders. */
   changed = (): void => undefined;
   /** The agent sets this once it knows its containers. */
-  whileStill: VolumeHost["whileStill"] = () =>
+  whileStill: VolumeSurroundings["whileStill"] = () =>
     Promise.reject(new GodwitError("unavailable", "the agent is starting"));
   readonly #folder: string;
-  readonly #host: VolumeHost;
+  readonly #host: VolumeSurroundings;
   readonly #volumes = new Map<string, LocalVolume>();
   /** Folders that are being closed, renamed or deleted. Nothing else may touch them meanwhile. */
   readonly #leaving = new Map<string, Promise<void>>();

@@ -25,7 +25,7 @@ const leaderElected = (
 };
 
 /** These frequent commands cannot change the set of nodes on which a global service runs. */
-const LEAVES_NODES = /^(allocation|backup|call|checkpoint|container|job|migration|service|sleep)/;
+const KEEPS_NODES = /^(allocation|backup|call|checkpoint|container|job|migration|service|sleep)/;
 
 /**
  * Applies one command.
@@ -48,7 +48,7 @@ export const apply = (cluster: Cluster, given: Command, context: ApplyContext): 
   if (isRepeated(cluster, given)) return undefined;
   const outcome = (COMMANDS[command.$case] as Apply<unknown>)(cluster, command.value, context);
   if (outcome === undefined) noteRequest(cluster, given);
-  if (cluster.settledGlobals.size > 0 && !LEAVES_NODES.test(command.$case)) {
+  if (cluster.settledGlobals.size > 0 && !KEEPS_NODES.test(command.$case)) {
     for (const name of cluster.settledGlobals) cluster.unsettled.add(name);
     cluster.settledGlobals.clear();
   }

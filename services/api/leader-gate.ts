@@ -44,7 +44,7 @@ export class LeaderGate {
       reject(
         new GodwitError(
           "unavailable",
-          `the log did not confirm the leader within ${this.#confirmMs / 1000} s; check nats-server and try again`,
+          `this scheduler could not confirm within ${this.#confirmMs / 1000} s that it still leads; check nats-server and try again`,
         ),
       );
     const timer = setTimeout(timeout, this.#confirmMs);

@@ -11,7 +11,7 @@ import { isLoopback } from "../../shared/net/loopback.ts";
 import type { Environment } from "./contexts.ts";
 
 /** Written by `godwit dev up`, removed by `godwit dev down`. */
-const ADDRESS_FILE = "/run/godwit/api";
+export const ADDRESS_FILE = "/run/godwit/api";
 
 /** Socket of the API on a control machine. */
 export const API_SOCKET = "/run/godwit-api/api.sock";

@@ -17,14 +17,12 @@ import {
 import { EVERYTHING } from "../../proto/contract/rights.ts";
 import type { CreatedToken } from "../../proto/gen/godwit/v1/access.ts";
 import { Network } from "../../proto/gen/godwit/v1/network.ts";
+import { ADDRESS_FILE } from "../client/address.ts";
 import { ENTRY_ADDRESS, LAN_RANGE } from "./plan.ts";
 import { START_TIMEOUT_MS } from "./wait.ts";
 
 /** Timeout for reads, which the caller retries. A change is sent once, and waits as long as a busy machine needs. */
 const QUESTION_TIMEOUT_MS = 5_000;
-
-/** File with the address of the API that the CLI uses when it is told none. */
-export const ADDRESS_FILE = "/run/godwit/api";
 
 /** Lists the nodes as the leader knows them; undefined while none of the schedulers at these addresses leads. */
 export async function listNodes(addresses: string): Promise<NodeSummary[] | undefined> {

@@ -202,7 +202,7 @@ export function recordedProcess(path: string): { pid: number; startTicks: number
  * Returns false when the process is gone.
  */
 export function signalExactly(pid: number, startTicks: number, signal: NodeJS.Signals): boolean {
-  // The pid could be reused between the check and the signal only after 4 million other processes.
+  // The pid could be reused between the check and the signal only if the kernel went through all pids meanwhile.
   if (!isAlive(pid, startTicks)) return false;
   try {
     process.kill(pid, signal);

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 
-import { partsOf } from "./archive.ts";
+import { filesInArchive } from "./archive.ts";
 import { words } from "./image-entries.ts";
 
 const part = (kind: number, number: number, text: string, bytes = text.length, high = 0): Buffer =>
   Buffer.concat([words(kind, number, bytes, high), Buffer.from(text)]);
 
 test("parts have the names that CRIU gives their files", () => {
-  const parts = partsOf(Buffer.concat([part(1, 26, "thread"), part(2, 26, "")]));
+  const parts = filesInArchive(Buffer.concat([part(1, 26, "thread"), part(2, 26, "")]));
   expect(Array.from(parts, ([name, content]) => `${name} ${content.toString()}`)).toEqual([
     "core-26.img thread",
     "tcp-stream-1a.img ",
@@ -21,5 +21,5 @@ test.for([
   ["cut short", part(1, 2, "").subarray(0, 15)],
   ["unknown kind", part(0, 0, "")],
 ] as const)("an archive that CRIU could read otherwise is refused: %s", ([why, archive]) => {
-  expect(() => partsOf(archive)).toThrow(why);
+  expect(() => filesInArchive(archive)).toThrow(why);
 });

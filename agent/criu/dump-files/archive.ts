@@ -20,7 +20,7 @@ export function beginArchive(imagesDir: string): void {
  * Returns the archived files by name. Pure.
  * @throws GodwitError `refused` if CRIU might parse the archive differently
  */
-export function partsOf(archive: Buffer): Map<string, Buffer> {
+export function filesInArchive(archive: Buffer): Map<string, Buffer> {
   const parts = new Map<string, Buffer>();
   const refusal = (what: string): GodwitError => new GodwitError("refused", `'${ARCHIVE}' has ${what}`);
   for (let at = 0; at < archive.length;) {
@@ -48,7 +48,7 @@ export interface DumpReader {
 
 /** Reads the files of a dump, whether they are in its archive or not. */
 export function dumpReader(imagesDir: string): DumpReader {
-  const parts = partsOf(archiveIn(imagesDir));
+  const parts = filesInArchive(archiveIn(imagesDir));
   return {
     archived: [...parts.keys()],
     read: (name) => parts.get(name) ?? readFileSync(`${imagesDir}/${name}`),
@@ -63,7 +63,7 @@ export function changeDumpFiles(
   const write = (name: string, content: Buffer): void =>
     replaceFileSync(`${imagesDir}/${name}`, content, "volatile");
   const archive = archiveIn(imagesDir);
-  const parts = partsOf(archive);
+  const parts = filesInArchive(archive);
   for (const [name, change] of changes)
     if (!parts.has(name)) write(name, change(readFileSync(`${imagesDir}/${name}`)));
   const pieces = [...parts].flatMap(([name, part]) => {

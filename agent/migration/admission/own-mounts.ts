@@ -49,7 +49,7 @@ export function checkOwnMounts(
     if (master !== 0 && !peerGroups.has(master)) refuse(`the mount at '${path}' follows a mount of the host`);
     const origins = provided.filter(({ device }) => device === mount.device);
     if (!(origins.length === 0 ? NEW_TYPES.has(mount.type) : origins.some((one) => isPartOf(mount, one))))
-      refuse(`wrong file system at '${path}'`);
+      refuse(`wrong file system at '${path}': the container was not given it, and cannot have made it`);
   }
 }
 

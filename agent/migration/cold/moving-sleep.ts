@@ -101,7 +101,10 @@ export class IncomingSleep {
     const { runtime, signal } = this.#inputs;
     const folder = runtime.paths.sleep;
     if (!FILE_NAME.test(name) || this.#names.has(name) || this.#names.add(name).size > MAX_FILES)
-      throw new GodwitError("corrupt", "the stream has an unexpected file of saved memory");
+      throw new GodwitError(
+        "corrupt",
+        "the sleeper's files arrived with an invalid or repeated name, or are too many",
+      );
     try {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       const fitting = whileRoom(pieces, folder, "the disk of this host lacks room for its saved memory");

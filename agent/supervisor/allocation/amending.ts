@@ -42,24 +42,26 @@ export class Amending {
 
   async take(wanted: ContainerSpec): Promise<void> {
     const { logger, record } = this.#container;
-    const parts = amendmentsOf(record?.spec ?? wanted, wanted);
-    const why = await faultOf(attemptAll(parts.map((part) => () => this.#apply(part, wanted))));
+    const amendments = amendmentsOf(record?.spec ?? wanted, wanted);
+    const why = await faultOf(
+      attemptAll(amendments.map((amendment) => () => this.#apply(amendment, wanted))),
+    );
     if (why !== undefined && why !== this.#failed?.why)
       logger.warn({ why }, "could not apply a setting; trying again");
     this.#failed = why === undefined ? undefined : { wanted, why, atMs: performance.now() };
   }
 
-  async #apply(part: Amendment, wanted: ContainerSpec): Promise<void> {
+  async #apply(amendment: Amendment, wanted: ContainerSpec): Promise<void> {
     const { host, id, record, runtime } = this.#container;
     if (record === undefined) return;
-    const spec = amendedIn(record.spec, wanted, part);
-    if (part !== "later" && record.status.kind === "running") {
-      if (part === "rules") await host.network.confirmRules(id);
+    const spec = amendedIn(record.spec, wanted, amendment);
+    if (amendment !== "later" && record.status.kind === "running") {
+      if (amendment === "rules") await host.network.confirmRules(id);
       else {
         // A limit may be half set, and nothing would correct that if the update were taken back.
         await using undo = new AsyncDisposableStack();
-        undo.defer(() => runtime.applyLimits(record.spec, spec, [part]));
-        await runtime.applyLimits(spec, record.spec, [part]);
+        undo.defer(() => runtime.applyLimits(record.spec, spec, [amendment]));
+        await runtime.applyLimits(spec, record.spec, [amendment]);
         undo.move();
       }
     }

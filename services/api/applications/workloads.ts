@@ -42,8 +42,8 @@ export function assumeImages(pass: Pass): void {
 
 /** Turns `publishExposed` off for an image that is still to be pulled, because its ports are not known yet. */
 function withKnownPorts<T extends Workload>({ changes }: Pass, spec: T): T {
-  const isPulled = changes.some(({ kind, name }) => kind === "image" && name === spec.template?.image);
-  return isPulled ? { ...spec, template: { ...spec.template, publishExposed: false } } : spec;
+  const needsPull = changes.some(({ kind, name }) => kind === "image" && name === spec.template?.image);
+  return needsPull ? { ...spec, template: { ...spec.template, publishExposed: false } } : spec;
 }
 
 /** Applies all of the components in one request. If a dry run refuses that, it tries each alone to find all refusals. */

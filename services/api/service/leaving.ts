@@ -19,9 +19,8 @@ import { type Handlers, inCluster } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 import { findNode } from "../find.ts";
 import { askForecast } from "../session/forecast.ts";
+import { FORECASTS_AT_A_TIME } from "./maintenance.ts";
 
-/** An agent makes up to eight forecasts at once, each in about a second. */
-const FORECASTS_AT_A_TIME = 6;
 /** Forecasts may take this share of a notice, and at most this long. The plan guesses those that are missing. */
 const FORECASTS = { share: 0.1, mostMs: 5_000 };
 /** Preparing the target and restoring take about this long, whatever is copied. */

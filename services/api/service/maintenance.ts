@@ -23,7 +23,7 @@ import { type Handlers, inCluster } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
 /** Number of forecasts that are asked for at once. An agent makes up to eight at once, each in about a second. */
-const FORECASTS_AT_A_TIME = 6;
+export const FORECASTS_AT_A_TIME = 6;
 /**
  * Longest time for all forecasts of a plan, in milliseconds. After it, the plan is shown without those that
  * are missing.

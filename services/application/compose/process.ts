@@ -129,7 +129,8 @@ export function healthOf(check: Section): Partial<Pick<ContainerSpec, "health" |
   }
   if ((form !== "CMD" && form !== "CMD-SHELL") || !rest[0])
     return test.mistake("expected a command after CMD or CMD-SHELL, or NONE") ?? {};
-  if (startIntervalMs) check.get("start_interval").remark("the interval holds in the start period too");
+  if (startIntervalMs)
+    check.get("start_interval").remark("ignored: checks use 'interval' during the start period too");
   return {
     health: {
       probe: { $case: "command", value: { arguments: form === "CMD" ? rest : ["/bin/sh", "-c", ...rest] } },
