@@ -22,7 +22,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
   "backup verify": [
     "If a file in the repository's snapshots/ is damaged, so is its backup; others can be restored. 'ls', 'verify' and 'restore --all' name the file and exit with 1, and nothing expires. Replace the file with a copy, or delete it.",
     "For a damaged file in index/, Godwit runs 'restic rebuild-index'. Run that on the server if the repository is append-only.",
-    "A damaged file in data/ damages the backups that have its data, and maybe later ones. Each new one of their identity is verified before it makes any expire. 'restic check --read-data' names the file. Replace it with a copy, or move it away, run 'restic rebuild-index' and take a new backup.",
+    "A damaged file in data/ damages the backups that have its data, and maybe later ones. Each new backup of that data is verified before older ones expire. 'restic check --read-data' names the file. Replace it with a copy, or move it away, run 'restic rebuild-index' and take a new backup.",
   ],
   "certificate renew": [
     "In a cluster that was set up by hand, repeat a certificate's deploy/certificates.sh instead, and replace the .crt and the .key on its machine. Then run 'systemctl reload nats-server', or restart godwit-api or godwit-agent, one machine at a time.",
@@ -36,7 +36,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "Delete the key x-godwit-converted to turn this comparison off.",
   ],
   "drain-on-shutdown": [
-    "Saving begins in time for writing 100 MB a second, and for the grace periods of what cannot be saved. But moves get at least half of the deadline; grace periods shorten that only if all containers have '--migration never'. Without a leader, saving begins after 12 s.",
+    "Saving begins early enough to write memory at 100 MB/s, and for the grace periods of what cannot be saved. But moves get at least half of the deadline; grace periods shorten that only if all containers have '--migration never'. Without a leader, saving begins after 12 s.",
     "Replicas get the last writes. The host gives up on one that fails for 10 s, and 'node leaving' says so.",
     "A job that gets its stop signal has failed, whatever its exit code.",
     "A voter is replaced first, so even one of two hosts can reboot.",
@@ -62,9 +62,9 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
   move: [
     "Containers that share volumes move as a group. It needs --mode cold if two are connected through a unix socket, or have the same named pipe or removed file open, or removed hard links in one folder. Other unix sockets are kept.",
     "A group does not move by post-copy, with more than 64 containers, or to make room for a higher priority.",
-    "A container that is starting, restarting or has the policy 'never' holds up its group. 'drain --force' stops one that does not get to run.",
+    "A container that is starting, restarting or has the policy 'never' holds up its group. 'drain --force' stops one that fails to start.",
     "A volume's move is aborted if the target's disk has less than 256 MiB left.",
-    "A move back sends everything if the volume has been more than half full with less than 4 GiB free, or has moved as a disk image.",
+    "A move back sends everything after a day, or if the volume has moved as a disk image, or been over 90% full, or over half full with under 4 GiB free.",
     "An XFS volume without a replica moves as a disk image if it has 2,000 files or more, of less than 128 KiB on average. That is faster, but writers wait briefly before each round. It needs BPF on the source, and an mkfs.xfs on the target that is no older than the volume; otherwise the volume goes file by file.",
     "In a move to the replica's node, the replica pauses if it is far behind, or until a post-copy has ended.",
     "If the target's agent dies right after a group's switch, the group is restored again. A container that has run already restarts instead. So does one that cannot be restored while others can, and its own files become kept files of the source.",
@@ -102,11 +102,11 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "--images also counts commits, snapshots, and the images of clones and restored backups. --volumes and --volume-size also count unused volumes, but no replicas.",
     "--image-size counts each layer once, uncompressed, except those of shared images. A replaced image counts while something needs it. The imports and commits in progress fail once their total exceeds it, even if they repeat shared layers.",
     "For --call-rate, a call counts once more for each 4 ms of the API's processor time, 250 entries of a list, 50 replicas or 1,000 events.",
-    "Some new connections of an isolated container are dropped from three quarters of its share on, and all for a fifth of a second if that keeps happening. Closed TCP connections do not count, and are forgotten two seconds after their last packet. Those that the entry address takes to another node no longer count.",
+    "From three quarters of its share of connections, an isolated container loses some new ones; if that keeps happening, all for 200 ms. Closed TCP connections do not count, and are forgotten two seconds after their last packet. Those that the entry address takes to another node no longer count.",
     "The isolated containers of one project can delay the others of a host by 10 s with copies, sleeps and wakes, of which a host does eight at once; by 5 s with a turn to freeze; and by a twentieth of the deadline with saves in a shutdown.",
     "Their blackouts cost others at most 10 s of slower copying, and the host's periodic work 2 s. One whose tasks do not freeze within 10 s fails its own move.",
     "They get three of the four commits and exports that a host does at once. Their forecasts take no turns from others: they get eight at once, of up to 15 s each, and after five minutes of them a quarter of the time.",
-    "An inspection ends after about 5 s with what it has found, and containers take turns. While they are started or stopped all the time, the host rehearses only one container every two minutes.",
+    "A check for obstacles to a move ends after about 5 s with what it has found, and containers take turns. While containers keep starting or stopping, the host rehearses only one container every two minutes.",
     "An isolated container cannot set the sysctls net.ipv4.neigh.*, net.ipv6.neigh.* and net.ipv4.tcp_max_tw_buckets.",
   ],
   route: [
@@ -118,22 +118,22 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "A change of routes also closes a new connection whose first request has not arrived yet.",
   ],
   "route ls": [
-    "HEALTH is that of the best replica: healthy, running (it has no health check, and may not listen), asleep, starting, unhealthy or down. A route that is not served has the reason beside it.",
-    "What is said of certificates may be half a minute old.",
+    "HEALTH is that of the best replica: healthy, running (it has no health check, and may not listen), asleep, starting, unhealthy or down. With 'not served', PROBLEM has the reason.",
+    "Certificate details may be half a minute old.",
   ],
   sleep: [
     "'ps --filter status=running' and 'inspect --format' count a sleeper as running. 'volume snapshot restore' and 'volume convert' are refused for its volumes.",
     "'sleep' and 'wake' take the right 'run'. In the API they are actions of SetDesired.",
     "In JSON, a sleeper's move has the mode 'checkpoint', and 'asleep' is true.",
     "A sleeper with shared volumes moves asleep with its group, also in a cold move of the others. A verified wake leaves out the volumes that others may write to.",
-    "'apply' counts as such a writer when it edits a mounted folder, and gives up if the wake takes more than a minute.",
+    "'apply' may wake a sleeper to edit a mounted folder, and gives up if that takes more than a minute.",
     "If saving fails, as on a full disk, --sleep-after retries after a minute, backing off to an hour.",
     "While the agent is down, a sleeper's packets are lost; TCP's retransmission wakes it later. If the host crashes, a container that was falling asleep or waking is restarted.",
     "A gateway forgets a translated connection after five days without a packet or keepalive probe (net.netfilter.nf_conntrack_tcp_timeout_established). A client of a published port can still continue, but an outbound connection is lost.",
   ],
   stop: [
     "A container hangs if it has been frozen or waking for 30 s plus a second for each 20 MB of memory, or for its blackout budget if that is longer. 'status' also warns after two minutes of starting, or of waiting for a turn to wake.",
-    "'stop' and 'restart' abort a hanging dump, start or wake after those 30 s and more; 'kill' and 'rm --force' do so after 5 s. A container that is still frozen or waking 5 s later is killed without its stop signal.",
+    "'stop' and 'restart' abort a hanging dump, start or wake after 30 s plus that time for memory; 'kill' and 'rm --force' do so after 5 s. A container that is still frozen or waking 5 s later is killed without its stop signal.",
   ],
   upgrade: [
     "--evacuate takes the hosts with the oldest CRIU first, after the control machines. It changes nothing if a host's containers would have nowhere to go or could not return, as with a package that has an older CRIU.",
@@ -150,7 +150,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
   ],
   "volume create": [
     "The log of XFS takes 64 MiB of the host beside the size. A snapshot takes half a KiB for each file, so a full volume may need resizing first.",
-    "On XFS, a freeze has to scan all files after a change to a file with hard links, after more than 20,000 changes at once, or if the kernel has dropped a changed file's name from its cache.",
+    "On XFS, a freeze scans all files after a change to a file with hard links, after more than 20,000 changes at once, or if the kernel has dropped a changed file's name from its cache.",
     "On XFS, a symbolic link has at most 1,023 bytes, and a volume with a path of more than 4,095 bytes cannot be copied.",
   ],
   "volume export": [
@@ -160,10 +160,10 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "The volume cannot be used meanwhile, and its replica is made anew. The old node keeps its copy for as long as other kept files.",
   ],
   "volume resize": [
-    "Only btrfs shrinks. On XFS the difference is filled, which 'df' shows as used; the same holds below 500 MiB.",
+    "Only btrfs shrinks. On XFS a filler takes the difference, which 'df' shows as used; XFS volumes below 500 MiB have one too.",
     "While a volume is being copied or has a replica, it gets up to 512 MiB in advance, so that a full one can be overwritten. A fast writer can briefly exceed the size that way. It then gets ENOSPC, also for overwriting, until the files fit again.",
     "A deleted file's room may take a second or two to return, or longer with very many files.",
-    "The extra room is at most twice the size plus the advance, and is not reserved on the host. If it runs out and the volume is nearly full, the copy is aborted.",
+    "The extra room for copying is at most twice the size plus the advance, and is not reserved on the host. If it runs out and the volume is nearly full, the copy is aborted.",
   ],
   wake: [
     "These packets are dropped without a wake: ICMP errors, what the network's rules forbid, and bare ACKs unless the container has more to send.",
@@ -172,7 +172,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "If a wake coincides with a placement and overcommits a node, 'status' warns. Containers that are idle or have slept there are then put to sleep early or moved away.",
     "The host keeps trying a wake that lacks memory, disk, network or a volume.",
     "If CRIU or the check of its dump refuses it, as after a change of CPU, the container is restarted after five attempts in about 15 s. Damaged sealed files or a failed verification restart it too; 'ps' says why.",
-    "If the pager fails, or a page that is read after the wake, the container is killed, and its restart policy applies. It never reads a wrong byte.",
+    "If the pager fails or later finds a damaged page, the container is killed, and its restart policy applies. It never reads a wrong byte.",
   ],
 };
 
