@@ -79,7 +79,7 @@ const RESOLVED: Partial<Record<MigrationMode, MigrationMode>> = {
   [MigrationMode.PRECOPY]: MigrationMode.PRECOPY,
   [STOP_AND_COPY]: STOP_AND_COPY,
   [MigrationMode.COLD]: MigrationMode.COLD,
-  // Post-copy is only used on request: if the link is lost for good, so is the container.
+  // Post-copy is used only on request or after a notice: if the link is lost for good, so is the container.
   [MigrationMode.POSTCOPY]: MigrationMode.POSTCOPY,
 };
 

@@ -90,7 +90,7 @@ export const nodeZoneSet = (cluster: Cluster, { node: name, zone }: NodeZoneSet)
   if (before !== "" && held > 0)
     return reject(
       "refused",
-      `node ${name} has ${held} ${held === 1 ? "container" : "containers"} of ${zoneWords(before)}, which would leave that zone together with the node: drain the node first ("godwit node drain ${name}")`,
+      `node ${name} has ${held} ${held === 1 ? "container" : "containers"} of ${zoneWords(before)}, which would leave that zone together with the node: drain the node first ("godwit node drain ${name} --all")`,
     );
   const volumes = [...(index.volumes.onNode.get(name) ?? [])].toSorted();
   const bound = volumes.find((one) => before !== "" || state.volumes[one]?.replicaNode !== "");

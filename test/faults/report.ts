@@ -40,7 +40,7 @@ export function writeResults(fresh: readonly RowResult[]): void {
 const CELLS = { moved: "moved", stayed: "stayed", woke: "woke", ended: "ended", wrong: "**wrong**" } as const;
 
 function tables(results: Results): string {
-  const heads = ["point", "", ...POINT_FAULTS];
+  const heads = ["point", "", ...POINT_FAULTS.map((fault) => fault.replaceAll("|", "\\|"))];
   const lines = [`| ${heads.join(" | ")} |`, `|${heads.map(() => " --- ").join("|")}|`];
   for (const point of POINTS) {
     for (const when of ["before", "after"] as const) {

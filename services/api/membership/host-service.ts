@@ -92,7 +92,7 @@ export class HostService {
     if (isUsed)
       throw new GodwitError(
         "refused",
-        `${name} still has containers or volumes: run 'godwit node drain ${name}' on a control machine first`,
+        `${name} still has containers or volumes: run 'godwit node drain ${name} --all' on a control machine first`,
       );
     if (node.schedulable) await this.#scheduler.nodes.setSchedulable(name, false);
     if (node.state !== NodeState.LOST) return { hasLeft: false };

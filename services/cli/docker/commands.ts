@@ -90,7 +90,6 @@ export const FLAG_HINTS: Readonly<Record<string, string>> = {
     "no container gets the host's privileges; --cap-add adds single ones, and --system runs a whole server",
   "run --link": "containers of one project reach each other by their names",
   "run --expose": "containers of one project reach all ports of each other; -p publishes a port",
-  "run --add-host": "the container may write to its /etc/hosts, and --dns gives it another name server",
   "run --platform": "a container runs on nodes of its image's architecture",
   "run --gpus": "containers get no devices of a host, because they could not move with them",
   "run --pid": "containers share no namespaces",
