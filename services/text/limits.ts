@@ -6,9 +6,9 @@ import {
   type LimitInForce,
   type LimitsInForce,
 } from "../../proto/contract/limits-in-force.ts";
-import { diskQuotaOf } from "../../proto/contract/rates.ts";
+import { diskQuotaOf, RATES } from "../../proto/contract/rates.ts";
 import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
-import type { DefaultLimits } from "../../proto/gen/godwit/v1/spec.ts";
+import type { DefaultLimits, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes } from "../../shared/text/quantity.ts";
 import type { Rows } from "../../proto/settings/setting.ts";
 
@@ -56,11 +56,15 @@ export const memoryLimitCell = (info: ContainerInfo): string => {
     : `${formatBytes(memoryBytes.value)}${memoryBytes.from === "cluster" ? "*" : ""}`;
 };
 
-/** Returns the rows of the limits that depend on the cluster's defaults, or that show a use. */
+/** Returns the rows that `inspect` shares with the web UI, which cannot load the settings' declarations. */
 export function limitRows(info: ContainerInfo): Rows {
   const { diskUsedBytes, spec } = info;
   const { logBytes, openFiles, pids } = ofContainer(info);
-  const diskBytes = spec?.limits?.diskBytes ?? 0;
+  const limits: Partial<Resources> = spec?.limits ?? {};
+  const { cpuset, cpuWeight, diskBytes = 0, ioWeight, swapBytes } = limits;
+  const rates = RATES.flatMap(({ isBytes, of, what }) =>
+    limits[of] ? `${what} ${isBytes ? `${formatBytes(limits[of])}/s` : limits[of]}` : [],
+  );
   const used = diskUsedBytes === undefined ? "" : `${formatBytes(diskUsedBytes)}, `;
   const size = formatBytes(diskBytes);
   const disk = diskQuotaOf(spec?.limits) > 0 ? `${used}limit ${size}` : `${size} reserved, not enforced`;
@@ -69,6 +73,11 @@ export function limitRows(info: ContainerInfo): Rows {
     "Open files": `${words(openFiles, String, "as many as its host allows")} per process`,
     Log: `the last ${words(logBytes, formatBytes)}`,
     Disk: diskBytes === 0 ? "none" : disk,
+    Rates: rates.join(", ") || undefined,
+    "I/O weight": ioWeight?.toString(),
+    "CPU weight": cpuWeight?.toString(),
+    "CPU set": cpuset || undefined,
+    Swap: swapBytes === undefined ? undefined : formatBytes(swapBytes),
   };
 }
 

@@ -1,7 +1,6 @@
 /** A container's limits. The cluster's defaults apply to those that are left out, and not to those set to "none". */
 
 import {
-  formatBytes,
   formatCpus,
   formatFineBytes,
   parseBytes,
@@ -16,7 +15,7 @@ import { jointly, UNWRITTEN } from "../forms.ts";
 import { invalid } from "../invalid.ts";
 import { key, type KeyReader } from "../key.ts";
 import { isNone, NONE, orNone, parseOpenFiles, parseProcesses, parseSizeOrNone } from "../parse/limits.ts";
-import { type Plain, sizeText, unlessEmpty, unlessZero } from "../plain.ts";
+import { type Plain, sizeText, unlessZero } from "../plain.ts";
 import { type Form, HIDDEN, type Members, SET_BY_HOST, type Settings, type Table } from "../setting.ts";
 import { checkFields, flagsOf, fromKeys, jsonOf, releasesOf, rowsOf, sectionOf, updateOf } from "../table.ts";
 
@@ -229,7 +228,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
     check: (weight) => {
       if (weight > MAX_IO_WEIGHT) throw invalid(`--io-weight is out of range: use 1 to ${MAX_IO_WEIGHT}`);
     },
-    rows: (weight) => ({ "I/O weight": weight?.toString() }),
   },
   cpuWeight: {
     ...limit(
@@ -243,7 +241,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
     check: (weight) => {
       if (weight > MAX_CPU_WEIGHT) throw invalid(`--cpu-weight is out of range: use 1 to ${MAX_CPU_WEIGHT}`);
     },
-    rows: (weight) => ({ "CPU weight": weight?.toString() }),
   },
   cpuset: {
     ...limit(
@@ -259,7 +256,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       if (cpuset && cpuRanges(cpuset) === undefined)
         throw invalid("--cpuset is not a list of CPUs such as 0-3,8");
     },
-    rows: (cpuset) => ({ "CPU set": cpuset || undefined }),
   },
   swapBytes: {
     ...limit(
@@ -274,7 +270,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
     check: (_, { memoryBytes }) => {
       if (memoryBytes === 0) throw invalid("--swap is in addition to a memory limit: add --memory");
     },
-    rows: (bytes) => ({ Swap: bytes === undefined ? undefined : formatBytes(bytes) }),
   },
 };
 export const LIMIT_NAMES = Object.keys(LIMITS) as readonly (keyof Resources)[];
@@ -293,11 +288,6 @@ export function checkLimits(given: Resources): void {
   }
   checkFields(LIMITS, given);
 }
-
-const ratesText = (given: Resources): string =>
-  RATES.flatMap(({ isBytes, of, what }) =>
-    given[of] ? `${what} ${isBytes ? `${formatBytes(given[of])}/s` : given[of]}` : [],
-  ).join(", ");
 
 const atRestart = LIMIT_NAMES.filter((name) => LIMITS[name].needsRestart);
 const restartParts = Object.fromEntries(
@@ -324,5 +314,5 @@ export const limits: Settings["limits"] = {
   change: { ...SET_BY_HOST, restartParts },
   check: checkLimits,
   json: (given = absent) => ({ limits: jsonOf(LIMITS, given, undefined) }),
-  rows: (given = absent) => ({ Rates: unlessEmpty(ratesText(given)), ...rowsOf(LIMITS, given) }),
+  rows: (given = absent) => rowsOf(LIMITS, given),
 };

@@ -9,7 +9,7 @@ import { volumeNameOf } from "../../../proto/contract/volumes.ts";
 import type { ContainerInfo, WhyReport } from "../../../proto/gen/godwit/v1/api.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
 import { formatCpus } from "../../../shared/text/quantity.ts";
-import { diskAndRateFields, memoryLimitText, processLimitFields } from "../../text/limits.ts";
+import { limitRows, memoryLimitText } from "../../text/limits.ts";
 import { sleepPhrases } from "../../text/sleep.ts";
 import { BackupList } from "./backups.ts";
 import { ContainerCharts } from "./chart.ts";
@@ -70,8 +70,7 @@ function limits(container: ContainerInfo): ComponentChildren {
         kills > 0 && h("span", { class: "bad" }, `, ${kills} killed for lack of memory`),
       ],
     ],
-    ...processLimitFields(container),
-    ...diskAndRateFields(container),
+    ...Object.entries(limitRows(container)),
   ]);
 }
 
