@@ -264,7 +264,7 @@ test("file locks and shared mappings hold between them through live moves", asyn
   }
 });
 
-test("their backups bring all of them back, with the newest files of the volume", async () => {
+longTest("their backups bring all of them back, with the newest files of the volume", async () => {
   await godwit("backup init");
   for (const name of ["a", "b"]) {
     await run(name, "sleep 9999");

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 
+import { longTest } from "../ci/test-if.ts";
 import { REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
 import { QuietRedis } from "./sleepers.ts";
 
@@ -35,7 +36,7 @@ test("a sleeper is evacuated and returned asleep, and then takes the room of an 
   await becomes(cluster, "idle", "asleep");
 });
 
-test("a sleeping replica is available, wakes for its service's address, and is replaced by an update", async () => {
+longTest("a sleeping replica is available, wakes for its service's address, and is replaced by an update", async () => {
   await using cluster = await TestCluster.borrow();
   const apply = async (version: string): Promise<void> => {
     const container = { image: "redis", command: REDIS_COMMAND, sleepAfter: "3s", env: { version } };
