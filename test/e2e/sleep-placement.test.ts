@@ -36,28 +36,31 @@ test("a sleeper is evacuated and returned asleep, and then takes the room of an 
   await becomes(cluster, "idle", "asleep");
 });
 
-longTest("a sleeping replica is available, wakes for its service's address, and is replaced by an update", async () => {
-  await using cluster = await TestCluster.borrow();
-  const apply = async (version: string): Promise<void> => {
-    const container = { image: "redis", command: REDIS_COMMAND, sleepAfter: "3s", env: { version } };
-    const file = JSON.stringify({ name: "web", replicas: 1, container });
-    expect(await cluster.cli(["apply", "-"], file)).toMatchObject({ code: 0 });
-  };
-  const service = () =>
-    cluster.json<{ address: string; available: number; containers: { id: string; state: string }[] }>(
-      "service",
-      "inspect",
-      "web",
-    );
-  const asleep = (): Promise<unknown> =>
-    until("the replica to sleep", async () => (await service()).containers[0]?.state === "asleep");
-  await apply("1");
-  await asleep();
-  const { address, available, containers } = await service();
-  expect(available).toBe(1);
-  await cluster.must("run", "client", "redis", "--", ...REDIS_COMMAND);
-  expect(await cluster.sh("client", `redis-cli -h ${address} ping`)).toContain("PONG");
-  await asleep();
-  await apply("2");
-  expect((await service()).containers.map(({ id }) => id)).not.toContain(containers[0]?.id);
-});
+longTest(
+  "a sleeping replica is available, wakes for its service's address, and is replaced by an update",
+  async () => {
+    await using cluster = await TestCluster.borrow();
+    const apply = async (version: string): Promise<void> => {
+      const container = { image: "redis", command: REDIS_COMMAND, sleepAfter: "3s", env: { version } };
+      const file = JSON.stringify({ name: "web", replicas: 1, container });
+      expect(await cluster.cli(["apply", "-"], file)).toMatchObject({ code: 0 });
+    };
+    const service = () =>
+      cluster.json<{ address: string; available: number; containers: { id: string; state: string }[] }>(
+        "service",
+        "inspect",
+        "web",
+      );
+    const asleep = (): Promise<unknown> =>
+      until("the replica to sleep", async () => (await service()).containers[0]?.state === "asleep");
+    await apply("1");
+    await asleep();
+    const { address, available, containers } = await service();
+    expect(available).toBe(1);
+    await cluster.must("run", "client", "redis", "--", ...REDIS_COMMAND);
+    expect(await cluster.sh("client", `redis-cli -h ${address} ping`)).toContain("PONG");
+    await asleep();
+    await apply("2");
+    expect((await service()).containers.map(({ id }) => id)).not.toContain(containers[0]?.id);
+  },
+);

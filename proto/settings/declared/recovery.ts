@@ -62,7 +62,10 @@ export const FAILOVER = {
 
 export const BACKUPS = {
   backupEverySeconds: {
-    ...inSeconds("--backup-every <duration>", "back it up this often, such as 6h; 0 for the default of 'protect', or else never"),
+    ...inSeconds(
+      "--backup-every <duration>",
+      "back it up this often, such as 6h; 0 for the default of 'protect', or else never",
+    ),
     since: "v0_2",
     change,
     check: (every) => {
