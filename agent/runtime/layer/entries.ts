@@ -93,7 +93,7 @@ function aclOf(name: string, text: string): Buffer {
   }
 }
 
-function fileOf({ bodyBytes, name, pax }: TarHeader, owned: Owned): NewEntry {
+function fileOf({ bodyBytes, pax }: TarHeader, owned: Owned): NewEntry {
   if (pax[SPECIAL_TYPE] === "socket") return { kind: "socket", ...owned };
   const map = pax[SPARSE_MAP];
   const cleared = pax[PATCH];
