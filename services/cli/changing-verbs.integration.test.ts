@@ -129,6 +129,7 @@ describe("commands that change something refuse an incomplete name", () => {
     join: NAMES_NOTHING,
     leave: NAMES_NOTHING,
     doctor: READS,
+    report: READS,
     "certificate create": NAMES_NOTHING,
     "certificate renew": NAMES_NOTHING,
     "certificate replace-authority": NAMES_NOTHING,
