@@ -47,7 +47,6 @@ await Promise.all([
   ),
 ]);
 const check = step("check", () => succeeds(["npm", "run", "--silent", "check"], ALWAYS_YIELDS));
-const simulation = check.then(() => stage("simulation"));
 await stage("sanitized");
 
 // Neither the measuring tests nor the virtual machine keep two cores busy. The machine boots in the gaps of the first, and
@@ -56,7 +55,7 @@ const measuring = stage("measuring");
 const HOSTS = ["timeout", "35m", process.execPath, "test/hosts/main.ts", "--results", resultsOf("hosts")];
 const hosts = step("hosts", () => succeeds(HOSTS, { yieldsUntil: measuring }));
 await measuring;
-await Promise.all([hosts, simulation, stage("services")]);
+await Promise.all([hosts, check, stage("services"), stage("simulation")]);
 
 const failed = stages.flatMap((name) =>
   filesOf(name).flatMap((file) => (file.status === "failed" ? { name, path: file.name } : [])),
