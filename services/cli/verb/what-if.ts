@@ -23,6 +23,11 @@ const COLUMNS: readonly Column<Fate>[] = [
   { title: "REASON", cell: ({ reason }) => reason },
 ];
 
+const LEGEND = `
+LOSES counts writes to the disk; only a checkpoint keeps memory.
+A container that waits stays down until its host is back. Without that host, its files there are lost unless a backup has them.
+`;
+
 const documentOf = (fate: Fate): object => ({
   container: fate.container,
   node: fate.from,
@@ -43,6 +48,7 @@ export async function whatIf(
   if (options.output === "json") return printJson({ nodes, containers: fates.map(documentOf), notices });
   if (fates.length === 0) return say(`there is no container on ${nodes.join(", ")}`);
   process.stdout.write(await table(fates, COLUMNS, false));
+  process.stdout.write(LEGEND);
   const remedies = new Set(fates.flatMap(({ remedy }) => remedy || []));
   if (remedies.size > 0) process.stdout.write("\nTo protect those that wait:\n");
   for (const remedy of remedies) say(`  ${remedy}`);
