@@ -3,10 +3,13 @@
  *
  * Measures requests a second by HTTPS through a route, beside the same Caddy and nginx on a plain host. There, Caddy has a
  * minimal Caddyfile and the same GOGC, and reaches nginx on loopback. wrk runs on a machine outside, and the ways take turns. Asserts nothing.
+ *
+ * With br_netfilter, bridged frames pass a host's IP rules too. Debian does not load it, but Docker does, and some kernels
+ * have it built in. So each way says whether it is on, and nothing depends on this machine's default.
  */
 
 import { spawn } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 
 import { INGRESS_NAME } from "../../proto/contract/ingress.ts";
 import { createEntry } from "../../services/dev/api.ts";
@@ -18,7 +21,7 @@ import { Outside } from "../e2e/peers.ts";
 import { median } from "./statistics.ts";
 import { printedAtEnd } from "./table.ts";
 
-const [SECONDS = 2, ROUNDS = 11] = process.argv.slice(2).map(Number);
+const [SECONDS = 2, ROUNDS = 15] = process.argv.slice(2).map(Number);
 const PLAIN = "10.77.0.201";
 const NGINX = `echo 'daemon off; events {} http { access_log off; server { listen 8080; return 200 ${"x".repeat(1024)}; } }' >/tmp/conf
 exec nginx -c /tmp/conf`;
@@ -68,10 +71,27 @@ for (const node of ["n1", "n2"])
     NGINX,
   );
 
-async function rateOf(
-  { address, host }: { address: string; host: string },
-  seconds: number,
-): Promise<number> {
+const filterBridged = (name: string, isOn: boolean) =>
+  mustRun("ip", [
+    "netns",
+    "exec",
+    prefix + name,
+    "sysctl",
+    `net.bridge.bridge-nf-call-iptables=${Number(isOn)}`,
+  ]);
+const hasBrNetfilter = existsSync("/proc/sys/net/bridge");
+// This bridge stands for the rack's switch.
+if (hasBrNetfilter) await filterBridged("ctl", false);
+
+interface Way {
+  readonly title: string;
+  readonly host: string;
+  readonly address: string;
+  readonly filtersBridged?: boolean;
+}
+
+async function rateOf({ address, filtersBridged = false, host }: Way, seconds: number): Promise<number> {
+  if (hasBrNetfilter) for (const node of ["n1", "n2"]) await filterBridged(node, filtersBridged);
   const hosts = `${cluster.dev.dataDir}/wrk-hosts`;
   writeFileSync(hosts, `${address} ${host}\n`);
   // 'ip netns exec' has mounts of its own.
@@ -84,12 +104,22 @@ async function rateOf(
   return rate;
 }
 
-const ways = [
+const WAYS: readonly Way[] = [
   { title: "plain host", host: "plain.test", address: PLAIN },
   { title: "route, at the address of its host", host: "n1.test", address: "10.77.0.11" },
   { title: "route, at the entry address", host: "n1.test", address: ENTRY_ADDRESS },
-  { title: "the same, with nginx on another host", host: "n2.test", address: ENTRY_ADDRESS },
-].map((way) => ({ ...way, rates: [] as number[] }));
+  {
+    title: "entry address, with br_netfilter",
+    host: "n1.test",
+    address: ENTRY_ADDRESS,
+    filtersBridged: true,
+  },
+  { title: "entry address, with nginx on another host", host: "n2.test", address: ENTRY_ADDRESS },
+];
+const ways = WAYS.filter(({ filtersBridged }) => hasBrNetfilter || filtersBridged !== true).map((way) => ({
+  ...way,
+  rates: [] as number[],
+}));
 for (const way of ways) await until(way.title, () => rateOf(way, 1), 30_000);
 
 using table = printedAtEnd();

@@ -8,7 +8,7 @@ import { partOf, withPart } from "../../reference/markdown.ts";
  */
 export const SECTIONS = {
   moves: "migration --sizes 0,512 --rates 10 --modes auto --rounds 9 --baseline-rounds 3",
-  whole: "whole --times 3",
+  whole: "whole --times 3 --trace",
   routes: "routes",
   databases: "databases --moves 3 --only 'SQL, 1 GB.*volume$|each transaction'",
   crowds: "crowds --moves 3 --only '1 MB|threads|inside|all at work|Debian'",
