@@ -8,11 +8,11 @@ test("a container without a crowd keeps its size", () => {
   expect(withCrowd(SMALL, 3)).toEqual(SMALL);
 });
 
-test("siblings count as threads, and many threads and connections in part", () => {
+test("siblings, and many threads and connections, count in part", () => {
   const large = { ...SMALL, processes: 100, threads: 1164, connections: 5250, descriptors: 5300 };
   expect(withCrowd(large, 98)).toEqual({
     ...SMALL,
-    processes: 2,
+    processes: 17,
     threads: 414,
     connections: 850,
     descriptors: 900,

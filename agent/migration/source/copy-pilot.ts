@@ -21,6 +21,7 @@ import {
   sizeOf,
 } from "../../model/forecast.ts";
 import {
+  bytesPerSecondTo,
   filesMs,
   learnDeparture,
   learnFiles,
@@ -287,9 +288,11 @@ export class CopyPilot implements Disposable {
   sent({ changedPages, hashedPages }: { changedPages: number; hashedPages: number }, frozenMs: number): void {
     const size = { ...this.#size(), hashedBytes: hashedPages * PAGE_BYTES };
     if (size.memoryBytes === 0) return;
-    this.#inputs.host.costs.learn((costs) =>
-      learnDeparture(costs, size, changedPages * PAGE_BYTES, this.#frozenRate(), frozenMs),
-    );
+    const { host, order } = this.#inputs;
+    // The late rounds of a busy container are much slower than the link. At their rate the changed pages would explain
+    // the whole freeze, and the host would learn that the rest costs nothing.
+    const rate = Math.max(this.#frozenRate(), bytesPerSecondTo(host.costs.costs, order.peerNode) ?? 0);
+    host.costs.learn((costs) => learnDeparture(costs, size, changedPages * PAGE_BYTES, rate, frozenMs));
   }
 
   [Symbol.dispose](): void {

@@ -1,0 +1,43 @@
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+
+import { pino } from "pino";
+import { expect, test } from "vitest";
+
+import { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
+import { bytesPerSecondTo, departureMs } from "../../model/move-costs.ts";
+import { PAGE_BYTES } from "../../model/page-size.ts";
+import { CostBook } from "../forecast/cost-book.ts";
+import type { OutgoingMove } from "./copy-job.ts";
+import { CopyPilot } from "./copy-pilot.ts";
+
+const nothing = (): void => undefined;
+
+/** Returns what the pilot uses of a move whose container could not be sampled. */
+const moveWith = (costs: CostBook): OutgoingMove =>
+  ({
+    host: { costs, config: {} },
+    order: MigrationOrder.create({ peerNode: "n2" }),
+    record: { spec: {} },
+    runtime: { cgroup: { cpuUsageUsec: () => 0, limitCpu: nothing } },
+    sampler: { first: Promise.resolve(), subject: nothing, [Symbol.dispose]: nothing },
+    progress: { copying: nothing },
+    signal: new AbortController().signal,
+  }) as unknown as OutgoingMove;
+
+test("a host learns the freeze of a busy container, whose late rounds are much slower than the link", async () => {
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-costs-`);
+  const book = CostBook.open(`${folder.path}/costs.json`, pino({ level: "silent" }));
+  const [pages, changedPages, frozenMs] = [280_000, 3_200, 570];
+  for (let move = 0; move < 5; move += 1) {
+    using pilot = await CopyPilot.begin(moveWith(book));
+    pilot.add({ pages, changedPages: pages, heldPages: 0, tookMs: 16_000 });
+    pilot.add({ pages, changedPages, heldPages: 0, tookMs: 1_000 });
+    pilot.sent({ changedPages, hashedPages: 0 }, frozenMs);
+  }
+  const size = { memoryBytes: pages * PAGE_BYTES, processes: 1 };
+  const rate = bytesPerSecondTo(book.costs, "n2") ?? NaN;
+  const share = departureMs(book.costs, size, changedPages * PAGE_BYTES, rate) / frozenMs;
+  expect(share).toBeGreaterThan(0.9);
+  expect(share).toBeLessThan(1.1);
+});
