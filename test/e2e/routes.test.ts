@@ -158,8 +158,12 @@ longTest(
 
     const { node } = await cluster.container(INGRESS_NAME);
     await cluster.dev.setSilent(node, true);
+    const silentAt = performance.now();
     await until("the failover", async () => (await cluster.container(INGRESS_NAME)).node !== node);
     await eventually(both).toMatchObject(renewed);
+    console.log(
+      `both sites answered ${Math.round(performance.now() - silentAt)} ms after the host fell silent`,
+    );
 
     await cluster.must("ingress", "on", "--internal");
     visitor.roots = [await cluster.must("ingress", "root")];
