@@ -75,6 +75,18 @@ test("both ends fail with the reason why the image is missing", async () => {
   await Promise.all([prepared, received].map((end) => expect(end).rejects.toThrow("no such layer")));
 });
 
+test("the source learns why the target cannot store what it sends", async () => {
+  const { preparation } = fetching();
+  await using stack = new AsyncDisposableStack();
+  const [ends, host] = [pairOfEnds("full"), () => stack.use(new TestHost(server.port))];
+  const receiver = stack.use(await openReceiver({ streams: host(), ends: ends.target, signal }));
+  const sender = stack.use(await openSender({ streams: host(), ends: ends.source, signal }));
+  const received = preparation.receive(receiver, () => Promise.reject(new Error("the disk is full")));
+  await expect(received).rejects.toThrow("the disk is full");
+  await receiver[Symbol.asyncDispose]();
+  await expect(sender.finish()).rejects.toThrow("the disk is full");
+});
+
 test("a source of an earlier version may not begin before the image is here", async () => {
   const { preparation } = fetching();
   await Promise.all([

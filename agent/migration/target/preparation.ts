@@ -88,7 +88,10 @@ export class Preparation<T> implements AsyncDisposable {
     try {
       return await take(this.isDone ? records : this.#heldBack(records));
     } catch (error) {
-      throw this.#failure ?? error;
+      const failure = this.#failure ?? error;
+      // The source may report first, and would only know that the stream was closed.
+      receiver.abort(messageForPeer(failure));
+      throw failure;
     }
   }
 
