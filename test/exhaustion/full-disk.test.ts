@@ -106,7 +106,16 @@ async function expectWhole(name: string): Promise<void> {
   expect(await cluster.sh(name, `${WRITE} && ${SUMS}`)).toBe(sums);
 }
 
-async function expectNothingLeft(): Promise<void> {
+/**
+ * A target cannot rule out that its copy of a volume has writes of its own if the move was rolled back after the switch,
+ * or if it had no room to note the end of the move. It then keeps the copy, which the operator must be able to see and remove.
+ */
+async function removeKeptVolumes(): Promise<void> {
+  for (const { id, volume } of await cluster.json<{ id: string; volume: string | null }[]>("kept", "ls"))
+    if (volume === "data") await godwit(`kept rm --now ${id}`);
+}
+
+async function expectNothingLeft(tidy?: () => Promise<void>): Promise<void> {
   const { id, node: home } = await cluster.container("db");
   expect(cluster.runningOn(id)).toEqual([home]);
   const left = async (): Promise<string[]> => [
@@ -116,7 +125,9 @@ async function expectNothingLeft(): Promise<void> {
     ...(await names("volume ls")).filter((name) => name !== "data"),
     ...(await names("image ls")).filter((name) => /moment|copy/.test(name)),
   ];
-  await expect.poll(left, { timeout: SETTLE_MS }).toEqual([]);
+  await expect
+    .poll(() => (tidy === undefined ? left() : tidy().then(left)), { timeout: SETTLE_MS })
+    .toEqual([]);
 }
 
 test("a volume that was written to on a full disk has a warning, and all synced files after a restart", async () => {
@@ -156,7 +167,7 @@ describe.each(["source", "target"])("the %s's disk runs full", (full) => {
     }
     await expectWhole("db");
     await cluster.sh("db", `${cold ? "touch" : "ls"} /dev/shm/same-run`);
-    await expectNothingLeft();
+    await expectNothingLeft(full === "target" ? removeKeptVolumes : undefined);
   });
 });
 
