@@ -25,7 +25,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     },
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
-    volumes: { report: () => ({}), kept: { count: 0 } },
+    volumes: { report: () => ({}), kept: { count: 0 }, hear: () => undefined },
     network: { fault: "", report: () => ({}), expectDirectory: () => undefined },
     fence: {
       armedMs: undefined,
@@ -124,10 +124,12 @@ test("a host that fails to make one report sends the next one as usual", async (
 test.each([
   ["a freeze", { phase: MigrationPhase.FROZEN }, 200],
   ["progress", { bytesDone: 1 }, 200],
+  ["a prepared target", { phase: MigrationPhase.READY }, 0],
+  ["a complete dump", { phase: MigrationPhase.DUMPED }, 0],
   ["a restored container", { phase: MigrationPhase.RESTORED }, 0],
   ["a failure", { phase: MigrationPhase.FAILED }, 0],
   ["a request for pages", { pageSession: 1 }, 0],
-])("during a blackout, %s (%o) is reported after %i ms", async (_, change, afterMs) => {
+])("during a move, %s (%o) is reported after %i ms", async (_, change, afterMs) => {
   const reportedAt: number[] = [];
   const host = hostThat(() => {
     reportedAt.push(performance.now());
@@ -137,7 +139,6 @@ test.each([
   await using reporter = new Reporter(host, NodeInfo.fromPartial({ name: "n1" }), "i");
   reporter.start(Object.create(node, { migrationReports: { value: () => [migration] } }) as Node);
   await vi.advanceTimersByTimeAsync(0);
-  host.blackouts.begin();
   reporter.wake();
   await vi.advanceTimersByTimeAsync(0);
   migration = { ...migration, ...change };
@@ -152,6 +153,8 @@ test("a reporter that holds a report back closes without waiting", async () => {
   host.blackouts.begin();
   const reporter = new Reporter(host, NodeInfo.fromPartial({ name: "n1" }), "i");
   reporter.start(node);
+  await vi.advanceTimersByTimeAsync(0);
+  reporter.wake();
   await vi.advanceTimersByTimeAsync(0);
   const closed = reporter[Symbol.asyncDispose]();
   await vi.advanceTimersByTimeAsync(0);

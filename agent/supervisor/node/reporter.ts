@@ -33,7 +33,7 @@ const INTERVAL_MS = 1_000;
 /** Minimum number of reports per lease, whatever the leader asks for: the lease must survive a lost report. */
 const REPORTS_PER_LEASE = 3;
 const ANSWER_WITHIN_MS = 3_000;
-/** A blackout delays a report for no longer than this. */
+/** A move delays a report for no longer than this. */
 const QUIET_MS = 200;
 /** The host's usage is cached for this long: measuring reads every container's cgroup, and a move causes a dozen reports. */
 const USE_HOLDS_MS = 900;
@@ -44,19 +44,24 @@ interface Use {
   readonly pressure: Pressure | undefined;
 }
 
-/** Summarises the phases that the leader needs to advance moves. It does not act on FROZEN, which counts as COPYING. */
-const stagesOf = (migrations: readonly MigrationReport[]): string =>
+/** The leader does not act on these phases. In RECEIVING, it has heard of READY: otherwise the source would not send. */
+const PASSING: ReadonlySet<MigrationPhase> = new Set([
+  MigrationPhase.PREPARING,
+  MigrationPhase.COPYING,
+  MigrationPhase.RECEIVING,
+  MigrationPhase.FROZEN,
+]);
+
+/** Names the states of moves that the leader needs to advance them. */
+const stagesOf = (migrations: readonly MigrationReport[]): string[] =>
   migrations
-    .map(
-      ({ id, pageSession, phase }) =>
-        `${id} ${pageSession} ${phase === MigrationPhase.FROZEN ? MigrationPhase.COPYING : phase}`,
-    )
-    .join();
+    .filter(({ pageSession, phase }) => !PASSING.has(phase) || pageSession > 0)
+    .map(({ id, pageSession, phase }) => `${id} ${pageSession} ${phase}`);
 
 /**
  * Reports every second, or less often if the leader of many nodes asks for that, and at once when something
  * has changed. Only one report is under way at a time; changes in the meantime are part of the next one.
- * During a blackout, reports that no move needs wait for up to QUIET_MS.
+ * During a move or another blackout, reports that no move needs wait for up to QUIET_MS.
  */
 export class Reporter implements AsyncDisposable {
   readonly #connection: NatsConnection;
@@ -72,7 +77,7 @@ export class Reporter implements AsyncDisposable {
   #imagesAtMs = 0;
   #answered: boolean | undefined;
   /** The stages of moves in the last report that the leader has accepted. */
-  #knownStages = "";
+  #knownStages: readonly string[] = [];
   #intervalMs = INTERVAL_MS;
   readonly #book: ReportBook;
   readonly #ownLimits = new OwnLimits();
@@ -129,15 +134,17 @@ export class Reporter implements AsyncDisposable {
   }
 
   #mayWait(node: Node): boolean {
+    const moves = node.migrationReports();
     return (
       !this.#closed &&
-      this.#host.blackouts.isAnyUnderWay &&
-      stagesOf(node.migrationReports()) === this.#knownStages
+      this.#answered === true &&
+      (this.#host.blackouts.isAnyUnderWay || moves.length > 0) &&
+      stagesOf(moves).every((stage) => this.#knownStages.includes(stage))
     );
   }
 
   /**
-   * Holds a report back during a blackout, in which the container's record changes several times. Each report
+   * Holds a report back during a move, in which records and figures change dozens of times. Each report
    * takes milliseconds here and at the leader, and the one that asks for the switch would queue behind them.
    */
   async #keepQuiet(node: Node): Promise<void> {
