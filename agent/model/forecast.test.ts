@@ -102,3 +102,15 @@ test("a limit on bandwidth lengthens the whole move, but not what is sent in the
   expect(limited?.blackoutMs).toBe(free?.blackoutMs);
   expect(forecastMove(terms(200, 0, capped)).totalMs).toBeGreaterThan(forecastMove(terms(200, 0)).totalMs);
 });
+
+test("files that are written during the copy are sent again, but each pass sends them at most once", () => {
+  const filesystemBytes = 2e9;
+  const writing = (writtenBytesPerSecond: number) => {
+    const quiet = terms(1_000, 20);
+    return forecastMove({ ...quiet, subject: { ...quiet.subject, filesystemBytes, writtenBytesPerSecond } });
+  };
+  const [quiet, busy, frantic] = [writing(0), writing(20e6), writing(1e12)];
+  expect(busy.copiedBytes - quiet.copiedBytes).toBeGreaterThan((0.9 * 20e6 * quiet.totalMs) / 1000);
+  expect(busy.totalMs).toBeGreaterThan(1.1 * quiet.totalMs);
+  expect(frantic.copiedBytes).toBeLessThan(frantic.rounds * (filesystemBytes + frantic.memoryBytes));
+});

@@ -12,7 +12,13 @@ import {
   type StoredSize,
 } from "./move-costs.ts";
 import { PAGE_BYTES } from "./page-size.ts";
-import { type CopiedRound, type CopyDecision, decideAfterRound, HOT_AFTER_MS } from "./freeze-rule.ts";
+import {
+  type CopiedRound,
+  type CopyDecision,
+  decideAfterRound,
+  HOT_AFTER_MS,
+  WORTH_A_PASS_BYTES,
+} from "./freeze-rule.ts";
 
 /** Upper limit for simulated rounds; the stop rule always ends a move earlier. */
 const MAX_ROUNDS = 100;
@@ -22,6 +28,8 @@ const SLICES = 32;
 const BUSY_PROCESS_MS = 20;
 /** Files outside volumes are counted before their copy, scanned after it and then deleted, which adds this share to it. */
 const AROUND_COPY = 0.3;
+/** If files keep changing, the steps "catch up" and "settle" each end with one more round. */
+const CLOSING_ROUNDS = 2;
 
 /** Measurements of a running container. */
 export interface MoveSubject extends StoredSize {
@@ -40,6 +48,8 @@ export interface MoveSubject extends StoredSize {
   /** The part of `memoryPages` that is shared memory. */
   readonly sharedPages?: number;
   readonly logBytes?: number;
+  /** The rate at which it writes to files. */
+  readonly writtenBytesPerSecond?: number;
   readonly dirty: readonly DirtySample[];
   /** Compressed size of the memory as a share of its size, from 0 to 1. */
   readonly compressedShare: number;
@@ -147,6 +157,43 @@ export const firstCopyMs = (costs: MoveCosts, size: StoredSize, linkBytesPerSeco
 const aroundCopyMs = (costs: MoveCosts, size: StoredSize): number =>
   AROUND_COPY * (filesMs(costs, size) - filesMs(costs, { ...size, files: 0 }));
 
+/** Simulates the passes in which files and volumes catch up with what the container writes during the copy. */
+class FilePasses {
+  bytes = 0;
+  ms = 0;
+  readonly #terms: MoveToForecast;
+  #behindBytes = 0;
+
+  constructor(terms: MoveToForecast) {
+    this.#terms = terms;
+  }
+
+  /** Lets the container write for this long. */
+  run(ms: number): void {
+    this.#behindBytes += ((this.#terms.subject.writtenBytesPerSecond ?? 0) * ms) / 1000;
+  }
+
+  /** Makes a pass if one is due, and returns its time. */
+  catchUp(): number {
+    const { bytesPerSecond, costs, linkBytesPerSecond = bytesPerSecond, subject } = this.#terms;
+    const { filesystemBytes: allBytes, slowdown = 1, volumes = 0 } = subject;
+    // The rate counts each write to the same place, but a pass sends that place once.
+    const filesystemBytes = Math.min(this.#behindBytes, allBytes);
+    if (filesystemBytes <= WORTH_A_PASS_BYTES) return 0;
+    const compressedFileBytes = (onLink(subject) * filesystemBytes) / allBytes;
+    const ms = firstCopyMs(
+      costs,
+      { filesystemBytes, compressedFileBytes, slowdown, volumes },
+      linkBytesPerSecond,
+    );
+    this.bytes += filesystemBytes;
+    this.ms += ms;
+    this.#behindBytes = 0;
+    this.run(ms);
+    return ms;
+  }
+}
+
 export function forecastMove(terms: MoveToForecast): Forecast {
   const { subject, costs, bytesPerSecond, budgetMs } = terms;
   const { memoryPages, dirty } = subject;
@@ -159,6 +206,9 @@ export function forecastMove(terms: MoveToForecast): Forecast {
   });
   const rounds: CopiedRound[] = [];
   const lookingMs = BUSY_PROCESS_MS * subject.processes * ((subject.slowdown ?? 1) - 1);
+  const firstFilesMs = firstCopyMs(costs, subject, terms.linkBytesPerSecond ?? bytesPerSecond);
+  const passes = new FilePasses(terms);
+  passes.run(firstFilesMs);
   let cpuPercent = 100;
   const isPostcopy = terms.mode === "postcopy";
   let decision: CopyDecision = {
@@ -176,13 +226,16 @@ export function forecastMove(terms: MoveToForecast): Forecast {
       const changedPages =
         before === undefined
           ? memoryPages - hotPages
-          : curve.pagesAfter((before.tookMs * (before.cpuPercent ?? 100)) / 100);
+          : curve.pagesAfter(((before.tookMs + passes.catchUp()) * (before.cpuPercent ?? 100)) / 100);
       const tookMs =
         scanMs(costs, memoryBytes) + lookingMs + ((changedPages * PAGE_BYTES) / bytesPerSecond) * 1000;
       rounds.push({ pages: memoryPages, changedPages, hotPages, tookMs, cpuPercent });
+      passes.run((tookMs * cpuPercent) / 100);
     }
   }
+  passes.catchUp();
   const last = rounds.at(-1);
+  const closingMs = passes.bytes > 0 && rounds.length > 1 ? CLOSING_ROUNDS * (last?.tookMs ?? 0) : 0;
   const unsentPages = isPostcopy ? 0 : memoryPages;
   const frozenPages =
     last === undefined ? unsentPages : curve.pagesAfter((last.tookMs * (last.cpuPercent ?? 100)) / 100);
@@ -195,13 +248,17 @@ export function forecastMove(terms: MoveToForecast): Forecast {
     totalMs:
       overheadMs(costs) +
       aroundCopyMs(costs, subject) +
-      firstCopyMs(costs, subject, terms.linkBytesPerSecond ?? bytesPerSecond) +
+      firstFilesMs +
+      passes.ms +
+      closingMs +
       (((subject.logBytes ?? 0) + followingPages * PAGE_BYTES) / bytesPerSecond) * 1000 +
       rounds.reduce((sum, round) => sum + round.tookMs, blackoutMs),
     memoryBytes,
-    copiedBytes: Math.round(copiedPages * PAGE_BYTES + storedBytes),
+    copiedBytes: Math.round(copiedPages * PAGE_BYTES + storedBytes + passes.bytes),
     sentBytes: Math.round(
-      copiedPages * PAGE_BYTES * subject.compressedShare + onLink(subject) + (subject.logBytes ?? 0),
+      copiedPages * PAGE_BYTES * subject.compressedShare +
+        onLink(subject) * (1 + passes.bytes / (subject.filesystemBytes || 1)) +
+        (subject.logBytes ?? 0),
     ),
     dirtyBytesPerSecond: curve.pagesAfter(1_000) * PAGE_BYTES,
     cpuPercent,

@@ -51,6 +51,8 @@ const SMALL_CHANGE_PAGES = (2 * 1024 * 1024) / PAGE_BYTES;
 const WORTHWHILE = 0.7;
 /** The first round looks for hot pages when it has lasted this long, and then at such intervals. */
 export const HOT_AFTER_MS = 200;
+/** A round begins with files and volumes if they are expected to be this far behind. */
+export const WORTH_A_PASS_BYTES = 4 * 1024 * 1024;
 /** Largest number of rounds at one CPU share of the container. */
 export const MAX_ROUNDS = 5;
 /** Without a budget, a container is slowed down only if its blackout would be longer than this. */

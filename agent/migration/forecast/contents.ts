@@ -1,4 +1,4 @@
-/** Counts what CRIU spends time on in a container besides its memory: threads, sockets and open files. */
+/** Counts what a move spends time on besides memory and files: threads, sockets, open files and new writes. */
 
 import type { MoveSize } from "../../model/move-costs.ts";
 import { statOf } from "../../native/cached-status.ts";
@@ -21,6 +21,13 @@ export function contentsOf(pids: readonly number[], watchedFiles: number): Conte
   }
   return { threads, connections: connectionsOf(pids), descriptors };
 }
+
+/** Returns how much these processes and their ended children have written to files, or 0 if the kernel does not count that. */
+export const writtenBytesOf = (pids: readonly number[]): number =>
+  pids.reduce(
+    (sum, pid) => sum + Number(/^write_bytes: (\d+)$/m.exec(readText(`/proc/${pid}/io`))?.[1] ?? 0),
+    0,
+  );
 
 /** Estimates the number of siblings: single-threaded forks that have not called exec, minus one model per family. */
 export function siblingsAmong(pids: readonly number[]): number {

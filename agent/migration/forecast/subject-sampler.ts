@@ -12,6 +12,7 @@ import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import { PARTS } from "../parts/all.ts";
 import type { Subject } from "../parts/part.ts";
+import { writtenBytesOf } from "./contents.ts";
 import { MemorySample } from "./memory-sample.ts";
 
 /** Milliseconds after which the sampled pages are read again, counted from when the sample was taken. */
@@ -30,6 +31,7 @@ export class SubjectSampler implements Disposable {
   readonly #amounts: Amounts[] = [];
   #markedPages = 0;
   #slowdown = 1;
+  #writtenBytesPerSecond = 0;
   #takenAtMs = 0;
   #isCopied = false;
   /** Resolves when there is enough to make a forecast from. */
@@ -66,6 +68,7 @@ export class SubjectSampler implements Disposable {
     signal.throwIfAborted();
     for (const pid of marked) clearBits(pid);
     this.#takenAtMs = performance.now();
+    const writtenBytes = writtenBytesOf(sample.pids);
     for (const part of Object.values(PARTS))
       this.#amounts.push(await part.estimate({ ...subject, sample, signal }));
     this.#sample = sample;
@@ -76,6 +79,8 @@ export class SubjectSampler implements Disposable {
       if (!this.#isCopied) this.#markedPages = await markedPages(marked, fairTurns(signal));
       const busyCores = (containers.cpuUsageUsec() - usedUsec) / 1000 / (performance.now() - this.beganAt);
       this.#slowdown = Math.max(this.#slowdown, slowdownOf(busyCores, availableParallelism()));
+      const newBytes = Math.max(0, writtenBytesOf(sample.pids) - writtenBytes);
+      this.#writtenBytesPerSecond = (1000 * newBytes) / (performance.now() - this.#takenAtMs);
       looked();
     }
   }
@@ -99,6 +104,7 @@ export class SubjectSampler implements Disposable {
     return {
       ...sumOf([...this.#amounts, { comparedBytes: this.#markedPages * PAGE_BYTES }]),
       slowdown: this.#slowdown,
+      writtenBytesPerSecond: this.#writtenBytesPerSecond,
       dirty,
       compressedShare,
     };

@@ -105,8 +105,8 @@ export class CopyPilot implements Disposable {
 
   #makeForecast(move: MoveToForecast): void {
     const { progress, sampler } = this.#inputs;
-    const { dirty = [], slowdown = 1 } = sampler.subject() ?? {};
-    this.#move = { ...move, subject: { ...move.subject, dirty, slowdown } };
+    const { dirty = [], slowdown = 1, writtenBytesPerSecond = 0 } = sampler.subject() ?? {};
+    this.#move = { ...move, subject: { ...move.subject, dirty, slowdown, writtenBytesPerSecond } };
     this.#forecast = forecastMove(this.#move);
     progress.forecast(forecastMessage(move, this.#forecast));
     progress.estimate(this.#forecast.copiedBytes);

@@ -1,7 +1,7 @@
 /** The steps of a copy during which the container runs. Files go first, because memory changes faster. */
 
 import { type MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { MAX_ROUNDS } from "../../model/freeze-rule.ts";
+import { MAX_ROUNDS, WORTH_A_PASS_BYTES } from "../../model/freeze-rule.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { carriesVolumes } from "../../volumes/moving-volumes.ts";
 import { PART_NAMES, type Parts } from "../parts/all.ts";
@@ -12,8 +12,6 @@ import type { Copy } from "./copy-job.ts";
 const LATE_ROUNDS = 2;
 /** The extra round after a wait is skipped if the wait was shorter than this: it would cost more than it saves. */
 const WORTH_A_ROUND_MS = 20;
-/** A round begins with files and volumes if they are expected to be this far behind. */
-const WORTH_A_PASS_BYTES = 4 * 1024 * 1024;
 const LONG_COPY_BYTES = 64 * 1024 * 1024;
 
 export class RunningCopy {
