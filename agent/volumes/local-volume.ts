@@ -69,6 +69,7 @@ export class LocalVolume {
   #isEnforced = false;
   /** Whether this agent knows that another host has all writes to the live files. The notes may not say so yet. */
   #isKnownCopy: boolean;
+  #owesLastNote = false;
 
   /** @param earlier resolves when nothing else works on the folder any more */
   constructor(folder: string, order: VolumeOrder, host: VolumeSurroundings, earlier?: Promise<void>) {
@@ -419,7 +420,19 @@ export class LocalVolume {
     if (wasFilled && !this.files.hasLive && this.files.snapshots().length === 0)
       return await unmountAndRemove(this.folder);
     await this.#unmount();
-    if (this.#isKnownCopy && this.notes !== undefined) this.note({ isCopy: true, arrival: undefined });
+    this.#owesLastNote = this.#isKnownCopy;
+    this.writeLastNote();
+  }
+
+  /**
+   * Notes that the closed volume is only a spare copy, unless that is done. A full disk can prevent it, and the copy then
+   * counts as one with writes of its own. Returns whether the notes have changed.
+   */
+  writeLastNote(): boolean {
+    if (!this.#owesLastNote || this.notes === undefined) return false;
+    this.note({ isCopy: true, arrival: undefined });
+    this.#owesLastNote = false;
+    return true;
   }
 
   #missing(): GodwitError {

@@ -35,6 +35,8 @@ export class VolumeStore implements Disposable {
   /** Folders that are being closed, renamed or deleted. Nothing else may touch them meanwhile. */
   readonly #leaving = new Map<string, Promise<void>>();
   readonly #gatherings = new Map<string, Gathering>();
+  /** Volumes that have had no orders since they were closed, and may still lack their last note. */
+  readonly #closed = new Map<string, LocalVolume>();
   readonly #tidying = new Set<LocalVolume>();
   readonly #faults = new WeakMap<object, string>();
   readonly #shouldChoresWait: () => boolean;
@@ -72,11 +74,13 @@ export class VolumeStore implements Disposable {
     for (const [id, volume] of this.#volumes) {
       if (listed.has(id)) continue;
       this.#volumes.delete(id);
+      this.#closed.set(id, volume);
       void this.#leave(id, () => volume.close());
     }
     for (const [id, order] of listed) {
       const known = this.#volumes.get(id);
       this.kept.forget(id);
+      this.#closed.delete(id);
       if (known !== undefined) known.follow(order);
       else
         this.#volumes.set(
@@ -207,8 +211,17 @@ export class VolumeStore implements Disposable {
     }
     try {
       if (this.#orders !== undefined) this.kept.look();
+      this.#writeLastNotes();
     } catch (error) {
       this.#warn(this, error);
+    }
+  }
+
+  #writeLastNotes(): void {
+    for (const [id, volume] of this.#closed) {
+      if (this.#leaving.has(id)) continue;
+      if (volume.writeLastNote()) this.kept.forget(id);
+      this.#closed.delete(id);
     }
   }
 
