@@ -59,8 +59,21 @@ function load(top: string, verb: string, { digest }: BundleNote): typeof main {
       if (code === 0) keep(cache, Buffer.concat([head, script.createCachedData()]));
     });
   const exports = {} as { main: typeof main };
-  (script.runInThisContext() as (...given: unknown[]) => void)(exports, createRequire(import.meta.url), top);
+  (script.runInThisContext() as (...given: unknown[]) => void)(exports, lazyRequire(), top);
   return exports.main;
+}
+
+/** Node takes milliseconds to load each of these, and a usual command calls none of them. */
+const RARELY_USED = /^(node:)?(child_process|crypto|dns|fs\/promises|readline|zlib)$/;
+
+/** The bundle requires all modules at its top. The rarely used ones are loaded only when it reads one of their exports. */
+function lazyRequire(): (name: string) => unknown {
+  const require = createRequire(import.meta.url);
+  const lazily = (name: string): unknown =>
+    RARELY_USED.test(name)
+      ? new Proxy({}, { get: (_, key) => Reflect.get(require(name), key) })
+      : require(name);
+  return Object.assign(lazily, { resolve: require.resolve });
 }
 
 /** Writes atomically: V8 does not validate cached code, so a power cut must not leave half a file. */

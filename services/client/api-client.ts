@@ -1,7 +1,6 @@
 /** The API as async functions and iterables. With several schedulers, calls find the one that leads. */
 
-import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import {
   connectivityState,
@@ -49,10 +48,21 @@ interface Endpoint {
   readonly stub: GodwitClient;
 }
 
+/** Asks the kernel, because loading node:crypto would add milliseconds to the start of every command. */
+function randomHex(length: number): string {
+  const [bytes, source] = [Buffer.alloc(length), openSync("/dev/urandom", "r")];
+  try {
+    readSync(source, bytes);
+  } finally {
+    closeSync(source);
+  }
+  return bytes.toString("hex");
+}
+
 /** Makes metadata with a request id, by which the scheduler recognizes retries and carries the request out once. */
 export function requestMetadata(): Metadata {
   const metadata = new Metadata();
-  metadata.set("godwit-request", randomBytes(8).toString("hex"));
+  metadata.set("godwit-request", randomHex(8));
   return metadata;
 }
 
@@ -65,7 +75,7 @@ export class ApiClient implements Disposable {
   renewal: Renewal | undefined;
   readonly #endpoints: Endpoint[];
   /** When a new token arrives, the API finds this client's open calls by this id. */
-  readonly #id = randomBytes(16).toString("hex");
+  readonly #id = randomHex(16);
   #env: Environment;
   #newerToken: string | undefined;
   readonly #forAddress: string | undefined;
