@@ -102,8 +102,8 @@ export class ProcessMemory implements Disposable {
     const take = (start: number, end: number): void => {
       runs.push({ address: start, pages: (end - start) / PAGE_BYTES });
     };
-    for (const mapping of mappings) {
-      for (const _ of this.findPages(mapping, take)) {
+    for (const range of joinedRanges(mappings)) {
+      for (const _ of this.findPages(range, take)) {
         yield NO_PAGES;
         yield* runs;
         runs = [];
@@ -153,7 +153,7 @@ export class ProcessMemory implements Disposable {
     }
   }
 
-  *#mappingsInSteps(): Generator<typeof NO_PAGES, Mapping[]> {
+  *#mappingsInSteps(): Generator<typeof NO_PAGES, AnyMapping[]> {
     return (yield* this.#layout()).filter(({ own }) => own);
   }
 
@@ -197,4 +197,18 @@ export class ProcessMemory implements Disposable {
     closeSync(this.#memory);
     closeSync(this.#pagemap);
   }
+}
+
+/**
+ * A program's libraries make hundreds of adjacent mappings, which one search can cover. An inaccessible mapping ends a
+ * range, because it may cut a read short.
+ */
+function joinedRanges(mappings: readonly AnyMapping[]): AddressRange[] {
+  const joined: { start: number; end: number }[] = [];
+  for (const [at, { end, start }] of mappings.entries()) {
+    const last = joined.at(-1);
+    if (last?.end === start && mappings[at - 1]?.usable === true) last.end = end;
+    else joined.push({ start, end });
+  }
+  return joined;
 }

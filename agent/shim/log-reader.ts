@@ -1,8 +1,18 @@
 /** Reads and follows the log of a container. */
 
-import { type FSWatcher, watch } from "node:fs";
-import { type FileHandle, open, readFile } from "node:fs/promises";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  type FSWatcher,
+  openSync,
+  read,
+  readFileSync,
+  watch,
+} from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { promisify } from "node:util";
 
 import { GodwitError } from "../../shared/error.ts";
 import { CURRENT, INDEX, parseIndex, PREVIOUS } from "./log-index.ts";
@@ -25,7 +35,7 @@ export interface LogPiece {
 }
 
 interface OpenLogFile {
-  readonly handle: FileHandle;
+  readonly handle: number;
   readonly baseOffset: number;
   readonly sizeBytes: number;
 }
@@ -33,26 +43,27 @@ interface OpenLogFile {
 const endOf = (file: OpenLogFile | undefined): number =>
   file === undefined ? 0 : file.baseOffset + file.sizeBytes;
 
+const readAsync = promisify(read);
 const READ_BYTES = 64 * 1024;
 /** Interval of additional checks, because on some file systems a watch reports nothing. */
 const POLL_MS = 1_000;
 
 /**
  * Opens the files of the log, oldest first, as they are at one moment. If a rotation happens meanwhile, tries
- * again.
+ * again. Only content is read on another thread: a move comes here several times, also in its blackout.
  */
 async function withFiles<T>(dir: string, use: (files: readonly OpenLogFile[]) => Promise<T>): Promise<T> {
   const path = join(dir, INDEX);
   for (let attempt = 0; attempt < 100; attempt += 1) {
-    const before = await readOrEmpty(path);
-    const handles: FileHandle[] = [];
+    const before = readOrEmpty(path);
+    const handles: number[] = [];
     try {
       const files: OpenLogFile[] = [];
       for (const name of [PREVIOUS, CURRENT]) {
-        const handle = await openOrNothing(join(dir, name));
+        const handle = openOrNothing(join(dir, name));
         if (handle === undefined) continue;
         handles.push(handle);
-        const { ino, size } = await handle.stat();
+        const { ino, size } = fstatSync(handle);
         const known = parseIndex(before).files.find(({ inode }) => inode === ino);
         if (known !== undefined) files.push({ handle, baseOffset: known.baseOffset, sizeBytes: size });
       }
@@ -63,10 +74,11 @@ async function withFiles<T>(dir: string, use: (files: readonly OpenLogFile[]) =>
         (files.length > 0 || before === "") &&
         // A rotation between the two opens would skip a file and leave a gap.
         files.every((file, i) => i === 0 || file.baseOffset === endOf(files[i - 1]));
-      if (settled && (await readOrEmpty(path)) === before) return await use(files);
+      if (settled && readOrEmpty(path) === before) return await use(files);
     } finally {
-      for (const handle of handles) await handle.close();
+      for (const handle of handles) closeSync(handle);
     }
+    await delay(1);
   }
   throw new GodwitError(
     "unavailable",
@@ -91,7 +103,7 @@ export function readLog(dir: string, offset: number, maximumBytes: number = READ
     if (file === undefined) return { offset: from, data: Buffer.alloc(0) };
     const inFile = from - file.baseOffset;
     const buffer = Buffer.allocUnsafe(Math.min(Math.max(maximumBytes, 32 * 1024), file.sizeBytes - inFile));
-    const { bytesRead } = await file.handle.read(buffer, 0, buffer.length, inFile);
+    const { bytesRead } = await readAsync(file.handle, buffer, 0, buffer.length, inFile);
     // The writer may be in the middle of a line.
     return { offset: from, data: buffer.subarray(0, buffer.subarray(0, bytesRead).lastIndexOf(NEWLINE) + 1) };
   });
@@ -112,7 +124,7 @@ export function tailOffset(dir: string, lines: number): Promise<number> {
     for (const file of files.toReversed()) {
       for (let end = file.sizeBytes; end > 0;) {
         const start = Math.max(0, end - READ_BYTES);
-        await file.handle.read(buffer, 0, end - start, start);
+        await readAsync(file.handle, buffer, 0, end - start, start);
         for (let at = buffer.lastIndexOf(NEWLINE, end - start - 1); at >= 0;) {
           wanted -= 1;
           if (wanted === 0) return file.baseOffset + start + at + 1;
@@ -202,18 +214,18 @@ class FolderChanges implements Disposable {
   }
 }
 
-async function readOrEmpty(path: string): Promise<string> {
+function readOrEmpty(path: string): string {
   try {
-    return await readFile(path, "utf8");
+    return readFileSync(path, "utf8");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
     throw error;
   }
 }
 
-async function openOrNothing(path: string): Promise<FileHandle | undefined> {
+function openOrNothing(path: string): number | undefined {
   try {
-    return await open(path, "r");
+    return existsSync(path) ? openSync(path, "r") : undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;

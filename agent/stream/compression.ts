@@ -43,6 +43,8 @@ export function sizeIn(form: CompressedForm, bytes: Uint8Array): number {
 export interface Surroundings extends Pick<Outlook, "linkMsPerByte" | "backlogBytes" | "urgent"> {
   /** The caller has nothing to do until this chunk is sent, so another thread would only delay it. */
   readonly isAwaited: boolean;
+  /** The stream is still so short that trying other forms would cost more than they could save. */
+  readonly isShort?: boolean;
 }
 
 /** Chooses a form for each chunk, and makes a sealed message of it. */
@@ -74,7 +76,7 @@ export class ChunkMaker {
     const threads = this.#threads.count;
     const form = chooseForm({ ...surroundings, bytes, costs: this.#book.costs, threads, before: this.#form });
     this.#form = form;
-    const trial = this.#book.trial(bytes, this.#nowMs());
+    const trial = surroundings.isShort ? undefined : this.#book.trial(bytes, this.#nowMs());
     const forms = [...new Set([form, trial])].filter((one) => one !== undefined && one !== "stored");
     const job = new Float64Array(JOB.end);
     for (const [at, one] of forms.entries()) job[JOB.levels + at] = LEVELS[one];

@@ -29,6 +29,7 @@ const CHUNKS_PER_TURN = 4;
 /** Under a rate limit, a chunk holds at most the data sent in this time, so that progress stays visible. */
 const LIMITED_CHUNK_MS = 250;
 const MIN_LIMITED_CHUNK_BYTES = 128 * 1024;
+const SHORT_BYTES = 4 * 1024 * 1024;
 
 export interface SenderOptions {
   readonly streams: StreamHost;
@@ -332,6 +333,7 @@ class StreamSender implements LinkedSender {
       backlogBytes: this.#rate.backlogBytes,
       urgent: this.#blackout !== undefined,
       isAwaited: why !== "full",
+      isShort: this.rawBytes < SHORT_BYTES,
     });
     this.#coming.add(made, (message) => {
       if (this.#settled) return;

@@ -21,7 +21,7 @@ import { COMPRESSED_FORMS } from "../../stream/form-choice.ts";
 const SAMPLE_PAGES = 4_096;
 /** A small container has one page in this many sampled, but at least FEWEST_PAGES: reading all would cost as much as a round. */
 const SAMPLED_EVERY = 8;
-const FEWEST_PAGES = 200;
+const FEWEST_PAGES = 64;
 /** Pages read before the event loop gets a turn. */
 const PAGES_PER_TURN = 256;
 /** Pages compressed to estimate the compressed size, 1 MiB in all. */
@@ -134,7 +134,8 @@ export class MemorySample {
     });
     if (kept.length === 0) return;
     const raw = Buffer.concat(kept);
-    for (const form of COMPRESSED_FORMS) {
+    // A few pages cannot tell which form is best.
+    for (const form of kept.length < FEWEST_PAGES ? (["dense"] as const) : COMPRESSED_FORMS) {
       this.compressedShare = Math.min(this.compressedShare, sizeIn(form, raw) / raw.length);
       await setImmediate();
     }

@@ -61,6 +61,9 @@ export class Changes implements FileEvents {
 /** Caches, by file system type, whether it reports writes that are made through an overlayfs above it. */
 const reportsOverlay = new Map<number, boolean>();
 
+/** Names the file systems on which a journal has worked. Each container has its own tmpfs mounts, and all are alike. */
+const proven = new Set<string>();
+
 export class Journal implements Disposable {
   readonly #watch: FileSystemWatch;
   readonly #timer: NodeJS.Timeout;
@@ -86,8 +89,12 @@ export class Journal implements Disposable {
     return journal;
   }
 
+  /** The answer is good enough for a forecast: it may come from an earlier look at the same device. */
   static async isAvailable(folder: string, isUpper: boolean): Promise<boolean> {
+    const key = `${statfsSync(folder).type} ${isUpper ? statSync(folder).dev : ""}`;
+    if (proven.has(key)) return true;
     using journal = await Journal.start(folder, isUpper).catch(() => undefined);
+    if (journal !== undefined) proven.add(key);
     return journal !== undefined;
   }
 

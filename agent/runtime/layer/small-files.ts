@@ -46,7 +46,12 @@ export class BatchReader {
   readonly #head = Buffer.allocUnsafeSlow(COUNT_BYTES + BATCH_FILES * FILE.end);
   readonly #files = this.#head.subarray(COUNT_BYTES);
   readonly #origins = new BigUint64Array(BATCH_FILES * ORIGIN.end);
-  readonly #content = Buffer.allocUnsafeSlow(CONTENT_BYTES);
+  #room: Buffer | undefined;
+
+  /** Most trees are empty, and need no buffer. */
+  get #content(): Buffer {
+    return (this.#room ??= Buffer.allocUnsafeSlow(CONTENT_BYTES));
+  }
 
   /**
    * Yields those files of a folder that a batch can hold. The caller sends all other entries.
