@@ -35,6 +35,14 @@ export function sendNetlink(descriptor: number, message: Buffer): void {
     throw new GodwitError("internal", `netlink send: errno ${koffi.errno()}`);
 }
 
+/** Sends on another thread. The kernel does the work within the call, which for some requests takes tens of milliseconds. */
+export async function sendNetlinkOnThread(descriptor: number, message: Buffer): Promise<void> {
+  const sent = await new Promise((resolve) => {
+    send.async(descriptor, message, message.byteLength, 0, (_: unknown, bytes: unknown) => resolve(bytes));
+  });
+  if (Number(sent) !== message.byteLength) throw new GodwitError("internal", "netlink send failed");
+}
+
 /** Waits for one datagram and returns its length. What does not fit the buffer is lost. */
 export function receiveNetlink(descriptor: number, buffer: Buffer): number {
   const bytes = Number(recv(descriptor, buffer, buffer.byteLength, 0));

@@ -4,20 +4,23 @@
  */
 
 import { closeSync } from "node:fs";
+import { constants } from "node:os";
 
 import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
 import { macBytes } from "../model/addresses.ts";
 import { acknowledgement, attribute, message, NLM_F_ACK } from "./netlink-message.ts";
-import { openNetlink, openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
+import { openNetlink, openNetlinkIn, sendNetlink, sendNetlinkOnThread } from "./netlink-socket.ts";
 
 const if_nametoindex = koffi.load("libc.so.6").func("uint32_t if_nametoindex(const char *name)");
 
 const NETLINK_ROUTE = 0;
+const RTM_DELLINK = 17;
 const RTM_SETLINK = 19;
 const IFINFOMSG_BYTES = 16;
 const IFLA_ADDRESS = 1;
+const IFLA_IFNAME = 3;
 const IFLA_MTU = 4;
 const IFLA_MASTER = 10;
 const IFLA_GROUP = 27;
@@ -39,6 +42,17 @@ export function interfaceIndexOf(name: string): number {
   const index = Number(if_nametoindex(name));
   if (index === 0) throw new GodwitError("internal", `the network link ${name} does not exist`);
   return index;
+}
+
+/** Deletes an interface of this thread's network namespace, if it exists. */
+export async function deleteLink(name: string): Promise<void> {
+  using opened = new DisposableStack();
+  const descriptor = opened.adopt(openNetlink(NETLINK_ROUTE), closeSync);
+  const parts = [Buffer.alloc(IFINFOMSG_BYTES), attribute(IFLA_IFNAME, Buffer.from(`${name}\0`))];
+  await sendNetlinkOnThread(descriptor, message(RTM_DELLINK, NLM_F_ACK, ...parts));
+  const errno = acknowledgement(descriptor);
+  if (errno !== 0 && errno !== constants.errno.ENODEV)
+    throw new GodwitError("internal", `the kernel refused to delete the link ${name}: errno ${errno}`);
 }
 
 /** An rtnetlink socket. It stays in the network namespace in which it was created. */

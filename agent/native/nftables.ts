@@ -13,6 +13,7 @@ const BATCH_END = 0x11;
 export const NFTABLES = 10;
 const DELETE_TABLE = (NFTABLES << 8) | 2;
 const NEW_ELEMENT = (NFTABLES << 8) | 12;
+const DELETE_ELEMENTS = (NFTABLES << 8) | 14;
 const FAMILY_INET = 1;
 
 export const text = (type: number, value: string): Buffer => attribute(type, Buffer.from(`${value}\0`));
@@ -24,6 +25,12 @@ export function addToSet(namespacePath: string, table: string, set: string, key:
   commit(namespacePath, [message(NEW_ELEMENT, NLM_F_ACK | NLM_F_CREATE, ...parts)]);
 }
 
+/** Empties a set of a table in the family inet. Returns false if there is no such set. */
+export function flushSet(namespacePath: string, table: string, set: string): boolean {
+  const parts = [Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table), text(2, set)];
+  return commit(namespacePath, [message(DELETE_ELEMENTS, NLM_F_ACK, ...parts)], constants.errno.ENOENT);
+}
+
 /** Deletes a table of the family inet, if it exists. */
 export function deleteTable(namespacePath: string, table: string): void {
   const deletion = message(DELETE_TABLE, NLM_F_ACK, Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table));
@@ -32,9 +39,9 @@ export function deleteTable(namespacePath: string, table: string): void {
 
 /**
  * Makes the changes in one transaction. Each must have NLM_F_ACK.
- * @param harmless an errno that is no failure
+ * @param harmless an errno for which this returns false instead of throwing
  */
-export function commit(namespacePath: string, changes: readonly Buffer[], harmless = 0): void {
+export function commit(namespacePath: string, changes: readonly Buffer[], harmless = 0): boolean {
   const batch = Buffer.from([0, 0, 0, NFTABLES]);
   const descriptor = openNetlinkIn(namespacePath, NETLINK_NETFILTER);
   try {
@@ -44,9 +51,11 @@ export function commit(namespacePath: string, changes: readonly Buffer[], harmle
     );
     for (const _ of changes) {
       const errno = acknowledgement(descriptor);
-      if (errno !== 0 && errno !== harmless)
-        throw new GodwitError("internal", `the kernel refused a change of nftables: errno ${errno}`);
+      if (errno === 0) continue;
+      if (errno === harmless) return false;
+      throw new GodwitError("internal", `the kernel refused a change of nftables: errno ${errno}`);
     }
+    return true;
   } finally {
     // Closing blocks until the kernel has cleaned up after all earlier changes, so do it on another thread.
     close(descriptor);

@@ -17,7 +17,7 @@ type Warner = Pick<Logger, "warn">;
 const trashOf = (dataDir: string): string => `${dataDir}/trash`;
 
 const remove = (path: string, logger: Warner, isUrgent = true): Promise<void> =>
-  unmountAndRemove(path, { isUrgent }).catch((err: unknown) =>
+  unmountAndRemove(path, { isAbandoned: true, isUrgent }).catch((err: unknown) =>
     logger.warn({ err, path }, "could not delete unused files; the agent's next start tries again"),
   );
 

@@ -64,11 +64,7 @@ export async function inTime<T>(
   return await Promise.race([end, promise]);
 }
 
-export async function resultOf(
-  exited: Promise<number>,
-  output: Readable,
-  errors: Readable,
-): Promise<CommandResult> {
+async function resultOf(exited: Promise<number>, output: Readable, errors: Readable): Promise<CommandResult> {
   const [code, stdout, stderr] = await Promise.all([exited, textOf(output), textOf(errors)]);
   return { code, stdout, stderr };
 }

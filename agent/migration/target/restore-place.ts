@@ -12,7 +12,6 @@ import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { limitNetwork } from "../../runtime/limits/net-rate.ts";
-import { holdClosings } from "../../runtime/network/closings.ts";
 
 /** Everything that a restore needs and that can be prepared without the dump: cgroups, network and a waiting CRIU. */
 export class RestorePlace implements AsyncDisposable {
@@ -139,11 +138,8 @@ export async function makeSurroundings(
 ): Promise<{ readonly placeholderPid: number; readonly admission: Admission }> {
   const placeholderPid = await runtime.createPlaceholder(record, pipes, signal, needsImage);
   const admission = Admission.prepare(runtime.paths, placeholderPid, host.criuVersion, record.spec);
-  // A sleeper has these rules already, and should not hold the plug's descriptors while it sleeps.
-  if (!runtime.sleeper.isListening) {
-    await runtime.plug(record);
-    await holdClosings(runtime.attachment);
-  }
+  // A sleeper should not hold the plug's descriptors while it sleeps.
+  if (!runtime.sleeper.isListening) await runtime.plug(record);
   // CRIU's own processes start in the container's cgroups, where its limits would slow them down.
   runtime.cgroup.liftLimits();
   // If this host cannot set these, the move must fail before the switch.

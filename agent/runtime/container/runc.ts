@@ -13,6 +13,8 @@ import { openPipe } from "../../native/sockets.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 const START_MS = 30_000;
+/** runc does one thing at a time and soon exits, so Go's idle threads and its garbage collector would only take CPU time. */
+const SHORT_LIVED = { GOGC: "off", GOMAXPROCS: "1" };
 
 interface StateFile {
   init_process_pid: number;
@@ -87,6 +89,7 @@ export class Runc {
         id,
       ],
       [input.adopt(inputDescriptor, closeSync), ...descriptors],
+      { ...process.env, ...SHORT_LIVED },
     );
     if ((await inTime("runc create", runc, runc.exited, { signal })) !== 0)
       throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);

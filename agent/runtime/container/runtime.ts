@@ -49,6 +49,7 @@ import {
   memoryMountsOf,
 } from "./memory-mounts.ts";
 import { fillEtc, takeOverEtc } from "./etc-files.ts";
+import { closingRules } from "../network/closings.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import { noteConnections } from "../network/sleeper-connections.ts";
 import { SleeperLink } from "../network/sleeper-link.ts";
@@ -139,7 +140,7 @@ export class ContainerRuntime {
     await makeMemoryMounts(spec, this.paths);
     await prepareProvidedMounts(spec, this);
     const namespace = Promise.withResolvers<void>();
-    const network = this.prepareNetwork(record, namespace.resolve);
+    const network = this.prepareNetwork(record, { onNamespace: namespace.resolve });
     // runc needs only the namespace, unless it is to set sysctls: those may name its links, and replace their defaults.
     await (spec.sandbox?.sysctls.length ? network : Promise.race([namespace.promise, network]));
     let init: InitProcess;
@@ -213,7 +214,7 @@ export class ContainerRuntime {
     await prepareProvidedMounts(record.spec, this);
     expectBootId(record.spec, this.paths);
     await prepareVolumeFolders(this.#host, { spec: record.spec, paths: this.paths });
-    if (!this.sleeper.isListening) await this.prepareNetwork(record);
+    if (!this.sleeper.isListening) await this.prepareNetwork(record, { rules: closingRules() });
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderLayer: layer } = this.paths;
     const [upper, work] = [`${layer}/upper`, `${layer}/work`];
@@ -247,7 +248,9 @@ export class ContainerRuntime {
   async removePlaceholder(): Promise<void> {
     const { placeholderRootfs: rootfs, placeholderLayer: layer } = this.paths;
     await attemptAll(
-      [stagedPath(this.paths, rootfs), rootfs, layer].map((folder) => () => unmountAndRemove(folder)),
+      [stagedPath(this.paths, rootfs), rootfs, layer].map(
+        (folder) => () => unmountAndRemove(folder, { isAbandoned: true }),
+      ),
     );
   }
 
@@ -320,16 +323,20 @@ export class ContainerRuntime {
     if (featuresFor(limits).length > 0) await enforceLimits(this, limits);
   }
 
-  /** @param onNamespace is called when the namespace exists, before it has its links and rules */
-  async prepareNetwork(record: ContainerRecord, onNamespace?: () => void): Promise<void> {
+  /** `onNamespace` is called when the namespace exists, before it has its links and rules. It gets `rules` besides the usual ones. */
+  async prepareNetwork(
+    record: ContainerRecord,
+    { onNamespace, rules }: { onNamespace?: () => void; rules?: string } = {},
+  ): Promise<void> {
     this.#dropPlug();
     this.sleeper.stopListening();
-    await this.#host.network.attach(record, async (name) => {
+    const makeNamespace = async (name: string): Promise<void> => {
       await (hasUserNamespace(record.spec)
         ? makeUserNamespaces(record.spec, this.paths, this.attachment)
         : runTool("ip", ["netns", "add", name]));
       onNamespace?.();
-    });
+    };
+    await this.#host.network.attach(record, makeNamespace, rules);
   }
 
   /** Returns the container's connection to the container network. Its network namespace must exist. */
@@ -609,7 +616,7 @@ export class ContainerRuntime {
     // Files are deleted only when nothing uses them. The record goes last, so that a failed removal is repeated.
     await throwAway(this.paths.data, this.#host.config.dataDir, this.#host.logger);
     await forgetRecord(this.#host.config, this.id);
-    await unmountAndRemove(this.paths.dir);
+    await unmountAndRemove(this.paths.dir, { isAbandoned: true });
   }
 
   async #detachOutput(): Promise<void> {

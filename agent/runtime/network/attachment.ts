@@ -12,9 +12,10 @@ import {
   SERVICE_CIDR,
 } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
+import { deleteLink } from "../../native/netlink.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
-import { hostIndexOf, LinkGroup } from "./container-links.ts";
+import { LinkGroup } from "./container-links.ts";
 import { HAS_IPV6, NO_LINK_LOCAL, routerOf } from "./ipv6.ts";
 
 /** A container's network namespace. eth0 in it is one end of a veth pair, and the host has the other. */
@@ -179,11 +180,7 @@ export const hasHostInterface = ({ hostInterface }: Attachment): boolean =>
   existsSync(`${INTERFACES}/${hostInterface}`);
 
 async function removeLink(attachment: Attachment): Promise<void> {
-  if (!hasHostInterface(attachment)) return;
-  await runTool("ip", ["link", "del", attachment.hostInterface]).catch((error: unknown) => {
-    // The kernel may have removed it meanwhile, together with its namespace.
-    if (hostIndexOf(attachment.hostInterface) !== 0) throw error;
-  });
+  if (hasHostInterface(attachment)) await deleteLink(attachment.hostInterface);
 }
 
 export async function removeAttachment(attachment: Attachment): Promise<void> {

@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 
-import { runTool } from "../../native/run-tool.ts";
 import { deleteTable } from "../../native/nftables.ts";
 import type { Attachment } from "./attachment.ts";
+import { runNft } from "./packet-filter.ts";
 
 const TABLE = "godwit-arrival";
 /** Mark of the packets with which CRIU brings a half-closed connection into its state (SOCCR_MARK). */
@@ -28,31 +28,30 @@ const MUTING = [
 ];
 
 /**
- * Until a restored container runs, drops every packet from its namespace that would end a connection.
+ * Returns rules that drop every packet from a restored container that would end a connection. They stay until it runs.
  *
  * The container's address is announced shortly before it runs. If the restore failed then, the kernel would reset the
  * container's connections. They would be lost although the container can still be restored, or is resumed on its source
  * host. TCP retransmits what was dropped.
  */
-export async function holdClosings({ namespacePath }: Attachment, asleep?: "asleep"): Promise<void> {
-  await runTool("nft", ["-f", "-"], {
-    network: namespacePath,
-    input: [
-      `table inet ${TABLE} {`,
-      "  chain out {",
-      "    type filter hook output priority 0;",
-      `    meta mark ${CRIU_MARK} accept`,
-      "    tcp flags & (fin | rst) != 0 drop",
-      "    icmp type destination-unreachable drop",
-      "    icmpv6 type destination-unreachable drop",
-      "  }",
-      ...(asleep === undefined ? [] : MUTING),
-      "}\n",
-    ].join("\n"),
-  });
-}
+export const closingRules = (asleep?: "asleep"): string =>
+  [
+    `table inet ${TABLE} {`,
+    "  chain out {",
+    "    type filter hook output priority 0;",
+    `    meta mark ${CRIU_MARK} accept`,
+    "    tcp flags & (fin | rst) != 0 drop",
+    "    icmp type destination-unreachable drop",
+    "    icmpv6 type destination-unreachable drop",
+    "  }",
+    ...(asleep === undefined ? [] : MUTING),
+    "}\n",
+  ].join("\n");
 
-/** Removes the rules of `holdClosings`. Idempotent. It starts no program, because clients are waiting for their answers. */
+export const holdClosingsAsleep = ({ namespacePath }: Attachment): Promise<void> =>
+  runNft(closingRules("asleep"), namespacePath);
+
+/** Removes the `closingRules`. Idempotent. It starts no program, because clients are waiting for their answers. */
 export function releaseClosings({ namespacePath }: Attachment): void {
   if (existsSync(namespacePath)) deleteTable(namespacePath, TABLE);
 }

@@ -16,9 +16,9 @@ import {
   RESOLVER_ADDRESS,
 } from "../../../proto/contract/network.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
-import { runTool } from "../../native/run-tool.ts";
 import { appendMacRules } from "../../native/mac-marks.ts";
 import type { Attachment } from "./attachment.ts";
+import { runNft } from "./packet-filter.ts";
 import { isPrivateSender, prefixOf, SENDER_PREFIX } from "./rules/frames.ts";
 import { neighbourShare } from "./rules/share-tables.ts";
 import { creationOf, type Table } from "./rules/table.ts";
@@ -109,15 +109,16 @@ function linksTable({ links }: Addresses): Table {
   };
 }
 
-/** Call this once for a new namespace. */
-export async function trackGateways({ namespacePath }: Attachment, tracked: Tracked): Promise<void> {
+/** Call this once for a new namespace. It sets `otherRules` too, because each run of nft takes milliseconds. */
+export async function trackGateways(
+  { namespacePath }: Attachment,
+  tracked: Tracked,
+  otherRules: string,
+): Promise<void> {
   const { addresses } = tracked;
   const tables = [trackingTable(tracked), ...(addresses?.links.length ? [linksTable(addresses)] : [])];
   const hasIpv6 = [addresses?.lan, ...(addresses?.links ?? [])].some((one) => one?.address6);
   if (tracked.isIsolated) tables.push(neighbourShare(tracked.gateway, hasIpv6));
-  await runTool("nft", ["-f", "-"], {
-    network: namespacePath,
-    input: tables.map(creationOf).join(""),
-  });
+  await runNft(tables.map(creationOf).join("") + otherRules, namespacePath);
   appendMacRules(namespacePath, TABLE, CHAINS);
 }

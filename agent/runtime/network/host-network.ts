@@ -41,8 +41,9 @@ import { HostFirewalls } from "./host-firewalls.ts";
 import { checkHostPorts, listeners } from "./host-ports.ts";
 import { type LanRoute, LanRoutes } from "./lan-routes.ts";
 import { BRIDGE } from "./names.ts";
+import { NEWCOMERS_RULES } from "./newcomers.ts";
 import { OverlayNetwork } from "./overlay.ts";
-import { PacketFilter } from "./packet-filter.ts";
+import { PacketFilter, runNft } from "./packet-filter.ts";
 import { NetworkRepair } from "./repair.ts";
 import { Resolver } from "./resolver/resolver.ts";
 import { Upstream } from "./resolver/upstream.ts";
@@ -225,29 +226,41 @@ export class HostNetwork implements Disposable {
   /**
    * Makes a container's network namespace and the rules at its link. It is not plugged in yet.
    * @param makeNamespace see prepareAttachment
+   * @param moreRules commands of nft for the namespace
    */
-  async attach(record: ContainerRecord, makeNamespace?: (name: string) => Promise<unknown>): Promise<void> {
+  async attach(
+    record: ContainerRecord,
+    makeNamespace?: (name: string) => Promise<unknown>,
+    moreRules = "",
+  ): Promise<void> {
     const { address, addresses, containerId, spec } = record;
     const attachment = attachmentOf(containerId);
-    await this.#whenReadyFor(containerId);
+    await this.#whenReady();
+    // The first rules load the conntrack module, whose sysctls the namespace needs.
+    if (this.#links.size === 0) await this.#upkeep.rules.run();
     await checkHostPorts(spec.ports);
     await this.detach(containerId);
     const wanted = this.#addressOf(record);
     await prepareAttachment(attachment, wanted, makeNamespace);
+    // Only the rules need the listing, which comes a moment after the orders.
+    await this.#whenReady(containerId);
     this.#links.set(containerId, attachment.hostInterface);
     const managesNetwork = capabilitiesOf(spec).includes("CAP_NET_ADMIN");
     const tracked = { address, addresses, managesNetwork, isIsolated: isIsolated(spec) };
     const { rules } = this.#upkeep;
+    const inside = NEWCOMERS_RULES + moreRules;
     await Promise.all([
       rules.run(),
-      wanted.gateway && trackGateways(attachment, { ...tracked, gateway: wanted.gateway }),
+      wanted.gateway
+        ? trackGateways(attachment, { ...tracked, gateway: wanted.gateway }, inside)
+        : runNft(inside, attachment.namespacePath),
     ]);
     if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
   }
 
   /** Resolves when the container's ports and rules are in force as the present orders and directory have them. */
   async confirmRules(containerId: string): Promise<void> {
-    await this.#whenReadyFor(containerId);
+    await this.#whenReady(containerId);
     const { rules } = this.#upkeep;
     await rules.run();
     if (rules.fault !== "") throw new GodwitError("internal", rules.fault);
@@ -282,13 +295,12 @@ export class HostNetwork implements Disposable {
     return this.#nodeAddress !== undefined && (this.#reader.isFresh || !this.#expectsDirectory);
   }
 
-  async #whenReadyFor(id: string): Promise<void> {
+  /** @param id a container that the directory must list */
+  async #whenReady(id?: string): Promise<void> {
     for (const untilMs = performance.now() + READY_WITHIN_MS; performance.now() < untilMs; await delay(10)) {
-      const isListed = !this.#expectsDirectory || this.#reader.directory.containers.has(id);
-      if (!this.#isInformed || !isListed) continue;
-      // The first rules load the conntrack module, whose sysctls the namespace needs.
-      if (this.#links.size === 0) await this.#upkeep.rules.run();
-      return;
+      const isListed =
+        id === undefined || !this.#expectsDirectory || this.#reader.directory.containers.has(id);
+      if (this.#isInformed && isListed) return;
     }
     throw new GodwitError(
       "unavailable",

@@ -96,6 +96,12 @@ test("no segment passes a loopback interface that stands still, and none is lost
   expect(await Promise.race([echo, delay(300, "nothing")])).toBe("nothing");
   await wire.ip(wire.inside, ["link set lo group 0"]);
   expect(await echo).toBe("data late");
+
+  // The next move finds the rules in place, and the loopback must work until its freeze.
+  await prepareNewcomersRule({ namespacePath: `/run/netns/${wire.inside}` });
+  await wire.ip(wire.inside, [`link set lo group ${STANDSTILL}`]);
+  client.child.stdin?.write("again");
+  expect(await client.next()).toBe("data again");
 });
 
 /** Resolves as soon as the first packet of a connection is among those that are held. */

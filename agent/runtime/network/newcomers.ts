@@ -1,8 +1,8 @@
 /** Temporarily keeps new TCP connections from reaching a running container, and all segments from a frozen one. */
 
-import { runTool } from "../../native/run-tool.ts";
 import type { Attachment } from "./attachment.ts";
-import { addToSet } from "../../native/nftables.ts";
+import { addToSet, flushSet } from "../../native/nftables.ts";
+import { runNft } from "./packet-filter.ts";
 
 const TABLE = "godwit-newcomers";
 const DROPPED = "dropped";
@@ -15,28 +15,30 @@ export const NEWCOMERS_WAIT = 0x6777;
 export const STANDSTILL = 0x6778;
 
 /**
- * Installs the rule that drops the first packets of new TCP connections while the container's interface is in
- * the group NEWCOMERS_WAIT. Changing the group takes effect at once. Existing connections are not disturbed.
- * Also undoes `dropLoopbackTcp`. Idempotent.
+ * These rules drop the first packets of new TCP connections while the container's interface is in the group
+ * NEWCOMERS_WAIT. Changing the group takes effect at once. Existing connections are not disturbed.
+ */
+export const NEWCOMERS_RULES = [
+  `table inet ${TABLE}`,
+  `delete table inet ${TABLE}`,
+  `table inet ${TABLE} {`,
+  `  set ${DROPPED} { type inet_proto; }`,
+  "  chain in {",
+  "    type filter hook input priority -300;",
+  `    iifgroup ${NEWCOMERS_WAIT} tcp flags & (syn | ack) == syn drop`,
+  `    iifgroup ${STANDSTILL} meta l4proto @${DROPPED} drop`,
+  "  }",
+  "}\n",
+].join("\n");
+
+/**
+ * Undoes `dropLoopbackTcp`. Installs the rules if they are missing: an earlier version may have made the namespace, or
+ * the container may have replaced its firewall. Idempotent.
  */
 export async function prepareNewcomersRule({
   namespacePath,
 }: Pick<Attachment, "namespacePath">): Promise<void> {
-  await runTool("nft", ["-f", "-"], {
-    network: namespacePath,
-    input: [
-      `table inet ${TABLE}`,
-      `delete table inet ${TABLE}`,
-      `table inet ${TABLE} {`,
-      `  set ${DROPPED} { type inet_proto; }`,
-      "  chain in {",
-      "    type filter hook input priority -300;",
-      `    iifgroup ${NEWCOMERS_WAIT} tcp flags & (syn | ack) == syn drop`,
-      `    iifgroup ${STANDSTILL} meta l4proto @${DROPPED} drop`,
-      "  }",
-      "}\n",
-    ].join("\n"),
-  });
+  if (!flushSet(namespacePath, TABLE, DROPPED)) await runNft(NEWCOMERS_RULES, namespacePath);
 }
 
 /**

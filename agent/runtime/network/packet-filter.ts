@@ -8,6 +8,11 @@ import { IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
 import { type Forward, protocolOf } from "./rules/ports.ts";
 import { changesOf, replacementOf, type Table } from "./rules/table.ts";
 
+/** Runs commands of nft as one transaction. Without a namespace, they apply to the host's own. */
+export async function runNft(input: string, namespacePath?: string): Promise<void> {
+  if (input !== "") await runTool("nft", ["-f", "-"], { input, network: namespacePath });
+}
+
 export class PacketFilter {
   readonly #namespacePath: string | undefined;
   /** The tables in force. Undefined when they are not known, because somebody else has set or removed them. */
@@ -31,17 +36,13 @@ export class PacketFilter {
       const changes = tables.map((table, at) =>
         before?.[at] ? changesOf(before[at], table) : replacementOf(table),
       );
-      await this.#run(changes.join(""));
+      await runNft(changes.join(""), this.#namespacePath);
     } catch (error) {
       this.#applied = undefined;
       if (before === undefined) throw error;
       // Somebody may have changed the tables, or the kernel has removed a chain together with its interface.
       await this.apply(tables);
     }
-  }
-
-  async #run(input: string): Promise<void> {
-    if (input !== "") await runTool("nft", ["-f", "-"], { input, network: this.#namespacePath });
   }
 
   /**

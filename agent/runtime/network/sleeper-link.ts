@@ -23,7 +23,7 @@ import {
 } from "../../native/packet-socket.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import type { Attachment } from "./attachment.ts";
-import { holdClosings } from "./closings.ts";
+import { holdClosingsAsleep } from "./closings.ts";
 import { groupOf, hostIndexOf, LinkGroup } from "./container-links.ts";
 import { withoutCopies } from "./datagram-copies.ts";
 import { TUNNEL } from "./names.ts";
@@ -143,7 +143,7 @@ export class SleeperLink implements Hold {
       failed.defer(() => this.inherit(undefined));
     }
     await attach();
-    await holdClosings(this.#attachment, "asleep");
+    await holdClosingsAsleep(this.#attachment);
     failed.move();
   }
 
