@@ -46,7 +46,7 @@ interface Writing {
   /** This many batches are sealed and written at once. */
   readonly threads: number;
   /** Is awaited before the batch with this number, of 2 MiB, is written. If it throws, the file cannot be completed. */
-  readonly beforeBatch?: (number: number, file: FileHandle) => Promise<void>;
+  readonly beforeBatch?: (number: number, file: FileHandle) => Promise<void> | void;
 }
 
 export class SealedPagesWriter implements AsyncDisposable {

@@ -1,5 +1,7 @@
 /** Takes the place of the stream to a target, and writes a copy into the files of a sleep. */
 
+import type { FileHandle } from "node:fs/promises";
+
 import { attemptAll } from "../../shared/attempt-all.ts";
 import { RecordKind } from "../../proto/gen/godwit/v1/stream.ts";
 import { GodwitError } from "../../shared/error.ts";
@@ -10,6 +12,9 @@ import { encodeRecordHeader, readRecords, type StreamRecord } from "../stream/re
 import { FileSender } from "../stream/file-sender.ts";
 import type { SleepFiles } from "./sleep-files.ts";
 import { SlotIndexWriter } from "./slot-index.ts";
+
+/** A sync begins after this many batches of pages (64 MiB), unless the last one is still under way. */
+const SYNC_BATCHES = 32;
 
 /** Bytes that wait to be stored. Their writer must not change them until `taken` has settled. */
 interface Offer {
@@ -35,13 +40,18 @@ export class SleepSink extends FileSender {
   #last: Offer | undefined;
   #failure: { readonly error: unknown } | undefined;
   #indexBytes = 0;
+  /** A sync that has failed stays here, because the kernel reports a write error only once. */
+  #syncing: Promise<void> | undefined;
 
   constructor(files: SleepFiles) {
     super();
     this.#files = files;
     this.#stream = new SealedFileWriter(files.stream.path, files.stream.key, files.stream.base);
     // One batch is sealed while another is written, and a third is filled meanwhile.
-    this.#pages = new SealedPagesWriter(files.pages, { threads: 2 });
+    this.#pages = new SealedPagesWriter(files.pages, {
+      threads: 2,
+      beforeBatch: (number, file) => this.#syncAlong(number, file),
+    });
     this.#stored = this.#store();
     this.#stored.catch((error: unknown) => {
       this.#failure = { error };
@@ -62,6 +72,13 @@ export class SleepSink extends FileSender {
     await this.#last.taken.promise;
   }
 
+  /** Empties the disk's own cache during the copy. That of a virtual disk can hold gigabytes. */
+  #syncAlong(batch: number, file: FileHandle): void {
+    if (this.#syncing !== undefined || (batch + 1) % SYNC_BATCHES !== 0) return;
+    this.#syncing = file.datasync().then(() => (this.#syncing = undefined));
+    this.#syncing.catch(() => undefined); // awaited when the stream ends
+  }
+
   async *#chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     for (let offer = await this.#offered.promise; offer !== undefined; offer = await this.#offered.promise) {
       this.#offered = Promise.withResolvers();
@@ -80,6 +97,7 @@ export class SleepSink extends FileSender {
       } else if (header.name !== LAST_ROUND) this.#index.endRound();
     }
     await this.#pages.end();
+    await this.#syncing;
     this.#stream.end();
     const { base, key, path } = this.#files.index;
     using index = new SealedFileWriter(path, key, base);
