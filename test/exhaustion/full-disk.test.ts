@@ -107,8 +107,8 @@ async function expectWhole(name: string): Promise<void> {
 }
 
 /**
- * A target cannot rule out that its copy of a volume has writes of its own if the move was rolled back after the switch,
- * or if it had no room to note the end of the move. It then keeps the copy, which the operator must be able to see and remove.
+ * A target cannot rule out that its copy of a volume has writes of its own if the move was rolled back after the switch.
+ * It then keeps the copy, which the operator must be able to see and remove.
  */
 async function removeKeptVolumes(): Promise<void> {
   for (const { id, volume } of await cluster.json<{ id: string; volume: string | null }[]>("kept", "ls"))
@@ -157,8 +157,8 @@ describe.each(["source", "target"])("the %s's disk runs full", (full) => {
     const nodeOf = (one: string): string => (one === "source" ? source : otherThan(source));
     const folder = cluster.dev.node(nodeOf(side)).stateDir;
     orderHold(folder, { point: name, when: "before" });
+    const move = cluster.cli(["move", "db", nodeOf("target"), "--mode", cold ? "cold" : "auto"]);
     try {
-      const move = cluster.cli(["move", "db", nodeOf("target"), "--mode", cold ? "cold" : "auto"]);
       const held = await until("the step", () => heldProcess(folder), SETTLE_MS);
       const hasMoved = await endsOnFullDisk(nodeOf(full), move, () => void process.kill(held, "SIGCONT"));
       expect(await homeOf("db")).toBe(nodeOf(hasMoved ? "target" : "source"));
@@ -167,7 +167,8 @@ describe.each(["source", "target"])("the %s's disk runs full", (full) => {
     }
     await expectWhole("db");
     await cluster.sh("db", `${cold ? "touch" : "ls"} /dev/shm/same-run`);
-    await expectNothingLeft(full === "target" ? removeKeptVolumes : undefined);
+    const wasRolledBack = (await move).stderr.includes("could not restore it");
+    await expectNothingLeft(wasRolledBack ? removeKeptVolumes : undefined);
   });
 });
 
