@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
+import { ConcurrencyLimit } from "../../../shared/async/concurrency-limit.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
 import type { SegmentMapping } from "../segments.ts";
@@ -13,6 +14,8 @@ const PROGRAM = fileURLToPath(new URL("main.ts", import.meta.url));
 const ANSWER_DEADLINE_MS = 10_000;
 /** An idle tracer is kept this long for the next move of a drain: starting one takes as much CPU as a small move. */
 const IDLE_MS = 2_000;
+/** A move waits this long for the shared tracer, which may hang on a process of another container. */
+const TURN_WITHIN_MS = 500;
 
 export interface Tracked {
   readonly descriptor: number;
@@ -27,7 +30,6 @@ class TracerProcess implements Disposable {
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, (answer: TracerAnswer) => void>();
   #ended = false;
-  #hasFailed = false;
 
   constructor() {
     this.#child = spawn(process.execPath, [PROGRAM], {
@@ -54,9 +56,8 @@ class TracerProcess implements Disposable {
     }
   }
 
-  /** After a failure the tracer may still hold a thread or answer late, so it is not reused. */
-  get isReusable(): boolean {
-    return !this.#ended && !this.#hasFailed && this.#waiting.size === 0;
+  get hasEnded(): boolean {
+    return this.#ended;
   }
 
   async userfaultfdOf(pid: number, inodes: readonly number[]): Promise<Tracked> {
@@ -69,7 +70,6 @@ class TracerProcess implements Disposable {
     });
     clearTimeout(patience);
     this.#waiting.delete(pid);
-    this.#hasFailed ||= "error" in answer;
     if ("error" in answer) throw new GodwitError("unavailable", answer.error);
     try {
       return {
@@ -86,22 +86,28 @@ class TracerProcess implements Disposable {
   }
 }
 
-/** Idle tracer processes, and the timers that end them. */
-const idle = new Map<TracerProcess, NodeJS.Timeout>();
+const turns = new ConcurrencyLimit(1);
+const users = new Set<Tracer>();
+let shared: TracerProcess | undefined;
+let idling: NodeJS.Timeout | undefined;
 
-function takeProcess(): TracerProcess {
-  for (const [one, timer] of idle) {
-    if (!one.isReusable) continue;
-    idle.delete(one);
-    clearTimeout(timer);
-    return one;
-  }
-  return new TracerProcess();
+const sharedProcess = (): TracerProcess =>
+  shared?.hasEnded === false ? shared : (shared = new TracerProcess());
+
+function endShared(): void {
+  shared?.[Symbol.dispose]();
+  shared = undefined;
 }
 
-/** Gives exclusive use of a tracer process until it is disposed. */
+/** Keeps a tracer process ready until it is disposed. All moves share one, as long as that answers soon and well. */
 export class Tracer implements Disposable {
-  #process: TracerProcess | undefined = takeProcess();
+  #own: TracerProcess | undefined;
+
+  constructor() {
+    sharedProcess();
+    users.add(this);
+    clearTimeout(idling);
+  }
 
   /**
    * Returns a userfaultfd for the process's memory, which the caller has to close. Ask for one at a time.
@@ -109,18 +115,24 @@ export class Tracer implements Disposable {
    * @throws GodwitError with the reason why there is none.
    */
   async userfaultfdOf(pid: number, inodes: readonly number[] = []): Promise<Tracked> {
-    if (this.#process === undefined) throw new GodwitError("unavailable", "the tracer has ended");
-    return await this.#process.userfaultfdOf(pid, inodes);
+    using turn = this.#own
+      ? undefined
+      : await turns.take(AbortSignal.timeout(TURN_WITHIN_MS)).catch(() => undefined);
+    if (!users.has(this)) throw new GodwitError("unavailable", "the tracer has ended");
+    const tracer = turn === undefined ? (this.#own ??= new TracerProcess()) : sharedProcess();
+    try {
+      return await tracer.userfaultfdOf(pid, inodes);
+    } catch (error) {
+      // The tracer may still hold a thread or answer late, so it serves no other move, and ends with this one.
+      if (shared === tracer) shared = undefined;
+      this.#own = tracer;
+      if (!users.has(this)) tracer[Symbol.dispose]();
+      throw error;
+    }
   }
 
   [Symbol.dispose](): void {
-    const own = this.#process;
-    this.#process = undefined;
-    if (own?.isReusable !== true) return own?.[Symbol.dispose]();
-    const end = (): void => {
-      idle.delete(own);
-      own[Symbol.dispose]();
-    };
-    idle.set(own, setTimeout(end, IDLE_MS).unref());
+    this.#own?.[Symbol.dispose]();
+    if (users.delete(this) && users.size === 0) idling = setTimeout(endShared, IDLE_MS).unref();
   }
 }

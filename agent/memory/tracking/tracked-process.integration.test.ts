@@ -151,6 +151,20 @@ testIf(CAN_PROTECT, LACKS)("tracking finds written pages without disturbing the 
   expect(processStat(pid)?.state).toMatch(/[SR]/);
 });
 
+testIf(CAN_PROTECT, LACKS)(
+  "a move that waits for the tracer is served although the one before it fails",
+  async () => {
+    const { pid } = await start();
+    using failing = new Tracer();
+    using other = new Tracer();
+    const failure = failing.userfaultfdOf(2 ** 30).finally(() => failing[Symbol.dispose]());
+    const answer = other.userfaultfdOf(pid);
+    await expect(failure).rejects.toMatchObject({ code: "unavailable" });
+    using marks = new WriteProtection((await answer).descriptor);
+    expect(marks.areRight()).toBe(true);
+  },
+);
+
 testIf(CAN_PROTECT, LACKS)("tracking keeps a mapping in one piece when it grows during a round", async () => {
   const { pid, say } = await start();
   using tracer = new Tracer();
