@@ -3,19 +3,21 @@
  * milliseconds to a container's blackout.
  */
 
-import { closeSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
 
 import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
 import { macBytes } from "../model/addresses.ts";
-import { acknowledgement, attribute, message, NLM_F_ACK } from "./netlink-message.ts";
+import { acknowledgement, attribute, message, nested, NLM_F_ACK, NLM_F_CREATE } from "./netlink-message.ts";
 import { openNetlink, openNetlinkIn, sendNetlink, sendNetlinkOnThread } from "./netlink-socket.ts";
 
 const if_nametoindex = koffi.load("libc.so.6").func("uint32_t if_nametoindex(const char *name)");
 
 const NETLINK_ROUTE = 0;
+const NLM_F_EXCL = 0x200;
+const RTM_NEWLINK = 16;
 const RTM_DELLINK = 17;
 const RTM_SETLINK = 19;
 const IFINFOMSG_BYTES = 16;
@@ -23,7 +25,13 @@ const IFLA_ADDRESS = 1;
 const IFLA_IFNAME = 3;
 const IFLA_MTU = 4;
 const IFLA_MASTER = 10;
+const IFLA_LINKINFO = 18;
 const IFLA_GROUP = 27;
+const IFLA_NET_NS_FD = 28;
+const [IFLA_INFO_KIND, IFLA_INFO_DATA, VETH_INFO_PEER] = [1, 2, 1];
+
+export const IFF_UP = 0x1;
+export const IFF_NOARP = 0x80;
 
 export interface LinkChange {
   /** Number of the bridge that the interface joins; 0 removes it from its bridge. */
@@ -44,13 +52,38 @@ export function interfaceIndexOf(name: string): number {
   return index;
 }
 
-/** Deletes an interface of this thread's network namespace, if it exists. */
-export async function deleteLink(name: string): Promise<void> {
+const named = (name: string): Buffer =>
+  Buffer.concat([Buffer.alloc(IFINFOMSG_BYTES), attribute(IFLA_IFNAME, Buffer.from(`${name}\0`))]);
+
+/** Returns the errno of a request that takes the kernel milliseconds, in this thread's network namespace. */
+async function askOnThread(request: Buffer): Promise<number> {
   using opened = new DisposableStack();
   const descriptor = opened.adopt(openNetlink(NETLINK_ROUTE), closeSync);
-  const parts = [Buffer.alloc(IFINFOMSG_BYTES), attribute(IFLA_IFNAME, Buffer.from(`${name}\0`))];
-  await sendNetlinkOnThread(descriptor, message(RTM_DELLINK, NLM_F_ACK, ...parts));
-  const errno = acknowledgement(descriptor);
+  await sendNetlinkOnThread(descriptor, request);
+  return acknowledgement(descriptor);
+}
+
+/** Makes a veth pair whose other end is eth0 in the namespace at that path. Both ends are down. */
+export async function addVeth(name: string, group: number, namespacePath: string): Promise<void> {
+  using opened = new DisposableStack();
+  const namespace = numberAttribute(IFLA_NET_NS_FD, opened.adopt(openSync(namespacePath, "r"), closeSync));
+  const peer = attribute(VETH_INFO_PEER, Buffer.concat([named("eth0"), namespace]));
+  const kind = nested(
+    IFLA_LINKINFO,
+    attribute(IFLA_INFO_KIND, Buffer.from("veth\0")),
+    nested(IFLA_INFO_DATA, peer),
+  );
+  const flags = NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL;
+  const errno = await askOnThread(
+    message(RTM_NEWLINK, flags, named(name), numberAttribute(IFLA_GROUP, group), kind),
+  );
+  if (errno !== 0)
+    throw new GodwitError("internal", `the kernel refused to make the veth link ${name}: errno ${errno}`);
+}
+
+/** Deletes an interface, if it exists. */
+export async function deleteLink(name: string): Promise<void> {
+  const errno = await askOnThread(message(RTM_DELLINK, NLM_F_ACK, named(name)));
   if (errno !== 0 && errno !== constants.errno.ENODEV)
     throw new GodwitError("internal", `the kernel refused to delete the link ${name}: errno ${errno}`);
 }

@@ -12,7 +12,14 @@ import {
   SERVICE_CIDR,
 } from "../../../proto/contract/network.ts";
 import type { Addresses, PrivateLink } from "../../../proto/gen/godwit/v1/network.ts";
-import { deleteLink } from "../../native/netlink.ts";
+import {
+  addVeth,
+  deleteLink,
+  IFF_NOARP,
+  IFF_UP,
+  interfaceIndexOf,
+  RouteSocket,
+} from "../../native/netlink.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import { LinkGroup } from "./container-links.ts";
@@ -134,18 +141,14 @@ export async function replaceLink(attachment: Attachment, address: AttachmentAdd
 
 async function makeLink(attachment: Attachment, address: AttachmentAddress, isAgain: boolean): Promise<void> {
   const links = address.addresses?.links ?? [];
-  const group = isAgain ? LinkGroup.unfinished : 0;
-  await runTool("ip", ["-batch", "-"], {
-    input: [
-      `link add ${attachment.hostInterface} group ${group} mtu ${address.mtu} type veth peer name eth0 netns ${attachment.namespace}`,
-      // The host itself must not answer on this link. When it is unplugged from the bridge, what the
-      // container sends (a reset by a copy that is being removed, for example) must end here and not in the
-      // host's own sockets.
-      `link set ${attachment.hostInterface} ${NO_LINK_LOCAL} arp off`,
-      `link set ${attachment.hostInterface} up`,
-    ].join("\n"),
-  });
-  const network = attachment.namespacePath;
+  const { hostInterface, namespacePath: network } = attachment;
+  await addVeth(hostInterface, isAgain ? LinkGroup.unfinished : 0, network);
+  // The host itself must not answer on this link, so it has neither ARP nor a link-local address. When it is unplugged
+  // from the bridge, what the container sends (a reset by a copy that is being removed, for example) must end here and
+  // not in the host's own sockets.
+  if (HAS_IPV6) writeFileSync(`/proc/sys/net/ipv6/conf/${hostInterface}/addr_gen_mode`, "1");
+  using host = RouteSocket.open();
+  host.setLink(interfaceIndexOf(hostInterface), { flags: IFF_UP | IFF_NOARP, mtu: address.mtu });
   const settings = [
     ...SETTINGS,
     ...(address.gateway === undefined ? [] : GATEWAY_SETTINGS),

@@ -5,7 +5,7 @@
 
 import { basename } from "node:path";
 
-import { RouteSocket } from "../../native/netlink.ts";
+import { IFF_NOARP, IFF_UP, RouteSocket } from "../../native/netlink.ts";
 import { readLink, readText } from "../../../shared/linux/proc.ts";
 import { type Difference, differencesOf, linkFacts } from "./facts.ts";
 import { BRIDGE } from "./names.ts";
@@ -26,9 +26,6 @@ const belongsOnBridge = (group: number): boolean => group === LinkGroup.plugged 
 /** Whether somebody has deleted the link, or an agent has not finished making it again. */
 export const isLost = (link: string): boolean =>
   hostIndexOf(link) === 0 || groupOf(link) === LinkGroup.unfinished;
-
-const IFF_UP = 0x1;
-const IFF_NOARP = 0x80;
 
 interface State {
   readonly group: number;
