@@ -6,7 +6,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("memory is returned once after a move that has used much, and never during one", () => {
+test("memory is returned once after a move that has used much, and never during a drain", () => {
   vi.useFakeTimers();
   let now = { isMoving: false, megabytes: 150 };
   const done: string[] = [];
@@ -20,6 +20,9 @@ test("memory is returned once after a move that has used much, and never during 
     vi.advanceTimersByTime(60_000);
     return done.splice(0);
   };
+  expect(minuteOf(true, 230)).toEqual([]);
+  now.isMoving = false;
+  vi.advanceTimersByTime(500);
   expect(minuteOf(true, 230)).toEqual([]);
   expect(minuteOf(false, 230)).toEqual(["collect", "trim"]);
   // That has freed nothing, so the agent needs this much now.

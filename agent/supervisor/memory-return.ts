@@ -7,6 +7,8 @@ import { findCollect } from "../stream/garbage.ts";
 const trimHeap = koffi.load("libc.so.6").func("int malloc_trim(size_t pad)");
 
 const LOOK_MS = 250;
+/** Between two moves of a drain, a target is idle for fewer looks than this. */
+const CALM_LOOKS = 3;
 /** A full garbage collection stops the agent for about 100 ms, so it is not worth running for less than this. */
 const WORTH_BYTES = 24 * 1024 * 1024;
 
@@ -34,9 +36,11 @@ const THIS_PROCESS: OwnMemory = {
 export function returnMemoryAfterMoves(isMoving: () => boolean, memory = THIS_PROCESS): Disposable {
   let restingBytes = memory.usedBytes();
   let next: "collect" | "trim" | undefined;
+  let calmLooks = 0;
   const timer = setInterval(() => {
-    if (isMoving()) next = "collect";
-    else if (next === "collect") {
+    calmLooks = isMoving() ? 0 : calmLooks + 1;
+    if (calmLooks === 0) next = "collect";
+    else if (next === "collect" && calmLooks >= CALM_LOOKS) {
       // Another thread frees the collected buffers, so the trim waits for the next tick.
       next = memory.usedBytes() - restingBytes >= WORTH_BYTES ? "trim" : undefined;
       if (next === "trim") memory.collect();

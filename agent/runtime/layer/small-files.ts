@@ -11,6 +11,7 @@ import { closeSync, constants, openSync } from "node:fs";
 import { GodwitError } from "../../../shared/error.ts";
 import { errorName } from "../../../shared/linux/errno.ts";
 import { bulkFunction } from "../../native/bulk-library.ts";
+import { Spares } from "../../stream/spares.ts";
 import { decodePaths, encodePaths, splitPath } from "./paths.ts";
 import { listFolder, openFolder } from "./scan.ts";
 import { type EntryStamp, isSettled } from "./stamp.ts";
@@ -42,16 +43,12 @@ interface ReadBatch {
   readonly stamps: ReadonlyMap<string, EntryStamp>;
 }
 
+const contents = new Spares(() => Buffer.allocUnsafeSlow(CONTENT_BYTES));
+
 export class BatchReader {
   readonly #head = Buffer.allocUnsafeSlow(COUNT_BYTES + BATCH_FILES * FILE.end);
   readonly #files = this.#head.subarray(COUNT_BYTES);
   readonly #origins = new BigUint64Array(BATCH_FILES * ORIGIN.end);
-  #room: Buffer | undefined;
-
-  /** Most trees are empty, and need no buffer. */
-  get #content(): Buffer {
-    return (this.#room ??= Buffer.allocUnsafeSlow(CONTENT_BYTES));
-  }
 
   /**
    * Yields those files of a folder that a batch can hold. The caller sends all other entries.
@@ -61,21 +58,23 @@ export class BatchReader {
     const all = await listFolder(path, BigInt(folderBytes));
     const folder = openFolder(path);
     if (folder === undefined) return;
+    const content = contents.take();
     try {
       for (let done = 0; done < all.length;) {
         const names = all.slice(done, done + BATCH_FILES);
         const looked = Uint32Array.of(names.length);
-        const rooms = [this.#files, this.#origins, this.#content, CONTENT_BYTES];
+        const rooms = [this.#files, this.#origins, content, CONTENT_BYTES];
         const count = await readFiles.onThread(folder, terminated(names), looked, ...rooms);
         done += looked[0] as number;
-        if (count > 0) yield this.#batchOf(names, count, nowMs);
+        if (count > 0) yield this.#batchOf(names, count, content, nowMs);
       }
     } finally {
+      contents.giveBack(content);
       closeSync(folder);
     }
   }
 
-  #batchOf(names: readonly string[], count: number, nowMs: number): ReadBatch {
+  #batchOf(names: readonly string[], count: number, content: Buffer, nowMs: number): ReadBatch {
     const stamps = new Map<string, EntryStamp>();
     let contentBytes = 0;
     for (let at = 0; at < count; at += 1) {
@@ -97,7 +96,7 @@ export class BatchReader {
     }
     this.#head.writeUInt32LE(count);
     const head = this.#head.subarray(0, COUNT_BYTES + count * FILE.end);
-    return { stamps, body: [head, this.#content.subarray(0, contentBytes), encodePaths([...stamps.keys()])] };
+    return { stamps, body: [head, content.subarray(0, contentBytes), encodePaths([...stamps.keys()])] };
   }
 }
 
