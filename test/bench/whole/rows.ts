@@ -19,6 +19,8 @@ type Row = (stage: Stage, times: number) => AsyncGenerator<Figure>;
 
 export const UNIT = "an empty redis's pause";
 const DRAINED = 30;
+/** A round takes the median of this many starts, because any other work of the machine shows in a single one. */
+const STARTS = 5;
 const VOLUME = "--volume db:/data:size=20g ";
 /** Makes COUNT files of BYTES random bytes in FOLDER, a hundred in each folder. */
 const MAKE_FILES = `import os, sys
@@ -214,8 +216,14 @@ const start: Row = async function* ({ cluster }, times) {
   if (godwit === undefined || podman === undefined) return;
   // The first start unpacks the image.
   for (const engine of [godwit, podman]) await firstOutputMs(engine);
-  for (let at = 0; at < times; at += 1)
-    yield ["time, ms", await firstOutputMs(godwit), "podman", await firstOutputMs(podman)];
+  for (let at = 0; at < times; at += 1) {
+    const [ours, theirs]: [number[], number[]] = [[], []];
+    while (ours.length < STARTS) {
+      ours.push(await firstOutputMs(godwit));
+      theirs.push(await firstOutputMs(podman));
+    }
+    yield ["time, ms", median(ours), "podman", median(theirs)];
+  }
 };
 
 export const ROWS: Readonly<Record<string, Row>> = {
