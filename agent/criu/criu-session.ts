@@ -156,6 +156,8 @@ export const environmentOf = ({ imagesDir, without = [] }: Plan): NodeJS.Process
   ...process.env,
   LD_PRELOAD: CRIU_LIBRARY,
   GODWIT_DUMP: imagesDir,
+  // CRIU needs GnuTLS only for its own page server, and setting it up takes a seventh of its start.
+  GNUTLS_NO_IMPLICIT_INIT: "1",
   // CRIU runs tar on each tmpfs that a container has mounted itself.
   TAR_OPTIONS: "--acls --xattrs --xattrs-include=* --numeric-owner",
   // This turns off CRIU's cache of pagemaps, so that CRIU asks about one mapping at a time.

@@ -19,7 +19,7 @@ import { firstCopyMs, forecastMove, sumOf } from "../../model/forecast.ts";
 import { bytesPerSecondTo, cappedRate, overheadMs, unmeasuredRate } from "../../model/move-costs.ts";
 import { tellable } from "../../model/tellable.ts";
 import type { RehearsalOutcome } from "../../model/rehearsal-course.ts";
-import { inspect } from "../preflight/inspect.ts";
+import { refuseObstacles } from "../preflight/obstacles.ts";
 import { forecastMessage, moveToForecast } from "./forecaster.ts";
 import { serveProbes } from "./peer-probe.ts";
 import { SMALL_PAGES, SubjectSampler } from "./subject-sampler.ts";
@@ -109,15 +109,7 @@ async function forecast(
   using _turn = turns.take(tenantOf(spec));
   if (request.mode === MigrationMode.COLD)
     return { forecast: await forecastCold(host, container, request, signal) };
-  const [obstacle] = (
-    await inspect({
-      initPid,
-      pids: runtime.cgroup.processes(),
-      watchedPaths: runtime.watchedPaths,
-      volumes: spec.volumes,
-    })
-  ).blockers;
-  if (obstacle !== undefined) throw new GodwitError("refused", obstacle.reason);
+  if (!request.isDecided) await refuseObstacles(runtime, spec, initPid);
   const rehearsal = request.rehearse ? toldOf(await container.rehearse(request.blackoutBudgetMs)) : undefined;
   using sampler = new SubjectSampler({ host, runtime, spec, to: request.to }, signal);
   await sampler.first;

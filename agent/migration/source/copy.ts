@@ -1,12 +1,11 @@
 /** Lists the steps in which the source copies a container to the other end of a stream. */
 
-import { GodwitError } from "../../../shared/error.ts";
 import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
 import { CachedFiles } from "../files/cached-files.ts";
 import type { Copied } from "../files/copied.ts";
 import { RecordWriter } from "../../stream/record-writer.ts";
 import { openParts, PART_NAMES } from "../parts/all.ts";
-import { inspect } from "../preflight/inspect.ts";
+import { refuseObstacles } from "../preflight/obstacles.ts";
 import type { Copy, CopyJob } from "./copy-job.ts";
 import { FrozenCopy } from "./frozen-copy.ts";
 import { PreparedDump } from "./prepared-dump.ts";
@@ -42,7 +41,7 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
     waitingDump,
     afterwards,
   };
-  await refuseObstacles(copy);
+  await refuseObstacles(runtime, job.record.spec, running.init.pid);
   pilot.follow(sender);
   using cachedFiles = new CachedFiles(copy);
   const parts = await step("prepare the copy", () => openParts(copy, undo));
@@ -92,15 +91,4 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
     }),
     [Symbol.dispose]: () => kept.dispose(),
   };
-}
-
-/** Refuses the copy if the container has opened something that CRIU cannot dump, so that nothing is copied in vain. */
-async function refuseObstacles({ record, running, runtime }: CopyJob): Promise<void> {
-  const { blockers } = await inspect({
-    initPid: running.init.pid,
-    pids: runtime.cgroup.processes(),
-    watchedPaths: runtime.watchedPaths,
-    volumes: record.spec.volumes,
-  });
-  if (blockers[0] !== undefined) throw new GodwitError("refused", blockers[0].reason);
 }

@@ -50,6 +50,7 @@ export class MaintenanceService {
       const [deadlineMs, waitConnectionsMs] = [deadlineSeconds * 1000, request.waitConnectionsMs];
       const plan = await this.#withForecasts(
         this.#scheduler.maintenance.planDrain(name, { all, deadlineMs, force, waitConnectionsMs }),
+        !dryRun,
         signal,
       );
       yield { ...plan, expectedMs: this.#scheduler.maintenance.expectedMs(plan.plan, { parallel, perLink }) };
@@ -91,7 +92,7 @@ export class MaintenanceService {
     const { dryRun, parallel, perLink } = request;
     const { name } = findNode(this.#scheduler.state(), request.node);
     if (!request.follow) {
-      yield await this.#withForecasts(this.#scheduler.maintenance.planReturn(name), signal);
+      yield await this.#withForecasts(this.#scheduler.maintenance.planReturn(name), !dryRun, signal);
       if (dryRun) return;
       signal.throwIfAborted();
       await this.#scheduler.maintenance.startReturn({ node: name, parallel, perLink });
@@ -131,7 +132,11 @@ export class MaintenanceService {
   }
 
   /** Adds forecasts to the plan. Several agents are asked at once, and none after the time limit. */
-  async #withForecasts(progress: DrainProgress, signal: AbortSignal): Promise<DrainStatus> {
+  async #withForecasts(
+    progress: DrainProgress,
+    isDecided: boolean,
+    signal: AbortSignal,
+  ): Promise<DrainStatus> {
     const status = statusOf(progress);
     const untilMs = performance.now() + FORECASTS_MS;
     const waiting = status.plan.filter(({ action }) => action === "live" || action === "cold").values();
@@ -140,14 +145,14 @@ export class MaintenanceService {
         signal.throwIfAborted();
         if (performance.now() > untilMs)
           item.remark = `no forecast: it was not ready within ${FORECASTS_MS / 1000} s`;
-        else await this.#forecast(item);
+        else await this.#forecast(item, isDecided);
       }
     };
     await Promise.all(Array.from({ length: FORECASTS_AT_A_TIME }, ask));
     return status;
   }
 
-  async #forecast(item: DrainPlanItem): Promise<void> {
+  async #forecast(item: DrainPlanItem, isDecided: boolean): Promise<void> {
     const state = this.#scheduler.state();
     const container = state.containers[item.containerId];
     const from = container?.allocation?.node;
@@ -164,6 +169,7 @@ export class MaintenanceService {
         blackoutBudgetMs: container?.spec?.blackoutBudgetMs ?? 0,
         bandwidthBytesPerSecond: 0,
         brief: true,
+        isDecided,
         ...verificationOf(state, container?.spec, { nodes: [from, item.to], mode }),
       });
       item.forecast = forecast;

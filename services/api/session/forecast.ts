@@ -27,7 +27,7 @@ export const NO_FORECAST: ForecastAnswer = { forecast: undefined, remark: "" };
 export async function askForecast(
   connection: NatsConnection,
   containerId: string,
-  { from, verify = false, ...terms }: MovePlan & Pick<ForecastRequest, "brief">,
+  { from, verify = false, ...terms }: MovePlan & Pick<ForecastRequest, "brief" | "isDecided">,
   rehearse = false,
 ): Promise<ForecastAnswer> {
   const request = ForecastRequest.encode({ containerId, ...terms, rehearse, verify }).finish();

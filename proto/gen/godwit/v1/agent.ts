@@ -840,7 +840,11 @@ export interface ForecastRequest {
   /** The move will be verified, which lengthens its blackout. */
   verify: boolean;
   /** A drain waits for many forecasts, so a small container is measured only briefly. */
-  brief?: boolean | undefined;
+  brief?:
+    | boolean
+    | undefined;
+  /** The move follows whatever the answer is, and looks for obstacles itself, so the forecast need not. */
+  isDecided?: boolean | undefined;
 }
 
 export interface ForecastReply {
@@ -5590,6 +5594,7 @@ function createBaseForecastRequest(): ForecastRequest {
     rehearse: false,
     verify: false,
     brief: undefined,
+    isDecided: undefined,
   };
 }
 
@@ -5618,6 +5623,9 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     }
     if (message.brief !== undefined) {
       writer.uint32(3848).bool(message.brief);
+    }
+    if (message.isDecided !== undefined) {
+      writer.uint32(3856).bool(message.isDecided);
     }
     return writer;
   },
@@ -5699,6 +5707,14 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
             message.brief = reader.bool();
             continue;
           }
+          case 482: {
+            if (tag !== 3856) {
+              break;
+            }
+
+            message.isDecided = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5733,6 +5749,11 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
       rehearse: isSet(object.rehearse) ? globalThis.Boolean(object.rehearse) : false,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : false,
       brief: isSet(object.brief) ? globalThis.Boolean(object.brief) : undefined,
+      isDecided: isSet(object.isDecided)
+        ? globalThis.Boolean(object.isDecided)
+        : isSet(object.is_decided)
+        ? globalThis.Boolean(object.is_decided)
+        : undefined,
     };
   },
 
@@ -5762,6 +5783,9 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     if (message.brief !== undefined) {
       obj.brief = message.brief;
     }
+    if (message.isDecided !== undefined) {
+      obj.isDecided = message.isDecided;
+    }
     return obj;
   },
 
@@ -5778,6 +5802,7 @@ export const ForecastRequest: MessageFns<ForecastRequest> = {
     message.rehearse = object.rehearse ?? false;
     message.verify = object.verify ?? false;
     message.brief = object.brief ?? undefined;
+    message.isDecided = object.isDecided ?? undefined;
     return message;
   },
 };
