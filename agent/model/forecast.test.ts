@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-import { forecastMove, type MoveToForecast } from "./forecast.ts";
+import { forecastMove, type MoveToForecast, verificationMs } from "./forecast.ts";
 import { startingCosts } from "./move-costs.ts";
 
 const PAGES_PER_MB = 1e6 / 4096;
@@ -113,4 +113,12 @@ test("files that are written during the copy are sent again, but each pass sends
   expect(busy.copiedBytes - quiet.copiedBytes).toBeGreaterThan((0.9 * 20e6 * quiet.totalMs) / 1000);
   expect(busy.totalMs).toBeGreaterThan(1.1 * quiet.totalMs);
   expect(frantic.copiedBytes).toBeLessThan(frantic.rounds * (filesystemBytes + frantic.memoryBytes));
+});
+
+test("a verification takes as long for files in a volume or a replica as for those outside", () => {
+  const msWith = (more: Partial<MoveToForecast["subject"]>): number =>
+    verificationMs({ ...terms(10, 0).subject, ...more });
+  expect(msWith({ files: 50_000 })).toBeGreaterThan(10 * msWith({}));
+  expect(msWith({ xfsFiles: 25_000, btrfsFiles: 25_000 })).toBe(msWith({ files: 50_000 }));
+  expect(msWith({ replicatedBytes: 1e9 })).toBe(msWith({ filesystemBytes: 1e9 }));
 });

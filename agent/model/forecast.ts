@@ -48,6 +48,8 @@ export interface MoveSubject extends StoredSize {
   /** The part of `memoryPages` that is shared memory. */
   readonly sharedPages?: number;
   readonly logBytes?: number;
+  /** The size of the volumes that the target has a replica of. They are not part of `filesystemBytes`. */
+  readonly replicatedBytes?: number;
   /** The rate at which it writes to files. */
   readonly writtenBytesPerSecond?: number;
   readonly dirty: readonly DirtySample[];
@@ -142,6 +144,23 @@ export function freezeCosts(
     standstillMs: standstill + arrivalMs + verifyMs,
     pageMs: (departureMs(costs, size, 1000 * PAGE_BYTES, bytesPerSecond) - standstill) / 1000,
   };
+}
+
+/**
+ * Milliseconds that a verification adds to a blackout: both hosts read everything, one after the other. This is not
+ * learnt. It depends most on whether the files are in the kernel's page cache.
+ */
+export function verificationMs(subject: MoveSubject): number {
+  const {
+    btrfsFiles = 0,
+    files = 0,
+    filesystemBytes,
+    memoryPages,
+    replicatedBytes = 0,
+    xfsFiles = 0,
+  } = subject;
+  const megabytes = (memoryPages * PAGE_BYTES + filesystemBytes + replicatedBytes) / 1e6;
+  return 50 + 3 * megabytes + 30 * sizeOf(subject).processes + 0.3 * (files + btrfsFiles + xfsFiles);
 }
 
 const onLink = (size: StoredSize): number => size.compressedFileBytes ?? size.filesystemBytes;

@@ -205,16 +205,6 @@ export const departureMs = (
   expectedCost(costs.departure, departureMeasures(costs, size, changedBytes)) +
   (changedBytes / bytesPerSecond) * 1000;
 
-/**
- * Milliseconds that a verification adds to a blackout: both hosts read everything, one after the other. This is not
- * learnt. It depends most on whether the files are in the kernel's page cache.
- */
-export const verificationMs = (
-  { memoryBytes, processes, files = 0, sharedBytes = 0 }: MoveSize,
-  filesystemBytes: number,
-): number =>
-  50 + (3 * (memoryBytes + sharedBytes + filesystemBytes)) / MEGABYTE + 30 * processes + 0.3 * files;
-
 export const arrivalMs = (costs: MoveCosts, size: MoveSize): number =>
   expectedCost(costs.arrival, arrivalMeasures(costs, size));
 

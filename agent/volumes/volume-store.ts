@@ -136,10 +136,9 @@ export class VolumeStore implements Disposable {
     });
   }
 
-  /** Returns those of a container's volumes that have no replica on the node `to`. */
-  toMove(spec: ContainerSpec | undefined, to: string): LocalVolume[] {
+  usedBy(spec: ContainerSpec | undefined): LocalVolume[] {
     const names = new Set(spec?.volumes.filter(isVolume).map(({ name }) => name));
-    return this.all.filter(({ order }) => names.has(order.name) && order.replicaNode !== to);
+    return this.all.filter(({ order }) => names.has(order.name));
   }
 
   report(): VolumesReport {

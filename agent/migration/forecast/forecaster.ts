@@ -10,6 +10,7 @@ import {
   type MoveSubject,
   type MoveToForecast,
   sizeOf,
+  verificationMs,
 } from "../../model/forecast.ts";
 import {
   arrivalMs,
@@ -17,7 +18,6 @@ import {
   cappedRate,
   rateWhenBusy,
   unmeasuredRate,
-  verificationMs,
 } from "../../model/move-costs.ts";
 import type { CostBook } from "./cost-book.ts";
 import { askArrivalMs, measureLink } from "./peer-probe.ts";
@@ -75,7 +75,7 @@ export async function moveToForecast(
     frozenBytesPerSecond: uncapped,
     linkBytesPerSecond: cappedRate(probed ?? uncapped, bandwidthBytesPerSecond, 1),
     mode,
-    verifyMs: question.verify ? verificationMs(size, subject.filesystemBytes) : 0,
+    verifyMs: question.verify ? verificationMs(subject) : 0,
     budgetMs,
     canThrottle,
   };

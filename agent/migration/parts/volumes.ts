@@ -33,8 +33,12 @@ export class Volumes implements Part {
     to,
   }: Pick<Subject, "host" | "signal" | "spec" | "to">): Promise<Amounts> {
     const found: Amounts[] = [{ volumes: spec?.volumes.filter(isVolume).length ?? 0 }];
-    for (const volume of host.volumes.toMove(spec, to)) {
+    for (const volume of host.volumes.usedBy(spec)) {
       const filesystemBytes = volume.usedBytes() ?? 0;
+      if (volume.order.replicaNode === to) {
+        found.push({ replicatedBytes: filesystemBytes });
+        continue;
+      }
       const compressedFileBytes = filesystemBytes * (await shareOfImage(volume.disk.image, filesystemBytes));
       const files = await filesInVolume(volume.files.live, filesystemBytes, signal);
       const counted = volume.fileSystem === "xfs" ? { xfsFiles: files } : { btrfsFiles: files };
