@@ -80,7 +80,9 @@ export class VolumeStore implements Disposable {
     for (const [id, order] of listed) {
       const known = this.#volumes.get(id);
       this.kept.forget(id);
-      this.#closed.delete(id);
+      const closed = this.#closed.get(id);
+      // This is the last chance for its note, because new orders may let the copy change.
+      if (this.#closed.delete(id)) void this.#leave(id, async () => void closed?.writeLastNote());
       if (known !== undefined) known.follow(order);
       else
         this.#volumes.set(
