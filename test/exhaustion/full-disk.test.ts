@@ -172,6 +172,27 @@ describe.each(["source", "target"])("the %s's disk runs full", (full) => {
   });
 });
 
+test("`volume rm --now` also deletes what an aborted move has left on its target", async () => {
+  const folder = cluster.dev.node("n1").stateDir;
+  const copies = (): string[] => readdirSync(`${cluster.dev.node("n2").dataDir}/volumes`);
+  const before = copies();
+  await godwit(
+    `run --node n1 --stop-signal KILL --volume copy-data:/data:size=100m${FS} copy redis -- sleep 999`,
+  );
+  orderHold(folder, { point: "phase FROZEN", when: "before" });
+  try {
+    const move = cluster.cli(["move", "copy", "n2"]);
+    const held = await until("the step", () => heldProcess(folder), SETTLE_MS);
+    expect(await endsOnFullDisk("n2", move, () => void process.kill(held, "SIGCONT"))).toBe(false);
+  } finally {
+    withdrawHold(folder);
+  }
+  await godwit("rm -f copy");
+  expect(copies()).toHaveLength(before.length + 1);
+  await godwit("volume rm --now copy-data");
+  expect(copies()).toEqual(before);
+});
+
 interface Operation {
   readonly what: string;
   readonly before?: () => Promise<unknown>;

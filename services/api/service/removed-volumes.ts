@@ -3,7 +3,7 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import { messageOf } from "../../../shared/error.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
-import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { MigrationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { RemoveVolumeResponse, type Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { askAboutVolume } from "../session/volume-question.ts";
@@ -20,15 +20,33 @@ const holdersOf = ({ scheduler }: Means, { formerNodes, node, replicaNode }: Vol
 const tell = ({ connection }: Means, node: string, volumeId: string, what: "erase" | "eraseSpare" | "keep") =>
   askAboutVolume(connection, node, { volumeId, action: { $case: what, value: true } });
 
+/** The target of an aborted move keeps what it has got of a volume, but the volume does not name that node. */
+function abortedTargets({ scheduler }: Means): Set<string> {
+  const { migrations, nodes } = scheduler.state();
+  return new Set(
+    Object.values(migrations).flatMap(({ state, to }) =>
+      state === MigrationState.ABORTED && nodes[to]?.state === NodeState.READY ? to : [],
+    ),
+  );
+}
+
 export async function eraseCopies(means: Means, volume: Volume): Promise<RemoveVolumeResponse> {
+  const holders = holdersOf(means, volume);
+  // Most of these have no copy, so their failures are no news. One that stays is listed as kept, and expires.
+  const others = Promise.allSettled(
+    [...abortedTargets(means).difference(new Set(holders))].map((node) =>
+      tell(means, node, volume.id, "erase"),
+    ),
+  );
   const notices = await Promise.all(
-    holdersOf(means, volume).map((node) =>
+    holders.map((node) =>
       tell(means, node, volume.id, "erase").then(
         () => [],
         (error: unknown) => [`${node} deletes its copy later, because ${messageOf(error)}`],
       ),
     ),
   );
+  await others;
   return RemoveVolumeResponse.create({ notices: notices.flat() });
 }
 
