@@ -2,7 +2,9 @@
 
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 
+import { withDeadline } from "../../../shared/async/deadline.ts";
 import { attemptAll } from "../../../shared/attempt-all.ts";
+import { GodwitError } from "../../../shared/error.ts";
 import { tryDetachMount } from "../../../shared/linux/process.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
 import {
@@ -139,10 +141,19 @@ export async function replaceLink(attachment: Attachment, address: AttachmentAdd
   await makeLink(attachment, address, true);
 }
 
+const LINK_WITHIN_MS = 30_000;
+
+/** The kernel waits for ever if it has leaked a reference to a link. */
+async function inTime(change: Promise<void>): Promise<void> {
+  const isDone = change.then(() => true);
+  if (!(await withDeadline(isDone, LINK_WITHIN_MS)))
+    throw new GodwitError("deadline", "the kernel did not make or delete the container's link in time");
+}
+
 async function makeLink(attachment: Attachment, address: AttachmentAddress, isAgain: boolean): Promise<void> {
   const links = address.addresses?.links ?? [];
   const { hostInterface, namespacePath: network } = attachment;
-  await addVeth(hostInterface, isAgain ? LinkGroup.unfinished : 0, network);
+  await inTime(addVeth(hostInterface, isAgain ? LinkGroup.unfinished : 0, network));
   // The host itself must not answer on this link, so it has neither ARP nor a link-local address. When it is unplugged
   // from the bridge, what the container sends (a reset by a copy that is being removed, for example) must end here and
   // not in the host's own sockets.
@@ -183,7 +194,7 @@ export const hasHostInterface = ({ hostInterface }: Attachment): boolean =>
   existsSync(`${INTERFACES}/${hostInterface}`);
 
 async function removeLink(attachment: Attachment): Promise<void> {
-  if (hasHostInterface(attachment)) await deleteLink(attachment.hostInterface);
+  if (hasHostInterface(attachment)) await inTime(deleteLink(attachment.hostInterface));
 }
 
 export async function removeAttachment(attachment: Attachment): Promise<void> {
