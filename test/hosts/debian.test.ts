@@ -143,9 +143,15 @@ test("state that is read from the kernel's own structures moves, and Landlock is
 });
 
 test("shared memory moves while it is written", () =>
-  expectUndisturbed("memory", ["shared_and_watched", "system_v_segments", "mapped_file_shared"], () =>
-    move("memory n2 --verify"),
-  ));
+  expectUndisturbed("memory", ["shared_and_watched", "system_v_segments", "mapped_file_shared"], async () => {
+    await move("memory n2 --verify");
+    // The workload demands more than ten pieces of work, and a move can be over sooner.
+    const where = await cluster.container("memory");
+    await until(
+      "more work",
+      () => Math.min(...Object.values(writtenBy(cluster, where, "count")).map(Number)) > 15,
+    );
+  }));
 
 test("a container runs on all CPUs again after a checkpoint, a move that is aborted in the freeze, and a pause", async () => {
   await run("chain python", "sh", "-c", CHAIN);
