@@ -24,6 +24,8 @@ const WITH_EVERYTHING = 8;
 const RARE_WITH_EVERYTHING = [3_000_117, 3_000_355, 3_000_182, 3_001_512];
 const WITH_POWER = 2;
 const WITH_SHUTDOWNS = 7;
+/** One seed in six saves a container for a shutdown. If a change of timing takes that from these, look for others. */
+const SHUTDOWN_SEED = FIRST_SHUTDOWN_SEED + 10;
 /** In this one, a sleeper wakes, exits and starts again on its target before its move has ended. */
 const RESTART_SEED = 2_500_145;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
@@ -38,10 +40,7 @@ const KINDS = {
   plain: [...Array.from({ length: SEEDS - 1 }, (_, at) => FIRST_SEED + at), RARE_SEED],
   storage: Array.from({ length: WITH_STORAGE }, (_, at) => FIRST_STORAGE_SEED + at),
   sleep: Array.from({ length: WITH_SLEEP }, (_, at) => SLEEP_SEED + at),
-  shutdowns: [
-    ...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => FIRST_SHUTDOWN_SEED + at),
-    RESTART_SEED,
-  ],
+  shutdowns: [...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => SHUTDOWN_SEED + at), RESTART_SEED],
   everything: [
     ...Array.from({ length: WITH_EVERYTHING }, (_, at) => FIRST_SEED_WITH_EVERYTHING + at),
     ...RARE_WITH_EVERYTHING,
