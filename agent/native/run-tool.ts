@@ -23,7 +23,7 @@ export async function runTool(
 ): Promise<string> {
   const { input = "", network } = options;
   using opened = new DisposableStack();
-  // These are files in memory, because Node's streams for three pipes take half as much CPU time as the tool itself.
+  // These are files in memory, because Node's streams for three pipes would take time on the agent's main thread.
   const file = (): number => opened.adopt(makeMemfd(Buffer.from("godwit-tool"), false), closeSync);
   const [stdin, stdout, stderr] = [file(), file(), file()];
   const bytes = Buffer.from(input);

@@ -1,15 +1,6 @@
 /** Reads and follows the log of a container. */
 
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  type FSWatcher,
-  openSync,
-  read,
-  readFileSync,
-  watch,
-} from "node:fs";
+import { closeSync, fstatSync, type FSWatcher, openSync, read, readFileSync, statSync, watch } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -225,7 +216,7 @@ function readOrEmpty(path: string): string {
 
 function openOrNothing(path: string): number | undefined {
   try {
-    return existsSync(path) ? openSync(path, "r") : undefined;
+    return statSync(path, { throwIfNoEntry: false }) ? openSync(path, "r") : undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;
