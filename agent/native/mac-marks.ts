@@ -5,8 +5,8 @@
  */
 
 import { AF_INET } from "../../shared/linux/kernel-constants.ts";
-import { bigEndian, message, nested, NLM_F_ACK, NLM_F_CREATE } from "./netlink-message.ts";
-import { commit, NFTABLES, text } from "./nftables.ts";
+import { bigEndian, message, nested, NLM_F_ACK, NLM_F_CREATE, text } from "./netlink-message.ts";
+import { commit, NFTABLES } from "./nftables.ts";
 
 const NEW_RULE = (NFTABLES << 8) | 6;
 const NLM_F_APPEND = 0x800;

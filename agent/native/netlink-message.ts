@@ -21,6 +21,8 @@ export function attribute(type: number, value: Uint8Array): Buffer {
   return bytes;
 }
 
+export const text = (type: number, value: string): Buffer => attribute(type, Buffer.from(`${value}\0`));
+
 export const nested = (type: number, ...inner: readonly Buffer[]): Buffer =>
   attribute(type | NLA_F_NESTED, Buffer.concat(inner));
 

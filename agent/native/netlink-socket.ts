@@ -65,12 +65,20 @@ export function joinNetlinkGroups(descriptor: number, groups: readonly number[])
     throw new GodwitError("internal", `bind(AF_NETLINK): errno ${koffi.errno()}`);
 }
 
-/**
- * Returns the next datagram, "none" when there is none now, or "lost" when some were dropped because the
- * socket's buffer was full.
- */
-export function pollNetlink(descriptor: number, buffer: Buffer): Buffer | "none" | "lost" {
-  const bytes = Number(recv(descriptor, buffer, buffer.byteLength, MSG_DONTWAIT));
-  if (bytes >= 0) return buffer.subarray(0, bytes);
-  return koffi.errno() === constants.errno.ENOBUFS ? "lost" : "none";
+/** A flood of notifications must not block the event loop. */
+const MAX_NOTIFICATIONS = 1_000;
+
+/** Reads the waiting notifications. Returns true if one of them matters, or if the kernel has dropped some. */
+export function takeNotifications(
+  descriptor: number,
+  buffer: Buffer,
+  matters: (datagram: Buffer) => boolean,
+): boolean {
+  let isNews = false;
+  for (let count = 0; count < MAX_NOTIFICATIONS; count += 1) {
+    const bytes = Number(recv(descriptor, buffer, buffer.byteLength, MSG_DONTWAIT));
+    if (bytes < 0 && koffi.errno() !== constants.errno.ENOBUFS) break;
+    isNews ||= bytes < 0 || matters(buffer.subarray(0, bytes));
+  }
+  return isNews;
 }

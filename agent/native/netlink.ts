@@ -10,7 +10,15 @@ import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
 import { macBytes } from "../model/addresses.ts";
-import { acknowledgement, attribute, message, nested, NLM_F_ACK, NLM_F_CREATE } from "./netlink-message.ts";
+import {
+  acknowledgement,
+  attribute,
+  message,
+  nested,
+  NLM_F_ACK,
+  NLM_F_CREATE,
+  text,
+} from "./netlink-message.ts";
 import { openNetlink, openNetlinkIn, sendNetlink, sendNetlinkOnThread } from "./netlink-socket.ts";
 
 const if_nametoindex = koffi.load("libc.so.6").func("uint32_t if_nametoindex(const char *name)");
@@ -53,7 +61,7 @@ export function interfaceIndexOf(name: string): number {
 }
 
 const named = (name: string): Buffer =>
-  Buffer.concat([Buffer.alloc(IFINFOMSG_BYTES), attribute(IFLA_IFNAME, Buffer.from(`${name}\0`))]);
+  Buffer.concat([Buffer.alloc(IFINFOMSG_BYTES), text(IFLA_IFNAME, name)]);
 
 /** Returns the errno of a request that takes the kernel milliseconds, in this thread's network namespace. */
 async function askOnThread(request: Buffer): Promise<number> {
@@ -68,11 +76,7 @@ export async function addVeth(name: string, group: number, namespacePath: string
   using opened = new DisposableStack();
   const namespace = numberAttribute(IFLA_NET_NS_FD, opened.adopt(openSync(namespacePath, "r"), closeSync));
   const peer = attribute(VETH_INFO_PEER, Buffer.concat([named("eth0"), namespace]));
-  const kind = nested(
-    IFLA_LINKINFO,
-    attribute(IFLA_INFO_KIND, Buffer.from("veth\0")),
-    nested(IFLA_INFO_DATA, peer),
-  );
+  const kind = nested(IFLA_LINKINFO, text(IFLA_INFO_KIND, "veth"), nested(IFLA_INFO_DATA, peer));
   const flags = NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL;
   const errno = await askOnThread(
     message(RTM_NEWLINK, flags, named(name), numberAttribute(IFLA_GROUP, group), kind),

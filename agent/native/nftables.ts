@@ -5,7 +5,15 @@ import { constants } from "node:os";
 
 import { GodwitError } from "../../shared/error.ts";
 import { NETLINK_NETFILTER } from "../../shared/linux/kernel-constants.ts";
-import { acknowledgement, attribute, message, nested, NLM_F_ACK, NLM_F_CREATE } from "./netlink-message.ts";
+import {
+  acknowledgement,
+  attribute,
+  message,
+  nested,
+  NLM_F_ACK,
+  NLM_F_CREATE,
+  text,
+} from "./netlink-message.ts";
 import { openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
 
 const BATCH_BEGIN = 0x10;
@@ -15,8 +23,6 @@ const DELETE_TABLE = (NFTABLES << 8) | 2;
 const NEW_ELEMENT = (NFTABLES << 8) | 12;
 const DELETE_ELEMENTS = (NFTABLES << 8) | 14;
 const FAMILY_INET = 1;
-
-export const text = (type: number, value: string): Buffer => attribute(type, Buffer.from(`${value}\0`));
 
 /** @param table name of a table in the family inet */
 export function addToSet(namespacePath: string, table: string, set: string, key: Uint8Array): void {

@@ -14,12 +14,13 @@ import {
   NLMSG_ERROR,
   NLMSG_HEADER_BYTES,
 } from "../../shared/linux/kernel-constants.ts";
+import { attributesOf, message, messagesOf } from "./netlink-message.ts";
 import { openNetlinkIn, receiveNetlink, sendNetlink } from "./netlink-socket.ts";
 
 const AF_INET6 = 10;
 const NETLINK_SOCK_DIAG = 4;
 const SOCK_DIAG_BY_FAMILY = 20;
-const NLM_F_REQUEST_DUMP = 0x301;
+const NLM_F_DUMP = 0x300;
 const REQUEST_BYTES = 56;
 /** Offsets in inet_diag_msg, from its beginning. */
 const Inet = {
@@ -141,22 +142,14 @@ export class SocketQueues implements Disposable {
   }
 
   #ask(question: Buffer, take: (answer: Buffer) => void): void {
-    const request = Buffer.alloc(NLMSG_HEADER_BYTES + question.byteLength);
-    request.writeUInt32LE(request.byteLength, 0);
-    request.writeUInt16LE(SOCK_DIAG_BY_FAMILY, 4);
-    request.writeUInt16LE(NLM_F_REQUEST_DUMP, 6);
-    question.copy(request, NLMSG_HEADER_BYTES);
-    sendNetlink(this.#descriptor, request);
+    sendNetlink(this.#descriptor, message(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, question));
     for (;;) {
       const bytes = receiveNetlink(this.#descriptor, this.#answer);
       if (bytes < NLMSG_HEADER_BYTES) throw new GodwitError("internal", "incomplete answer from sock_diag");
-      for (let at = 0; at + NLMSG_HEADER_BYTES <= bytes;) {
-        const length = this.#answer.readUInt32LE(at);
-        const type = this.#answer.readUInt16LE(at + 4);
+      for (const { type, body } of messagesOf(this.#answer.subarray(0, bytes))) {
         // A kernel without support for this family has no sockets of it.
-        if (type === NLMSG_DONE || type === NLMSG_ERROR || length < NLMSG_HEADER_BYTES) return;
-        take(this.#answer.subarray(at + NLMSG_HEADER_BYTES, at + length));
-        at += Math.ceil(length / 4) * 4;
+        if (type === NLMSG_DONE || type === NLMSG_ERROR) return;
+        take(body);
       }
     }
   }
@@ -167,24 +160,19 @@ export class SocketQueues implements Disposable {
 }
 
 function localSocketIn(answer: Buffer): LocalSocket {
-  const parts = new Map<number, Buffer>();
-  for (let at = UNIX_MESSAGE_BYTES; at + 4 <= answer.byteLength;) {
-    const length = answer.readUInt16LE(at);
-    parts.set(answer.readUInt16LE(at + 2), answer.subarray(at + 4, at + length));
-    at += Math.max(4, Math.ceil(length / 4) * 4);
-  }
-  const waiting = parts.get(Unix.waiting);
+  const parts = attributesOf(answer.subarray(UNIX_MESSAGE_BYTES));
+  const waiting = parts[Unix.waiting];
   return {
     inode: answer.readUInt32LE(4),
     isDatagram: answer[1] === SOCK_DGRAM,
-    isNamed: parts.has(Unix.name),
-    device: parts.get(Unix.file)?.readUInt32LE(4),
-    peer: parts.get(Unix.peer)?.readUInt32LE(0) ?? 0,
+    isNamed: parts[Unix.name] !== undefined,
+    device: parts[Unix.file]?.readUInt32LE(4),
+    peer: parts[Unix.peer]?.readUInt32LE(0) ?? 0,
     waiting: Array.from(
       { length: (waiting?.byteLength ?? 0) / 4 },
       (_, at) => waiting?.readUInt32LE(at * 4) ?? 0,
     ),
-    sentBytes: parts.get(Unix.queues)?.readUInt32LE(4) ?? 0,
+    sentBytes: parts[Unix.queues]?.readUInt32LE(4) ?? 0,
   };
 }
 

@@ -8,11 +8,12 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../../shared/error.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { NETLINK_NETFILTER } from "../../../shared/linux/kernel-constants.ts";
-import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
+import { joinNetlinkGroups, openNetlink, takeNotifications } from "../../native/netlink-socket.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { ensureZone } from "./firewalld/zone.ts";
 import { type Chain, forwardChains, isOfFirewalld, openingOf } from "./forward-chains.ts";
 import { BRIDGE } from "./names.ts";
+import { runNft } from "./packet-filter.ts";
 import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
 import { SHARE_TABLE } from "./rules/share-tables.ts";
@@ -27,7 +28,6 @@ const LOOK_MS = 500;
 const LOOK_ANYWAY_MS = 30_000;
 const NFNLGRP_NFTABLES = 7;
 const DATAGRAM_BYTES = 64 * 1024;
-const MAX_DATAGRAMS = 1_000;
 /** Largest length of `fault` in characters, because it is sent with every report. */
 const MAX_FAULT = 300;
 
@@ -71,23 +71,14 @@ export class HostFirewalls implements Disposable {
     this.#timer = setInterval(() => {
       // Leave notifications queued during a check, because it may have listed the rules before they changed.
       if (this.#looking) return;
-      if (this.#haveChanged() || performance.now() - this.#lookedAtMs > LOOK_ANYWAY_MS) void this.#look();
+      const haveChanged = takeNotifications(this.#descriptor, this.#buffer, isForeignChange);
+      if (haveChanged || performance.now() - this.#lookedAtMs > LOOK_ANYWAY_MS) void this.#look();
     }, LOOK_MS);
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
     closeSync(this.#descriptor);
-  }
-
-  #haveChanged(): boolean {
-    let changed = false;
-    for (let count = 0; count < MAX_DATAGRAMS; count += 1) {
-      const datagram = pollNetlink(this.#descriptor, this.#buffer);
-      if (datagram === "none") break;
-      changed ||= datagram === "lost" || isForeignChange(datagram);
-    }
-    return changed;
   }
 
   async #look(): Promise<void> {
@@ -121,7 +112,7 @@ export class HostFirewalls implements Disposable {
       const listing = await mustRun("nft", ["-a", "list", "chain", family, table, name]);
       const commands = openingOf(chain, listing.stdout, BRIDGE);
       if (commands.length === 0) continue;
-      await mustRun("nft", ["-f", "-"], { input: `${commands.join("\n")}\n` });
+      await runNft(`${commands.join("\n")}\n`);
       this.#logger.info(
         { family, table, chain: name },
         "the host's firewall drops packets of the container network; added rules that accept them",

@@ -2,7 +2,7 @@
 
 import { closeSync } from "node:fs";
 
-import { joinNetlinkGroups, openNetlink, pollNetlink } from "../../native/netlink-socket.ts";
+import { joinNetlinkGroups, openNetlink, takeNotifications } from "../../native/netlink-socket.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { hostIndexOf } from "./container-links.ts";
@@ -97,7 +97,11 @@ const GROUPS = [1, 3, 5, 7, 8, 9, 11];
 const [RTM_NEWNEIGH, RTM_DELNEIGH] = [28, 29];
 const NEIGHBOUR_STATE_AT = 24;
 const NUD_PERMANENT = 0x80;
-const MAX_DATAGRAMS = 1_000;
+
+/** Learned neighbours come and go all the time, so they are no news. */
+const isNews = (datagram: Buffer): boolean =>
+  ![RTM_NEWNEIGH, RTM_DELNEIGH].includes(datagram.readUInt16LE(4)) ||
+  (datagram.readUInt16LE(NEIGHBOUR_STATE_AT) & NUD_PERMANENT) !== 0;
 
 /** Hears the kernel's notifications about links, addresses, rules, routes and permanent neighbours. */
 export class NetworkNews implements Disposable {
@@ -110,17 +114,7 @@ export class NetworkNews implements Disposable {
 
   /** Returns whether there were any since the last call. */
   take(): boolean {
-    let isNews = false;
-    for (let count = 0; count < MAX_DATAGRAMS; count += 1) {
-      const datagram = pollNetlink(this.#descriptor, this.#buffer);
-      if (datagram === "none") break;
-      // Learned neighbours come and go all the time.
-      isNews ||=
-        datagram === "lost" ||
-        ![RTM_NEWNEIGH, RTM_DELNEIGH].includes(datagram.readUInt16LE(4)) ||
-        (datagram.readUInt16LE(NEIGHBOUR_STATE_AT) & NUD_PERMANENT) !== 0;
-    }
-    return isNews;
+    return takeNotifications(this.#descriptor, this.#buffer, isNews);
   }
 
   [Symbol.dispose](): void {
