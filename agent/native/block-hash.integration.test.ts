@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 
 import { expect, test } from "vitest";
 
-import { hashBlocks, hashBlocksNow, hashFileBlocks } from "./block-hash.ts";
+import { hashBlocks, hashFileBlocks } from "./block-hash.ts";
 import { PageHasher } from "./page-hash.ts";
 
 const content = randomBytes(300_001);
@@ -16,8 +16,7 @@ test.each([4096, 65_536, 200_000])("blocks of %i bytes have the digests of xxHas
     expected.push(
       ...Object.values(new PageHasher(content).digest(at, Math.min(size, content.byteLength - at))),
     );
-  expect([...hashBlocksNow(content, size)]).toEqual(expected);
-  expect([...(await hashBlocks(content, size))]).toEqual(expected);
+  expect([...hashBlocks(content, size)]).toEqual(expected);
 });
 
 test.each([4096, 200_000])("a file is hashed in blocks of %i bytes, up to its end", async (size) => {
@@ -26,7 +25,7 @@ test.each([4096, 200_000])("a file is hashed in blocks of %i bytes, up to its en
   await using file = await open(`${folder.path}/file`);
   const part = { descriptor: file.fd, position: 1000, length: 1_000_000 };
   const rest = content.subarray(1000);
-  const expected = { digests: hashBlocksNow(rest, size), bytesRead: rest.byteLength };
+  const expected = { digests: hashBlocks(rest, size), bytesRead: rest.byteLength };
   expect(await hashFileBlocks(part, size)).toEqual(expected);
   const into = Buffer.alloc(part.length);
   expect(await hashFileBlocks(part, size, into)).toEqual(expected);

@@ -30,16 +30,9 @@ function roomForDigests(length: number, blockBytes: number): Uint32Array {
 }
 
 /** Returns the digests of all blocks, one after the other. The last block may be shorter than the others. */
-export function hashBlocksNow(bytes: Uint8Array, blockBytes: number): Uint32Array {
+export function hashBlocks(bytes: Uint8Array, blockBytes: number): Uint32Array {
   const digests = roomForDigests(bytes.byteLength, blockBytes);
   ofBuffer.now(bytes, bytes.byteLength, blockBytes, digests);
-  return digests;
-}
-
-/** Like `hashBlocksNow`, but on another thread, which is worthwhile from about a megabyte. */
-export async function hashBlocks(bytes: Uint8Array, blockBytes: number): Promise<Uint32Array> {
-  const digests = roomForDigests(bytes.byteLength, blockBytes);
-  await ofBuffer.onThread(bytes, bytes.byteLength, blockBytes, digests);
   return digests;
 }
 

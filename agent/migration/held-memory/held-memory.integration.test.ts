@@ -17,7 +17,7 @@ import fc from "fast-check";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
-import { hashBlocksNow } from "../../native/block-hash.ts";
+import { hashBlocks } from "../../native/block-hash.ts";
 import { HeldMemory, type Loan } from "./held-memory.ts";
 
 const PAGE = 4096;
@@ -39,7 +39,7 @@ async function leave(
 ): Promise<void> {
   const recording = store.record(id);
   for (const { address, bytes } of pieces)
-    await recording.add("1-1", address, bytes, hashBlocksNow(bytes, PAGE));
+    await recording.add("1-1", address, bytes, hashBlocks(bytes, PAGE));
   await recording.close();
   store.keep(recording);
   await vi.waitFor(async () => {
@@ -67,7 +67,7 @@ test("held memory returns the latest content of each page, and encrypts its file
   if (loan === undefined) throw new Error("nothing is held");
   const content = await contentOf(loan, 10, 700);
   expect(content.equals(expected)).toBe(true);
-  const digests = hashBlocksNow(content, PAGE);
+  const digests = hashBlocks(content, PAGE);
   expect(loan.memory.index.holds("1-1", 10, digests, 0)).toBe(true);
   expect(loan.memory.index.holds("1-1", 11, digests, 0)).toBe(false);
   await expect(contentOf(loan, 709, 2)).rejects.toMatchObject({ code: "corrupt" });
@@ -114,7 +114,7 @@ test.each(["hangs", "fails"])("a move goes on when the disk %s", async (trouble)
   await using recording = store.record("a");
   const bytes = randomBytes(256 * PAGE);
   for (let at = 0; at < 40; at += 1)
-    await recording.add("1-1", at * bytes.length, bytes, hashBlocksNow(bytes, PAGE));
+    await recording.add("1-1", at * bytes.length, bytes, hashBlocks(bytes, PAGE));
   await recording.close();
   disk.resolve();
   const memory = await recording.memory();

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { DIGEST_WORDS, hashBlocksNow } from "../../native/block-hash.ts";
+import { DIGEST_WORDS, hashBlocks } from "../../native/block-hash.ts";
 import { SealedPages, type SealedPagesFile } from "../../pager/sealed-pages.ts";
 import type { DiskWork } from "./disk-rates.ts";
 import { HeldIndex, type HeldRun } from "./held-index.ts";
@@ -77,7 +77,7 @@ export class HeldPages {
     try {
       this.#sealed ??= new SealedPages(this.#file);
       const piece = await this.#sealed.readPiece(slot * PAGE_BYTES, pages * PAGE_BYTES);
-      const digests = hashBlocksNow(piece, PAGE_BYTES);
+      const digests = hashBlocks(piece, PAGE_BYTES);
       for (let at = 0; at < digests.length; at += DIGEST_WORDS)
         if (!this.index.holds(space, first + at / DIGEST_WORDS, digests, at)) throw new Error("wrong digest");
       this.#readingMs += performance.now() - beganAt;

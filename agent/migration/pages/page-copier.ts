@@ -4,7 +4,7 @@ import { append, type Pages } from "../../memory/page-runs.ts";
 import type { ProcessMemory } from "../../memory/process-memory.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { DIGEST_WORDS, hashBlocksNow, isDigest, readAndHashPages } from "../../native/block-hash.ts";
+import { DIGEST_WORDS, hashBlocks, isDigest, readAndHashPages } from "../../native/block-hash.ts";
 import { BULK_THREADS, type BulkThreads } from "../../native/bulk-threads.ts";
 import { addressOf } from "../../native/sockets.ts";
 import { Spares } from "../../stream/spares.ts";
@@ -77,7 +77,7 @@ export class PageCopier {
     { space, address, pages }: Pages & { readonly space: string },
     writer: PageWriter,
   ): void {
-    const digests = hashBlocksNow(buffer.bytes.subarray(offset, offset + pages * PAGE_BYTES), PAGE_BYTES);
+    const digests = hashBlocks(buffer.bytes.subarray(offset, offset + pages * PAGE_BYTES), PAGE_BYTES);
     for (let index = 0; index < pages; index += 1) {
       const kind = this.#kindOf(space, address / PAGE_BYTES + index, digests, index * DIGEST_WORDS);
       if (kind !== undefined)

@@ -5,7 +5,7 @@ import { availableParallelism } from "node:os";
 import { promisify } from "node:util";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { hashBlocksNow, hashFileBlocks } from "../../native/block-hash.ts";
+import { hashBlocks, hashFileBlocks } from "../../native/block-hash.ts";
 import {
   BLOCK_BYTES,
   blockLength,
@@ -92,7 +92,7 @@ export class BlockReader {
     const position = block * BLOCK_BYTES;
     const length = Math.min(count * BLOCK_BYTES, file.sizeBytes - position);
     if (isHere && readSync(descriptor, fewBlocks, 0, length, position) === length)
-      return hashBlocksNow(fewBlocks.subarray(0, length), BLOCK_BYTES);
+      return hashBlocks(fewBlocks.subarray(0, length), BLOCK_BYTES);
     const { bytesRead, digests } = await hashFileBlocks({ descriptor, position, length }, BLOCK_BYTES);
     if (bytesRead < length) noteShrinking(file);
     return digests;
@@ -168,9 +168,6 @@ function noteShrinking(file: OpenFile): void {
 function noteBlocks(file: OpenFile, { bytes, firstBlock, parts }: ReadWindow, blocks: FileBlocks): void {
   for (const block of blocksOf(parts)) {
     const at = (block - firstBlock) * BLOCK_BYTES;
-    blocks.push(
-      block,
-      hashBlocksNow(bytes.subarray(at, at + blockLength(block, file.sizeBytes)), BLOCK_BYTES),
-    );
+    blocks.push(block, hashBlocks(bytes.subarray(at, at + blockLength(block, file.sizeBytes)), BLOCK_BYTES));
   }
 }
