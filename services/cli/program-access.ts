@@ -6,13 +6,11 @@ import { GodwitError } from "../../shared/error.ts";
 import { parseGrant } from "../../proto/contract/rights.ts";
 import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
 import { parseCount, parseDurationMs, parseSinceMs } from "../../shared/text/quantity.ts";
-import { apiOption, lazily, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, verb } from "./shared-flags.ts";
 
 const DAY_SECONDS = 86_400;
 
 const verbs = () => import("./verb/access.ts");
-const verb = (parent: Command, name: string, description: string): Command =>
-  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
 
 const roleOption = (): Option =>
   new Option(

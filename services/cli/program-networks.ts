@@ -4,7 +4,7 @@ import { type Command, Option } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { Membership } from "../../proto/gen/godwit/v1/spec.ts";
 import type { OutputFormat } from "./output.ts";
-import { apiOption, lazily, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, verb } from "./shared-flags.ts";
 import { parseMembership } from "../../proto/settings/declared/networking.ts";
 
 interface Common {
@@ -26,8 +26,6 @@ interface SetFlags extends Common {
 }
 
 const verbs = () => import("./verb/network.ts");
-const verb = (parent: Command, name: string, description: string): Command =>
-  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
 
 export function addNetworkVerbs(program: Command): void {
   const network = program

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { GodwitError } from "../../shared/error.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseBytes, parseCount } from "../../shared/text/quantity.ts";
-import { apiOption, lazily, outputOption } from "./shared-flags.ts";
+import { apiOption, lazily, verb } from "./shared-flags.ts";
 import { defaultSnapshotName } from "./snapshot-name.ts";
 
 interface Common {
@@ -22,8 +22,6 @@ interface CreateFlags extends Common {
 
 const parseCopies = (text: string): number => parseCount(text, "copies", 1);
 const verbs = () => import("./verb/volume.ts");
-const verb = (parent: Command, name: string, description: string): Command =>
-  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
 
 export function addVolumeVerbs(program: Command): void {
   const volume = program

@@ -20,7 +20,11 @@ export function lazily<Operands extends unknown[] = []>(
   load: () => Promise<NoInfer<(...given: [...Operands, flags: never]) => Promise<void>>>,
 ) {
   return async function (this: Command): Promise<void> {
-    const verb = await load();
-    await verb(...(this.processedArgs as Operands), this.optsWithGlobals<never>());
+    const run = await load();
+    await run(...(this.processedArgs as Operands), this.optsWithGlobals<never>());
   };
 }
+
+/** Adds a command that asks the API and can print JSON. */
+export const verb = (parent: Command, name: string, description: string): Command =>
+  parent.command(name).description(description).addOption(outputOption()).addOption(apiOption());
