@@ -23,6 +23,7 @@ import {
   CheckpointReport,
   type KeptCheckpoint,
 } from "../../proto/gen/godwit/v1/checkpoint.ts";
+import { unlessMissing } from "../../shared/files/missing.ts";
 import { diskError } from "../runtime/layer/apply.ts";
 import type { StreamIdentity } from "../stream/identity.ts";
 import { openReceiver } from "../stream/receiver.ts";
@@ -100,12 +101,8 @@ export class CheckpointStore implements AsyncDisposable {
    * for as long as the leader's orders list it.
    */
   emptySpool(id: string): void {
-    try {
-      truncateSync(this.spoolPath(id));
-    } catch (error) {
-      // The checkpoint was not begun, or is no longer ordered.
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    }
+    // There is none if the checkpoint was not begun, or is no longer ordered.
+    unlessMissing(() => truncateSync(this.spoolPath(id)));
   }
 
   /** Removes the file of a checkpoint that is no longer ordered. */

@@ -1,9 +1,10 @@
 /** Tells whether a restored container may have run, after the agent that restored it has died. */
 
-import { existsSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../shared/error.ts";
+import { readLink } from "../../shared/linux/proc.ts";
 
 /**
  * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task can execute
@@ -55,9 +56,5 @@ function logOf(imagesDir: string): string {
 
 /** Restored tasks start as forks of CRIU, but by the time of this call their executables are the container's. */
 function isCriu(pid: number): boolean {
-  try {
-    return /\/criu(-[\w.]+)?$/.test(readlinkSync(`/proc/${pid}/exe`));
-  } catch {
-    return false; // the process has ended
-  }
+  return /\/criu(-[\w.]+)?$/.test(readLink(`/proc/${pid}/exe`));
 }

@@ -5,17 +5,14 @@ import { readFileSync, rmSync } from "node:fs";
 import type { Logger } from "pino";
 
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import type { LeavingMemo, LeavingSurroundings } from "./host-leaving.ts";
 
 export function memoFile(stateDir: string, logger: Pick<Logger, "warn">): LeavingSurroundings["memo"] {
   const path = `${stateDir}/leaving.json`;
   return {
     read() {
-      try {
-        return JSON.parse(readFileSync(path, "utf8")) as LeavingMemo;
-      } catch {
-        return undefined;
-      }
+      return orUndefined(() => JSON.parse(readFileSync(path, "utf8")) as LeavingMemo);
     },
     write(memo) {
       try {

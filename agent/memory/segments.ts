@@ -2,6 +2,7 @@
 
 import { closeSync, fstatSync, openSync, readlinkSync, readSync } from "node:fs";
 
+import { orUndefined } from "../../shared/or-undefined.ts";
 import { ANONYMOUS_SEGMENT } from "../model/address-space.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 import { BLOCK_BYTES, nextData } from "../native/files.ts";
@@ -78,10 +79,11 @@ export function findSegments(pids: readonly number[]): Map<number, FoundSegment>
 export function findSystemV(pids: readonly number[]): Map<number, FoundSegment> {
   for (const pid of pids) {
     const namespace = `/proc/${pid}/ns/ipc`;
-    const all = unlessGone(() => withinIpc(namespace, listSystemV));
+    // These fail if the process has ended, or has removed the segment.
+    const all = orUndefined(() => withinIpc(namespace, listSystemV));
     if (all === undefined) continue;
     const open = (one: SystemVSegment): Segment | undefined =>
-      unlessGone(() =>
+      orUndefined(() =>
         checked(
           withinIpc(namespace, () => openSystemV(one, "r")),
           one.id,
@@ -95,7 +97,8 @@ export function findSystemV(pids: readonly number[]): Map<number, FoundSegment> 
 }
 
 function openMapped(inode: number, path: string): Segment | undefined {
-  return unlessGone(() => {
+  // This fails if the process has ended, or has unmapped or leased the segment.
+  return orUndefined(() => {
     using opened = new DisposableStack();
     // Use O_PATH first: by now a device or a file on shared storage may be mapped there, and opening those can hang.
     const link = `/proc/self/fd/${opened.adopt(openSync(path, O_PATH), closeSync)}`;
@@ -111,14 +114,6 @@ function checked(descriptor: number, inode: number, name: Buffer): Segment | und
   if (dev === segmentsDevice() && ino === inode) return new Segment(descriptor, name);
   closeSync(descriptor);
   return undefined;
-}
-
-function unlessGone<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined; // the process has ended, or has unmapped or leased the segment
-  }
 }
 
 export class Segment implements Disposable {

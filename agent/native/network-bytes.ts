@@ -1,6 +1,6 @@
 /** Reads a container's network traffic counters. */
 
-import { readFileSync } from "node:fs";
+import { readText } from "../../shared/linux/proc.ts";
 
 const INTERFACE = "eth0";
 
@@ -9,12 +9,7 @@ const INTERFACE = "eth0";
  * when the process has ended or there is no interface.
  */
 export function networkBytes(pid: number): { readonly received: number; readonly sent: number } | undefined {
-  let text: string;
-  try {
-    text = readFileSync(`/proc/${pid}/net/dev`, "utf8");
-  } catch {
-    return undefined; // the process has just ended
-  }
+  const text = readText(`/proc/${pid}/net/dev`);
   // Eight columns describe received traffic, then eight describe sent traffic (proc_pid_net(5)).
   const fields = new RegExp(`^\\s*${INTERFACE}:\\s*(.*)$`, "m").exec(text)?.[1]?.split(/\s+/).map(Number);
   const [received, sent] = [fields?.[0], fields?.[8]];

@@ -5,6 +5,7 @@ import { closeSync, readFileSync, rmSync, statSync, writeFileSync } from "node:f
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../shared/error.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import {
   FILL_NOW,
   FILLING_FILE,
@@ -146,11 +147,7 @@ interface RecordedProcess {
  * was ever filled.
  */
 function recorded(pidFile: string): RecordedProcess[] {
-  try {
-    return JSON.parse(readFileSync(pidFile, "utf8")) as RecordedProcess[];
-  } catch {
-    return [];
-  }
+  return orUndefined(() => JSON.parse(readFileSync(pidFile, "utf8")) as RecordedProcess[]) ?? [];
 }
 
 /**

@@ -5,6 +5,7 @@ import { isAbsolute, join } from "node:path";
 
 import { GodwitError } from "../../shared/error.ts";
 import { processStat } from "../../shared/linux/process.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import { ContainerOutput } from "./container-output.ts";
 import { ExitRecorder } from "./exit-recorder.ts";
 import type {
@@ -211,11 +212,8 @@ const exitPath = (dir: string): string => join(dir, "exit.json");
  * none.
  */
 export function readExit(dir: string): ExitRecord | undefined {
-  try {
-    return JSON.parse(readFileSync(exitPath(dir), "utf8")) as ExitRecord;
-  } catch {
-    return undefined; // the file does not exist; it is never incomplete, because it is put in place by a rename
-  }
+  // The file is never incomplete, because it is put in place by a rename.
+  return orUndefined(() => JSON.parse(readFileSync(exitPath(dir), "utf8")) as ExitRecord);
 }
 
 function checkPid(pid: number): void {

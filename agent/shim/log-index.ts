@@ -1,7 +1,8 @@
 /** Names and index of the files that make up a container's log. */
 
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
+
+import { readIfExists } from "../../shared/files/missing.ts";
 
 export const CURRENT = "log.current";
 export const PREVIOUS = "log.previous";
@@ -31,10 +32,5 @@ export function parseIndex(text: string): LogIndex {
 }
 
 export function readIndexSync(dir: string): LogIndex {
-  try {
-    return parseIndex(readFileSync(join(dir, INDEX), "utf8"));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return { files: [] };
-    throw error;
-  }
+  return parseIndex(readIfExists(join(dir, INDEX)) ?? "{}");
 }

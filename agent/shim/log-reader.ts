@@ -1,11 +1,12 @@
 /** Reads and follows the log of a container. */
 
-import { closeSync, fstatSync, type FSWatcher, openSync, read, readFileSync, statSync, watch } from "node:fs";
+import { closeSync, fstatSync, type FSWatcher, openSync, read, statSync, watch } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 
 import { GodwitError } from "../../shared/error.ts";
+import { readIfExists, unlessMissing } from "../../shared/files/missing.ts";
 import { CURRENT, INDEX, parseIndex, PREVIOUS } from "./log-index.ts";
 import { NEWLINE } from "./log-lines.ts";
 
@@ -206,19 +207,9 @@ class FolderChanges implements Disposable {
 }
 
 function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
-    throw error;
-  }
+  return readIfExists(path) ?? "";
 }
 
 function openOrNothing(path: string): number | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false }) ? openSync(path, "r") : undefined;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+  return statSync(path, { throwIfNoEntry: false }) && unlessMissing(() => openSync(path, "r"));
 }

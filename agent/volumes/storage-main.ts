@@ -7,6 +7,7 @@ import { type BigIntStats, existsSync, lstatSync, statSync } from "node:fs";
 import { json } from "node:stream/consumers";
 
 import { GodwitError } from "../../shared/error.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import { fileFactsAt } from "../native/files.ts";
 import { listFolder } from "../../shared/linux/proc.ts";
 import { folderOfStorage, mountedInside } from "../native/read-inside.ts";
@@ -42,11 +43,7 @@ export interface RemovedFile {
 }
 
 function statusAt(path: string, stat: typeof lstatSync): BigIntStats | undefined {
-  try {
-    return stat(path, { bigint: true });
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => stat(path, { bigint: true }));
 }
 
 /** Returns null for a file that needs no name, because it is closed or has none. The path is "" if none is found. */

@@ -3,6 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 
+import { unlessMissing } from "../../shared/files/missing.ts";
 import { DISK_FOLDER } from "../disks/quota-disk.ts";
 import type { VolumeNotes } from "./volume-notes.ts";
 import { replaceFileSync, syncFolderSync } from "../../shared/files/replace-file.ts";
@@ -24,12 +25,7 @@ export const bytesIn = (folder: string): number =>
   512 * (statSync(`${folder}/${DISK_FOLDER}/image`, { throwIfNoEntry: false })?.blocks ?? 0);
 
 export function readNotes(folder: string): VolumeNotes | undefined {
-  try {
-    return JSON.parse(readFileSync(`${folder}/notes.json`, "utf8")) as VolumeNotes;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+  return unlessMissing(() => JSON.parse(readFileSync(`${folder}/notes.json`, "utf8")) as VolumeNotes);
 }
 
 /** The notes survive a power cut when this returns. */

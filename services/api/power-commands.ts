@@ -10,19 +10,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { GodwitError } from "../../shared/error.ts";
 import { outboundVariables } from "../../shared/net/outbound.ts";
 import type { PowerSwitch } from "../../scheduler/mod.ts";
+import { sendSignal } from "../../shared/programs/send-signal.ts";
 import { NODE_PLACEHOLDER, type PowerConfig } from "./config-outside.ts";
 
 const SAID_CHARACTERS = 200;
 /** The last of a command's output may arrive after its exit. */
 const LAST_WORDS_MS = 200;
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
-  }
-}
 
 export class PowerCommands implements PowerSwitch {
   readonly commandMs: number;
@@ -58,7 +51,7 @@ export class PowerCommands implements PowerSwitch {
     const closed = once(child, "close").catch(() => undefined); // the wait for its exit reports the same error
     const [code, signal] = (await once(child, "exit")) as [number | null, string | null];
     // Kill the command's background processes, so that none can switch the host later.
-    if (child.pid !== undefined) killGroup(child.pid);
+    if (child.pid !== undefined) sendSignal(-child.pid, "SIGKILL");
     await Promise.race([closed, delay(LAST_WORDS_MS)]);
     child.stderr.destroy();
     if (code === 0) return;

@@ -2,6 +2,7 @@
 
 import { chainFault } from "../../proto/contract/audit-chain.ts";
 import type { AuditGap, AuditRecord } from "../../proto/gen/godwit/v1/access.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import { recordOfLine } from "./shape/audit.ts";
 
 /** Consecutive records of the export. The hash of one of them vouches for all that come before it in the run. */
@@ -34,12 +35,9 @@ export class AuditExport {
 
   addLine(line: string): string | undefined {
     if (line.trim() === "") return undefined;
-    let record: AuditRecord;
-    try {
-      record = recordOfLine(line);
-    } catch {
+    const record = orUndefined(() => recordOfLine(line));
+    if (record === undefined)
       return `the line after record ${this.last} is not a record from 'godwit audit -o json'`;
-    }
     // Only the cluster knows whether a jump is due to retention.
     const isJump = this.#newest === undefined || record.number > this.last + 1;
     const fault = chainFault(record, isJump ? undefined : this.#newest);

@@ -17,6 +17,7 @@ import {
 import { EVERYTHING } from "../../proto/contract/rights.ts";
 import type { CreatedToken } from "../../proto/gen/godwit/v1/access.ts";
 import { Network } from "../../proto/gen/godwit/v1/network.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import { ADDRESS_FILE } from "../client/address.ts";
 import { ENTRY_ADDRESS, LAN_RANGE } from "./plan.ts";
 import { START_TIMEOUT_MS } from "./wait.ts";
@@ -159,9 +160,5 @@ export function withdraw(address: string): boolean {
 
 /** Returns the API that the CLI finds by itself. */
 export function announced(): string | undefined {
-  try {
-    return readFileSync(ADDRESS_FILE, "utf8").trim();
-  } catch {
-    return undefined; // no API is announced
-  }
+  return orUndefined(() => readFileSync(ADDRESS_FILE, "utf8").trim());
 }

@@ -5,9 +5,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { basename, dirname, join } from "node:path";
 
 import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { isAlive, processStat } from "../../shared/linux/process.ts";
 import { cgroupPaths } from "../../agent/runtime/container/cgroup-layout.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { sendSignal } from "../../shared/programs/send-signal.ts";
 
 /** A mounted cgroup hierarchy. v1 has one for each controller, v2 has a single one. */
 export interface CgroupHierarchy {
@@ -146,7 +148,7 @@ function tree(root: string): string[] {
 function processesIn(roots: readonly string[]): Set<number> {
   const pids = new Set<number>();
   for (const group of roots.flatMap(tree)) {
-    for (const pid of readOr(join(group, "cgroup.procs"), "").split("\n"))
+    for (const pid of readText(join(group, "cgroup.procs")).split("\n"))
       if (Number(pid) > 0) pids.add(Number(pid));
   }
   return pids;
@@ -169,18 +171,13 @@ export async function killGroups(roots: readonly string[], timeoutMs = 20_000): 
     }
     for (const pid of alive) {
       killed.add(pid);
-      try {
-        process.kill(pid, "SIGKILL");
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw GodwitError.from(error);
-      }
+      sendSignal(pid, "SIGKILL");
     }
     for (const group of roots.flatMap(tree)) {
-      if (readOr(join(group, "freezer.state"), "THAWED").trim() !== "THAWED") {
+      if (!["THAWED", ""].includes(readText(join(group, "freezer.state")).trim())) {
         writeOr(join(group, "freezer.state"), "THAWED");
       }
-      if (readOr(join(group, "cgroup.freeze"), "0").trim() === "1")
-        writeOr(join(group, "cgroup.freeze"), "0");
+      if (readText(join(group, "cgroup.freeze")).trim() === "1") writeOr(join(group, "cgroup.freeze"), "0");
     }
     if (Date.now() > endMs) {
       const named = alive.slice(0, 5).map((pid) => `${pid} (state ${processStat(pid)?.state ?? "?"})`);
@@ -221,15 +218,6 @@ function removeGroup(group: string): boolean {
     if (code === "ENOENT") return true;
     if (code === "EBUSY" || code === "ENOTEMPTY") return false;
     throw GodwitError.from(error);
-  }
-}
-
-/** Reads a file of a group. Groups may vanish while they are examined. */
-function readOr(path: string, absent: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return absent;
   }
 }
 function writeOr(path: string, text: string): void {

@@ -9,6 +9,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 
+import { orUndefined } from "../../shared/or-undefined.ts";
 import type { ClusterPlan } from "./plan.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
 
@@ -22,11 +23,7 @@ const ONLY_HTTP = "\r\n";
 
 /** Returns undefined for a cluster without an uplink. */
 function addressIn(dataDir: string, file: AddressFile): string | undefined {
-  try {
-    return readFileSync(join(dataDir, "run", file), "utf8");
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => readFileSync(join(dataDir, "run", file), "utf8"));
 }
 
 export const uiAddress = (dataDir: string): string | undefined => addressIn(dataDir, "page-address");

@@ -1,5 +1,7 @@
 /** Takes secrets out of what goes into a report: by the name of a field, and by the form of a text. Pure. */
 
+import { orUndefined } from "../../shared/or-undefined.ts";
+
 const HIDDEN = "(hidden)";
 
 const CREDENTIAL = /(secret|password|token|seed|.key)$/i;
@@ -48,11 +50,7 @@ export function redact(value: unknown, isPrivate = false): unknown {
 
 /** Returns undefined for invalid JSON. The parser's error is dropped, because it quotes the text. */
 export function redactJson(text: string, indent = 0): string | undefined {
-  try {
-    return JSON.stringify(redact(JSON.parse(text)), undefined, indent);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => JSON.stringify(redact(JSON.parse(text)), undefined, indent));
 }
 
 /** A line is plain text, or ends with JSON. A fragment of JSON is left out, because its fields cannot be told apart. */

@@ -1,28 +1,16 @@
 /** Reads /proc, where processes may end at any moment. A file or folder that has vanished reads as empty. */
 
-import {
-  closeSync,
-  type Dir,
-  opendirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  readSync,
-} from "node:fs";
+import { closeSync, opendirSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
 
 import { GodwitError } from "../error.ts";
+import { orUndefined } from "../or-undefined.ts";
 
 /** All reads share this buffer: a freeze reads hundreds of small files, and readFileSync allocates two for each. */
 const piece = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** Returns the names in a folder, or none when it is gone. */
 export function listFolder(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return orUndefined(() => readdirSync(folder)) ?? [];
 }
 
 /**
@@ -30,12 +18,8 @@ export function listFolder(folder: string): string[] {
  * and a caller that has seen enough need not wait for the rest. Some names may come twice.
  */
 export function* namesIn(folder: string): Generator<string> {
-  let opened: Dir;
-  try {
-    opened = opendirSync(folder, { bufferSize: 256 });
-  } catch {
-    return;
-  }
+  const opened = orUndefined(() => opendirSync(folder, { bufferSize: 256 }));
+  if (opened === undefined) return;
   let isCut = false;
   try {
     for (let entry = opened.readSync(); entry !== null; entry = opened.readSync()) yield entry.name;
@@ -50,11 +34,7 @@ export function* namesIn(folder: string): Generator<string> {
 }
 
 export function readLink(path: string): string {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return "";
-  }
+  return orUndefined(() => readlinkSync(path)) ?? "";
 }
 
 /**
@@ -71,12 +51,8 @@ const MAX_TEXT_BYTES = 256 * 2 ** 20;
  * @throws GodwitError `refused` if it is too long
  */
 export function readText(file: string): string {
-  let descriptor: number;
-  try {
-    descriptor = openSync(file, "r");
-  } catch {
-    return "";
-  }
+  const descriptor = orUndefined(() => openSync(file, "r"));
+  if (descriptor === undefined) return "";
   return readAndClose(descriptor);
 }
 
@@ -104,12 +80,8 @@ export function readAndClose(descriptor: number): string {
  * a million mappings or connections. The text is decoded as latin1.
  */
 export function* linesOf(file: string): Generator<string[]> {
-  let descriptor: number;
-  try {
-    descriptor = openSync(file, "r");
-  } catch {
-    return;
-  }
+  const descriptor = orUndefined(() => openSync(file, "r"));
+  if (descriptor === undefined) return;
   try {
     let rest = "";
     for (let bytes = readPiece(descriptor); bytes > 0; bytes = readPiece(descriptor)) {

@@ -12,6 +12,7 @@ import { constants } from "node:os";
 import koffi from "koffi";
 
 import { GodwitError } from "../error.ts";
+import { sendSignal } from "../programs/send-signal.ts";
 import { failed } from "./errno.ts";
 import { WNOHANG } from "./kernel-constants.ts";
 import { syscall } from "./system-call.ts";
@@ -204,13 +205,7 @@ export function recordedProcess(path: string): { pid: number; startTicks: number
 export function signalExactly(pid: number, startTicks: number, signal: NodeJS.Signals): boolean {
   // The pid could be reused between the check and the signal only if the kernel went through all pids meanwhile.
   if (!isAlive(pid, startTicks)) return false;
-  try {
-    process.kill(pid, signal);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ESRCH") return false;
-    throw GodwitError.from(error);
-  }
+  return sendSignal(pid, signal);
 }
 
 /** @param namespaces A sum of `Namespace` values. */

@@ -1,19 +1,15 @@
 /** Gives restored processes the settings that CRIU does not restore. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 
+import { readIfExists } from "../../../shared/files/missing.ts";
 import { innerId, listFolder } from "../../../shared/linux/proc.ts";
 import { affinityOf, setAffinityOf, setIoPriorityOf } from "../../native/scheduling.ts";
 import { cpusHere, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 
 /** Reads the settings that came with a dump. There are none from a host with an older version of Godwit. */
 export function settingsIn(imagesDir: string): readonly ProcessSettings[] {
-  try {
-    return JSON.parse(readFileSync(settingsFile(imagesDir), "utf8")) as readonly ProcessSettings[];
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-    throw error;
-  }
+  return JSON.parse(readIfExists(settingsFile(imagesDir)) ?? "[]") as readonly ProcessSettings[];
 }
 
 /**

@@ -6,6 +6,7 @@ import type { NatsConnection } from "@nats-io/transport-node";
 
 import { probeAnswerSubject, probeSubject } from "../../../proto/contract/subjects.ts";
 import { PeerProbe, PeerProbeReply } from "../../../proto/gen/godwit/v1/agent.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import { arrivalMs, type MoveSize } from "../../model/move-costs.ts";
 import type { CostBook } from "./cost-book.ts";
 
@@ -73,12 +74,8 @@ export function serveProbes(connection: NatsConnection, node: string, book: Cost
   const subscription = connection.subscribe(probeSubject(node), {
     callback: (error, message) => {
       if (error !== null) return; // the connection logs its errors itself
-      let probe: PeerProbe;
-      try {
-        probe = PeerProbe.decode(message.data);
-      } catch {
-        return; // a malformed probe gets no answer
-      }
+      const probe = orUndefined(() => PeerProbe.decode(message.data));
+      if (probe === undefined) return; // a malformed probe gets no answer
       message.respond(PeerProbeReply.encode({ arrivalMs: arrivalMs(book.costs, probe) }).finish());
     },
   });

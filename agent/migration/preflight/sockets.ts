@@ -3,6 +3,7 @@
 import { closeSync } from "node:fs";
 
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
 import { IPPROTO_UDP, SOL_SOCKET } from "../../../shared/linux/kernel-constants.ts";
 import { hasUnread, localAddressOf, optionOf, readsEmptyMessage } from "../../native/socket-state.ts";
@@ -66,12 +67,8 @@ export class SocketLook {
   look({ descriptor, link, pid, protocol, who }: HeldSocket): Blocker | undefined {
     if (this.#seen.has(link)) return undefined;
     this.#seen.add(link);
-    let socket: number;
-    try {
-      socket = takeDescriptor(pid, descriptor);
-    } catch {
-      return undefined; // it was closed, or the process has ended
-    }
+    const socket = orUndefined(() => takeDescriptor(pid, descriptor));
+    if (socket === undefined) return undefined; // it was closed, or the process has ended
     try {
       if (protocol === "NETLINK") return this.#netlink(who, socket, link);
       if (protocol.startsWith("UNIX")) this.#unix(who, socket, link);
@@ -135,12 +132,8 @@ export class SocketLook {
 const isSet = (value: Buffer): boolean => value.some((byte) => byte !== 0);
 
 export function listLocal(initPid: number): LocalSocket[] {
-  let opened: SocketQueues;
-  try {
-    opened = SocketQueues.openIn(`/proc/${initPid}/ns/net`);
-  } catch {
-    return []; // the container has ended
-  }
+  const opened = orUndefined(() => SocketQueues.openIn(`/proc/${initPid}/ns/net`));
+  if (opened === undefined) return []; // the container has ended
   using queues = opened;
   return queues.localSockets();
 }

@@ -1,10 +1,12 @@
 /** Saves the records of this host's containers and reads them again. */
 
-import { existsSync, readFileSync, readdirSync, rmdirSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync } from "node:fs";
 
 import type { Logger } from "pino";
 
 import { isId } from "../../../proto/contract/ids.ts";
+import { readIfExists, unlessMissing } from "../../../shared/files/missing.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import type { AgentConfig } from "../../config.ts";
 import { type ContainerRecord, decodeRecord, encodeRecord } from "../../model/record.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
@@ -32,7 +34,7 @@ export async function syncRecord(config: AgentConfig, containerId: string): Prom
 /** Returns undefined when there is no record. A start that fails early leaves a folder without one. */
 export function readRecord(config: AgentConfig, containerId: string): ContainerRecord | undefined {
   const { record: path } = containerPaths(config, containerId);
-  const text = readOr(path);
+  const text = readIfExists(path);
   const copy = copies.read(path);
   // After a power cut, the newest record may be empty or missing although the container's files are still
   // there.
@@ -42,21 +44,8 @@ export function readRecord(config: AgentConfig, containerId: string): ContainerR
   return record;
 }
 
-function readOr(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
-}
-
 function decodeOr(text: string | undefined): ContainerRecord | undefined {
-  try {
-    return text === undefined ? undefined : decodeRecord(text);
-  } catch {
-    return undefined;
-  }
+  return text === undefined ? undefined : orUndefined(() => decodeRecord(text));
 }
 
 /**
@@ -71,11 +60,7 @@ export async function forgetRecord(config: AgentConfig, containerId: string): Pr
 export function listContainers(config: AgentConfig): string[] {
   const ids = new Set<string>();
   for (const folder of [`${config.stateDir}/containers`, `${config.dataDir}/containers`]) {
-    try {
-      for (const name of readdirSync(folder)) if (isId(name)) ids.add(name);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    }
+    for (const name of unlessMissing(() => readdirSync(folder)) ?? []) if (isId(name)) ids.add(name);
   }
   return [...ids];
 }

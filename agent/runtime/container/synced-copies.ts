@@ -1,8 +1,8 @@
 /** Keeps copies of small files that survive a power cut. */
 
-import { readFileSync } from "node:fs";
 import { unlink } from "node:fs/promises";
 
+import { ignoreMissing, readIfExists } from "../../../shared/files/missing.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
 
 /**
@@ -36,12 +36,7 @@ export class SyncedCopies {
   }
 
   read(path: string): string | undefined {
-    try {
-      return readFileSync(`${path}${SUFFIX}`, "utf8");
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-      throw error;
-    }
+    return readIfExists(`${path}${SUFFIX}`);
   }
 
   /** Removes the copy. Call this before removing the file, so that the copy never outlives it. */
@@ -50,9 +45,7 @@ export class SyncedCopies {
     this.#copies.delete(path);
     clearTimeout(copy?.timer);
     await copy?.writing;
-    await unlink(`${path}${SUFFIX}`).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== "ENOENT") throw error;
-    });
+    await unlink(`${path}${SUFFIX}`).catch(ignoreMissing);
   }
 
   /** Writes the copy now. That syncs the folder, so the file itself is afterwards either as new or empty. */

@@ -2,6 +2,7 @@
 
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import type { TarHeader } from "../../../shared/tar/header.ts";
 import { ACL_ATTRIBUTES, MAX_TABLE_BYTES, numbersOf, parseAcl } from "../../../shared/tar/posix-acl.ts";
 import { joinPath, splitPath } from "../layer/paths.ts";
@@ -41,12 +42,10 @@ export class NamedAcls {
 }
 
 function readTable(path: string): string {
-  let descriptor: number;
-  try {
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  } catch {
-    return "";
-  }
+  const descriptor = orUndefined(() =>
+    openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK),
+  );
+  if (descriptor === undefined) return "";
   try {
     const stats = fstatSync(descriptor);
     if (!stats.isFile()) return "";

@@ -10,6 +10,7 @@ import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
+import { ignoreMissing } from "../../../shared/files/missing.ts";
 import { downloadObject } from "./download.ts";
 import { SingleFlight } from "./single-flight.ts";
 import { unpackInBackground } from "./unpacker.ts";
@@ -165,7 +166,7 @@ class DiskImageStore implements ImageStore {
   }
 
   async #isThere(hex: string): Promise<boolean> {
-    return (await stat(this.#layerFolder(hex)).catch(absent)) !== undefined;
+    return (await stat(this.#layerFolder(hex)).catch(ignoreMissing)) !== undefined;
   }
 
   async #allThere(layers: readonly string[]): Promise<boolean> {
@@ -225,7 +226,7 @@ class DiskImageStore implements ImageStore {
    * valid.
    */
   async #readImage(hex: string): Promise<string[] | undefined> {
-    const text = await readFile(join(this.#imagesDir, `${hex}.json`), "utf8").catch(absent);
+    const text = await readFile(join(this.#imagesDir, `${hex}.json`), "utf8").catch(ignoreMissing);
     if (text === undefined) return undefined;
     let parsed: unknown;
     try {
@@ -245,8 +246,4 @@ class DiskImageStore implements ImageStore {
     await rename(made, join(this.#imagesDir, `${hex}.json`));
     await syncFolder(this.#imagesDir);
   }
-}
-
-function absent(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
 }

@@ -19,6 +19,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { isId } from "../../../proto/contract/ids.ts";
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { KeptCopy } from "../../../proto/gen/godwit/v1/kept.ts";
+import { unlessMissing } from "../../../shared/files/missing.ts";
 import { removeUnchangedEtc } from "../container/etc-files.ts";
 import type { ContainerPaths } from "../container/paths.ts";
 import type { ContainerRecord } from "../../model/record.ts";
@@ -301,10 +302,5 @@ export class KeptStore implements AsyncDisposable {
 }
 
 function hasEntries(folder: string): boolean {
-  try {
-    return readdirSync(folder).length > 0;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
-    throw error;
-  }
+  return unlessMissing(() => readdirSync(folder).length > 0) ?? false;
 }

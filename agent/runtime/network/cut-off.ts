@@ -8,8 +8,9 @@
  */
 
 import { randomInt } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 
+import { readIfExists } from "../../../shared/files/missing.ts";
 import { addressBytes } from "../../model/addresses.ts";
 import { checksumOf } from "../../model/frames.ts";
 import { IPPROTO_TCP, TCP_ACK } from "../../../shared/linux/kernel-constants.ts";
@@ -35,13 +36,9 @@ export function noteCutOff(imagesDir: string, connections: readonly ConnectionEn
  * the container's network namespace (closings.ts). Returns the number of connections.
  */
 export function resetCutOff(imagesDir: string, namespacePath: string): number {
-  let connections: unknown;
-  try {
-    connections = JSON.parse(readFileSync(`${imagesDir}/${FILE}`, "utf8"));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return 0;
-    throw error;
-  }
+  const text = readIfExists(`${imagesDir}/${FILE}`);
+  if (text === undefined) return 0;
+  const connections: unknown = JSON.parse(text);
   const known = (Array.isArray(connections) ? (connections as unknown[]) : []).filter(isConnection);
   sendPacketsFrom(namespacePath, known.slice(0, MOST).map(probeFor));
   return known.length;

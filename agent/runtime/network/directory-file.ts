@@ -7,6 +7,7 @@ import type { Logger } from "pino";
 import { DirectoryPage } from "../../../proto/gen/godwit/v1/network.ts";
 import { Directory } from "../../../proto/contract/directory-reader.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 
 /** Changes are collected for this long, because the file is always written whole. */
 const COLLECT_MS = 2_000;
@@ -27,11 +28,7 @@ export class DirectoryFile implements Disposable {
 
   /** Returns undefined if there is no readable file. */
   read(): Directory | undefined {
-    try {
-      return new Directory().take(DirectoryPage.decode(readFileSync(this.#path)).listings);
-    } catch {
-      return undefined;
-    }
+    return orUndefined(() => new Directory().take(DirectoryPage.decode(readFileSync(this.#path)).listings));
   }
 
   writeSoon(directory: Directory): void {

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { Logger } from "pino";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
+import { sendSignal } from "../../../shared/programs/send-signal.ts";
 import { LEADER_FILE, PROCESS_FILE, readText, removeExecFolder } from "./runc-exec.ts";
 import {
   childrenOf,
@@ -33,7 +34,7 @@ export async function endLeftovers(scratchDir: string, logger: Logger): Promise<
         "an exec session from before the agent's restart still runs after SIGKILL; it ends when its container is thawed",
       );
     }
-    for (const pid of runcs) signal(pid, "SIGKILL");
+    for (const pid of runcs) sendSignal(pid, "SIGKILL");
     await removeExecFolder(folder);
     logger.info({ session: name }, "ended an exec session from before the agent's restart");
   };
@@ -52,15 +53,7 @@ async function readLeader(folder: string): Promise<SessionLeader | undefined> {
  * nothing after the search.
  */
 async function leadersBelow(runcs: readonly number[]): Promise<SessionLeader[]> {
-  for (const pid of runcs) signal(pid, "SIGSTOP");
+  for (const pid of runcs) sendSignal(pid, "SIGSTOP");
   const leaders = await Promise.all((await childrenOf(runcs)).map(describeLeader));
   return leaders.filter((leader) => leader !== undefined);
-}
-
-function signal(pid: number, name: NodeJS.Signals): void {
-  try {
-    process.kill(pid, name);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
-  }
 }

@@ -10,6 +10,7 @@ import { ReadStream } from "node:tty";
 
 import type { Logger } from "pino";
 
+import { ignoreMissing } from "../../../shared/files/missing.ts";
 import { openTerminal, type TerminalPair } from "../../native/pty.ts";
 import { type ExecInput, NO_INPUT, PipeInput, TerminalInput } from "./exec-input.ts";
 import { JoinedInput } from "./joined-input.ts";
@@ -270,12 +271,7 @@ async function readPid(folder: string): Promise<number | undefined> {
 }
 
 export async function readText(path: string): Promise<string> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
-    throw error;
-  }
+  return (await readFile(path, "utf8").catch(ignoreMissing)) ?? "";
 }
 
 /** Removes an exec's folder file by file, so that nothing else can ever be deleted. */
@@ -285,8 +281,4 @@ export async function removeExecFolder(folder: string): Promise<void> {
   }
   await removeOwnState(folder);
   await rmdir(folder).catch(ignoreMissing);
-}
-
-function ignoreMissing(error: NodeJS.ErrnoException): void {
-  if (error.code !== "ENOENT") throw error;
 }

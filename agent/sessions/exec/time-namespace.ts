@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, rm, rmdir, writeFile } from "node:fs/promises
 import { join } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { ignoreMissing } from "../../../shared/files/missing.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
 import { fieldsOfStat, readLink } from "../../../shared/linux/proc.ts";
 
@@ -64,7 +65,5 @@ export async function removeOwnState(folder: string): Promise<void> {
     await rm(join(own, containerId, "state.json"), { force: true });
     await rmdir(join(own, containerId));
   }
-  await rmdir(own).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "ENOENT") throw error;
-  });
+  await rmdir(own).catch(ignoreMissing);
 }

@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { fieldsOfStat, readBootId } from "../../../shared/linux/proc.ts";
 import { isAlive, processStat } from "../../../shared/linux/process.ts";
+import { sendSignal } from "../../../shared/programs/send-signal.ts";
 
 /**
  * The first process of an exec. runc makes it the leader of a Unix session, whose number is the leader's pid.
@@ -55,13 +56,7 @@ export async function killUnixSession(leader: SessionLeader): Promise<boolean> {
     if (stat !== undefined && stat.startTicks !== leader.startTicks) return true;
     const members = await membersOf(leader);
     if (members.length === 0) return true;
-    for (const pid of members) {
-      try {
-        process.kill(pid, "SIGKILL");
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
-      }
-    }
+    for (const pid of members) sendSignal(pid, "SIGKILL");
     // A process may have forked after it was listed and before it died: look again.
     if (performance.now() > deadline) return false;
     await delay(SCAN_PAUSE_MS);

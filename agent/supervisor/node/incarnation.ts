@@ -1,9 +1,9 @@
 /** Identifies the machine behind a node name. */
 
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 
 import { machineOf } from "../../../proto/contract/incarnation.ts";
+import { readIfExists } from "../../../shared/files/missing.ts";
 import { readBootId, readText } from "../../../shared/linux/proc.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
 
@@ -37,11 +37,8 @@ export const retiredIncarnationOf = (stateDir: string): string | undefined =>
 /** Random part, created once on a machine and kept in its state folder. */
 function readMachine(stateDir: string): string {
   const path = `${stateDir}/incarnation`;
-  try {
-    return readFileSync(path, "utf8").trim();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  }
+  const stored = readIfExists(path);
+  if (stored !== undefined) return stored.trim();
   const incarnation = randomBytes(8).toString("hex");
   replaceFileSync(path, incarnation, "unsynced");
   return incarnation;

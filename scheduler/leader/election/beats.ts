@@ -3,6 +3,7 @@
 import { SCHEDULER_BEAT_SUBJECT, SCHEDULER_LEADER_SUBJECT } from "../../../proto/contract/subjects.ts";
 import { isName } from "../../../proto/contract/ids.ts";
 import { SchedulerBeat } from "../../../proto/gen/godwit/v1/scheduler.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import type { Link } from "../../log/link.ts";
 import type { Machine } from "../../log/machine.ts";
 
@@ -65,12 +66,8 @@ export class Beats implements Disposable {
 
   #hear(data: Uint8Array): SchedulerBeat | undefined {
     const { machine, onHeard, own } = this.#options;
-    let beat: SchedulerBeat;
-    try {
-      beat = SchedulerBeat.decode(data);
-    } catch {
-      return undefined; // the answer came from a scheduler of an incompatible version
-    }
+    const beat = orUndefined(() => SchedulerBeat.decode(data));
+    if (beat === undefined) return undefined; // the answer came from a scheduler of an incompatible version
     if (!isName(beat.schedulerId) || beat.instance === own().instance) return undefined;
     const now = machine.nowMs();
     for (const [id, { heardAtMs }] of this.#peers) if (now - heardAtMs > FORGET_MS) this.#peers.delete(id);

@@ -16,6 +16,7 @@ import {
   type ObservedAllocation,
 } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeInfo, NodeState, type Command, type Node } from "../../../proto/gen/godwit/v1/log.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import type { Incoming, Link } from "../../log/link.ts";
 import type { Machine } from "../../log/machine.ts";
 import { reportIntervalMs } from "../../model/lease.ts";
@@ -76,11 +77,7 @@ const sameInfo = (a: NodeInfo, b: NodeInfo): boolean =>
  * which fails too, and is refused.
  */
 const beatIn = ({ data }: Incoming): LeaseBeat | undefined => {
-  try {
-    return decodeBeat(data);
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => decodeBeat(data));
 };
 
 export class ReportService implements Disposable {
@@ -309,12 +306,9 @@ export class ReportService implements Disposable {
   }
 
   #decode(message: Incoming): Report | string {
-    let report: Report;
-    try {
-      report = Report.decode(message.data);
-    } catch {
+    const report = orUndefined(() => Report.decode(message.data));
+    if (report === undefined)
       return "the report cannot be decoded: do the agent and the scheduler have the same version?";
-    }
     // A wrong label in a host's configuration is dropped, and the host is still accepted.
     if (report.info !== undefined) report.info.labels = checkLabels(report.info.labels).valid;
     const fault = reportFault(report);

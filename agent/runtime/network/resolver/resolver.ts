@@ -8,6 +8,7 @@ import dns, { type Answer, type DecodedPacket } from "dns-packet";
 import type { Logger } from "pino";
 
 import type { Directory } from "../../../../proto/contract/directory-reader.ts";
+import { orUndefined } from "../../../../shared/or-undefined.ts";
 import { answersTo } from "./answers.ts";
 import { Rations } from "./rations.ts";
 import { framed, messagesOn, type Transport, type Upstream } from "./upstream.ts";
@@ -107,12 +108,8 @@ export class Resolver implements Disposable {
     const asker = directory.byAddress.get(from);
     if (asker === undefined || bytes.byteLength > LONGEST_QUERY_BYTES || !this.#rations.ask(from))
       return undefined;
-    let query: DecodedPacket;
-    try {
-      query = dns.decode(bytes);
-    } catch {
-      return undefined;
-    }
+    const query = orUndefined(() => dns.decode(bytes));
+    if (query === undefined) return undefined;
     if (query.type !== "query") return undefined;
     const [question, second] = query.questions ?? [];
     const opcode = ((query.flags ?? 0) >> 11) & 0xf;
