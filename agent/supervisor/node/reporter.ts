@@ -150,7 +150,7 @@ export class Reporter implements AsyncDisposable {
   async #keepQuiet(node: Node): Promise<void> {
     const untilMs = performance.now() + QUIET_MS;
     do {
-      await this.#sleep(Math.ceil(untilMs - performance.now()));
+      await this.#sleep(Math.max(1, Math.ceil(untilMs - performance.now())));
       this.#wake = Promise.withResolvers();
     } while (performance.now() < untilMs && this.#mayWait(node));
   }
