@@ -109,7 +109,8 @@ longTest("open, locked, mapped and watched files move with a quota, too", async 
     ["channels", "inotify", "unix_stream_named", "fifo"],
     ["memory", "mapped_file_shared"],
   ] as const) {
-    await run(group, "--disk 1g", ["python", "--", ...workloadCommand(group, kinds)]);
+    // A quota of this size has XFS, which takes no longer symbolic link.
+    await run(group, "--disk 1g --env LINK_BYTES=1023", ["python", "--", ...workloadCommand(group, kinds)]);
     const read = (folder: string): Promise<string[]> =>
       until(`its ${folder} files`, async () => [
         await cluster.sh(group, `cd /${folder}; cat ${kinds.join(" ")}`),

@@ -94,7 +94,8 @@ longTest("a wake that lacks disk waits for it, and keeps the memory", async () =
   await until("its file", async () => (await cluster.must("logs", "tight")) !== "");
   await cluster.must("sleep", "tight");
   await until("the volume to shrink", () => cluster.must("volume", "resize", "tight", "64m"));
-  expect((await cluster.cli(["wake", "tight"])).stderr).toContain("waits for room");
+  await cluster.must("wake", "--detach", "tight");
+  await expect.poll(() => cluster.must("inspect", "tight")).toContain("waits for room");
   await cluster.must("volume", "resize", "tight", "256m");
   await becomes("tight", "running");
   expect(await cluster.must("logs", "tight")).toBe("ready\n");

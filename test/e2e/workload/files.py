@@ -173,7 +173,7 @@ def attributes_of_files():
     make("n" * 255), make("ünï code\n\t\\x"), make("hard-1")
     open(os.fsencode(root) + b"/\xff\xfe-no-utf8", "w").write("bytes")
     os.link(f"{root}/hard-1", f"{root}/hard-2")
-    os.symlink("../../nowhere " + "x" * 2000, f"{root}/dangling")
+    os.symlink("../../nowhere ".ljust(int(os.environ.get("LINK_BYTES", 2014)), "x"), f"{root}/dangling")
     os.chmod(f"{root}/empty folder", 0o2711)
     os.utime(f"{root}/nobody", ns=(1_000_000_000_123_456_789, 1_100_000_000_987_654_321))
     os.utime(f"{root}/empty folder", ns=(-5_000_000_000, 4_000_000_000_000_000_001))
