@@ -14,7 +14,7 @@ import { jetstream } from "@nats-io/jetstream";
 import { Objm, StorageType, type ObjectStore } from "@nats-io/obj";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { pino } from "pino";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { compress } from "zstd-napi";
 import zstd from "zstd-napi/binding.js";
 
@@ -262,6 +262,18 @@ test("a layer whose size is a multiple of the decoder's buffer does not count as
   const hex = await putLayer(tar);
   const { lowerDirs } = await store.ensure(imageOf(hex), signal);
   expect(readFileSync(`${lowerDirs[0]}/even`)).toHaveLength(tar.byteLength - bytesWithout);
+});
+
+test("a layer is used although the process that has unpacked it hangs in its exit", async () => {
+  await using folder = await temporaryFolder();
+  const store = await openStore(folder.path);
+  const hex = await putLayer(tarOf({ name: "file", body: Buffer.from("whole") }));
+  const { NODE_OPTIONS: before = "" } = process.env;
+  onTestFinished(() => void (process.env["NODE_OPTIONS"] = before));
+  const hang = "process.on('exit',()=>process.kill(process.pid,'SIGSTOP'))";
+  process.env["NODE_OPTIONS"] = `${before} --import=data:text/javascript,${hang}`;
+  const { lowerDirs } = await store.ensure(imageOf(hex), AbortSignal.timeout(60_000));
+  expect(readFileSync(`${lowerDirs[0]}/file`, "utf8")).toBe("whole");
 });
 
 test("incomplete layers and images that a crash left are removed and do not count", async () => {

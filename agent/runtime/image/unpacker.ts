@@ -8,6 +8,8 @@ import { type ErrorCode, GodwitError } from "../../../shared/error.ts";
 import { inBackground } from "../../../shared/programs/background.ts";
 
 const PROGRAM = fileURLToPath(new URL("unpack-main.ts", import.meta.url));
+/** Node can deadlock with its compiler's threads while it exits, so the process is killed this long after its answer. */
+const EXIT_MS = 3_000;
 
 export interface Unpacked {
   readonly entries: number;
@@ -38,6 +40,7 @@ export async function unpackInBackground(
   const ended = new Promise<string>((resolve, reject) => {
     let said = "";
     child.stdout.setEncoding("utf8").on("data", (piece: string) => (said += piece));
+    child.stdout.once("data", () => setTimeout(kill, EXIT_MS).unref());
     child.once("error", reject);
     child.once("close", () => resolve(said));
   });
