@@ -6,6 +6,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 
+import type { CommandResult } from "../../services/cli/testing/run-command.ts";
 import { DevCluster, devUp, type DevUpOptions } from "../../services/dev/mod.ts";
 import { ClusterUser, type MoveRow } from "./cluster-user.ts";
 import { keepLogs } from "../faults/kept-logs.ts";
@@ -222,6 +223,16 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     if (changed.length > 0)
       process.stdout.write(`this cluster is not used again: see ${changed.join(", ")}\n`);
     return changed.length === 0;
+  }
+
+  /** A command that hangs says nothing, and may not hang again, so the cluster's logs are kept. */
+  override async cli(args: readonly string[], input?: string): Promise<CommandResult> {
+    try {
+      return await super.cli(args, input);
+    } catch (cause) {
+      const logs = keepLogs(this, basename(this.dev.dataDir));
+      throw new Error(`${messageOf(cause)}; the cluster's logs are in ${logs}`, { cause });
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
