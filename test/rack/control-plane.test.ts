@@ -19,6 +19,8 @@ import { basename } from "node:path";
 import { expect, test } from "vitest";
 
 import { buildDeb } from "../../deploy/package/deb.ts";
+import { IMAGE_STREAM } from "../../proto/contract/image-pieces.ts";
+import { AUDIT_STREAM, EVENT_STREAM, LOG_STREAM, SNAPSHOT_STORE } from "../../proto/contract/subjects.ts";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { until } from "../e2e/cluster.ts";
 import { INSTALL, json, PACKAGE, Page, rackForTest, readyNodes, startCache, tokenIn } from "./operator.ts";
@@ -29,6 +31,7 @@ const upgrades = new Page("upgrades.md");
 const NEWER = `${VERSION}.1`;
 const SLOW_MS = 300_000;
 const SLEEP = "redis -- sleep 99999";
+const STREAMS = [AUDIT_STREAM, EVENT_STREAM, IMAGE_STREAM, LOG_STREAM, `OBJ_${SNAPSHOT_STORE}`];
 
 interface Status {
   readonly leader: string;
@@ -79,14 +82,17 @@ async function expectControl(...machines: [Machine, ...Machine[]]): Promise<void
     ];
   };
   await expect.poll(seen, { timeout: SLOW_MS, interval: 2_000 }).toEqual([names, names]);
-  const megabytes = "du -sm /var/lib/godwit-nats/*/jetstream/*/streams/* | cut -f1";
-  const sizes = async (one: Machine): Promise<number[]> =>
-    (await one.sh(megabytes)).trim().split("\n").map(Number);
-  for (const one of machines)
-    await until(
-      `all streams on ${one.name}`,
-      async () => (await sizes(one)).length === 4 && Math.max(...(await sizes(one))) > 5,
-    );
+  const patience = { timeout: 90_000, interval: 1_000 };
+  const inStore = (one: Machine, command: string): Promise<string> =>
+    one.sh(`cd /var/lib/godwit-nats/*/jetstream/*/streams && ${command}`);
+  for (const one of machines) {
+    await expect
+      .poll(async () => (await inStore(one, "ls")).trim().split("\n").sort(), patience)
+      .toEqual(STREAMS.toSorted());
+    await expect
+      .poll(async () => Number.parseInt(await inStore(one, `du -sm ${IMAGE_STREAM}`)), patience)
+      .toBeGreaterThan(5);
+  }
 }
 
 /** Switches a machine off when the new control machines have begun to get their copy. */
