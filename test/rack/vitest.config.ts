@@ -9,6 +9,8 @@ export default defineConfig({
   test: {
     root: fileURLToPath(new URL("../..", import.meta.url)),
     include: ["test/rack/**/*.test.ts"],
+    // The default reporter keeps the reason for a failure until the end of the run.
+    reporters: ["verbose"],
     testTimeout: 3_600_000,
     hookTimeout: 900_000,
     fileParallelism: false,

@@ -9,6 +9,8 @@ export default defineConfig({
   test: {
     root: fileURLToPath(new URL("../..", import.meta.url)),
     include: ["test/vm/**/*.test.ts"],
+    // The default reporter keeps the reason for a failure until the end of the run.
+    reporters: ["verbose"],
     testTimeout: 14_400_000,
     hookTimeout: 3_600_000,
     fileParallelism: false,
