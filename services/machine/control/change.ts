@@ -29,7 +29,7 @@ import {
   wantedMachines,
   type Wish,
 } from "./plane.ts";
-import { needRole, newPlane, newSecrets, readChange, readRole } from "./role.ts";
+import { beginChange, needRole, newPlane, newSecrets, readChange, readRole } from "./role.ts";
 import { connectToPlane, loadStreams, saveStreams } from "./streams.ts";
 
 const WATCH_MS = 2_000;
@@ -125,7 +125,7 @@ export async function changeControlPlane(wish: Wish): Promise<ControlPlane> {
     wanted,
     isCopied: false,
   };
-  store(FILES.change, change);
+  await beginChange(change);
   // This unit blocks on the lock, and so finishes or rolls back the change if this process dies.
   await systemctl("restart", "--no-block", "godwit-control-plane");
   try {

@@ -29,6 +29,12 @@ interface Role {
 export const readRole = (): Role | undefined => readJson(FILES.control) as Role | undefined;
 export const readChange = (): Change | undefined => readJson(FILES.change) as Change | undefined;
 
+/** Call this before a change's first step. If the machine goes down after that, the unit ends the change at its next boot. */
+export async function beginChange(change: Change): Promise<void> {
+  await systemctl("enable", "godwit-control-plane");
+  store(FILES.change, change);
+}
+
 /** Returns the role, with what an operator has added to this machine's api.json. */
 export function needRole(): Role {
   const role = readRole();
@@ -110,7 +116,6 @@ export async function takeRole(own: Member, plane: ControlPlane): Promise<void> 
   );
   await stopNats();
   await startUnits(["nats-server"]);
-  await systemctl("enable", "godwit-control-plane");
   await systemctl("try-restart", "godwit-api");
   store(FILES.control, role);
 }

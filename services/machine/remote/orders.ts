@@ -7,6 +7,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { VERSION } from "../../../shared/daemon/version.ts";
 import type { Change, ControlPlane } from "../control/plane.ts";
 import {
+  beginChange,
   giveUpRole,
   readChange,
   readRole,
@@ -62,7 +63,7 @@ async function prepare({
   if (own === undefined) throw new GodwitError("invalid", "this machine is not a part of that control plane");
   if (other !== undefined && other.wanted.generation !== change.wanted.generation)
     throw new GodwitError("refused", `${other.driver} is changing the control machines already`);
-  store(FILES.change, change);
+  await beginChange(change);
   if (existsSync(FILES.api)) await stopApi();
   store(pairOf("ca").keyFile, authorityKey);
   await takeRole(own, plane);
