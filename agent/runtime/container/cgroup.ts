@@ -7,8 +7,8 @@ import { attemptAll, attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
-import { sendSignal } from "../../../shared/programs/send-signal.ts";
 import {
   type CgroupSetting,
   type DiskSharing,
@@ -305,7 +305,8 @@ export class ContainerCgroup {
       const pids = this.processes();
       if (this.#v2 && existsSync(`${this.freezerPath}/cgroup.kill`))
         writeFileSync(`${this.freezerPath}/cgroup.kill`, "1");
-      else for (const pid of pids) sendSignal(pid, "SIGKILL");
+      // A process that has ended, or cannot be signalled, must not spare the others.
+      else for (const pid of pids) orUndefined(() => process.kill(pid, "SIGKILL"));
       // On v1, a frozen task handles SIGKILL only when it is thawed, and then dies before its next
       // instruction.
       if (this.isFrozen() || !this.#v2) this.#thaw();
