@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
 
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
@@ -17,6 +18,9 @@ import { checksumOf, natsStepFault, toolsIn, versionIn } from "./package.ts";
 import { order, orderEach } from "./remote/client.ts";
 import { planUpgrade, type Upgrade } from "./upgrade-plan.ts";
 import { workFolder } from "./work.ts";
+
+/** A healthy nats-server is behind for a moment after each entry of the log, so one look is not enough. */
+const CONTROL_LOOKS = 10;
 
 export interface UpgradeFlags {
   readonly to?: string;
@@ -84,8 +88,11 @@ async function machinesBehind(version: string, control: readonly Member[]) {
       "the cluster saves power: run 'godwit balance set --no-save-power', and wait until all hosts are on",
     );
   const { answers, failures } = await orderEach(await listMembers(), "describe", {});
-  const fault = failures[0]?.error.message ?? (await controlFault(control));
-  if (fault !== undefined) throw nothingChanged(fault);
+  if (failures[0] !== undefined) throw nothingChanged(failures[0].error.message);
+  for (let looks = 1, fault; (fault = await controlFault(control)) !== undefined; looks += 1) {
+    if (looks === CONTROL_LOOKS) throw nothingChanged(fault);
+    await delay(1_000);
+  }
   const behind: (Member & { readonly nats: string | undefined })[] = [];
   for (const { answer, machine } of answers)
     if (answer.version !== version || (await versionFault(machine.name, version, has(control, machine.name))))
