@@ -4,10 +4,12 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ClusterStatus, NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { isUnreachable } from "../client/call-failure.ts";
+import { remark } from "../cli/say.ts";
 import { connectApi } from "../cli/session.ts";
 import { patiently } from "./control-client.ts";
 import type { Member } from "./control/plane.ts";
 import { FILES, readText } from "./files.ts";
+import { orderEach } from "./remote/client.ts";
 import { checkRunning, CONTROL_UNITS } from "./units.ts";
 
 const API_UP_WITHIN_MS = 600_000;
@@ -43,4 +45,13 @@ export async function awaitControlPlane(): Promise<void> {
       return await listNodes();
     },
   );
+}
+
+/**
+ * A node counts as ready while its agent restarts or reconnects, but a move would fail then. Machines that do not
+ * answer are left out, and so are those of 0.3, which do not know this order.
+ */
+export async function awaitAgents(): Promise<void> {
+  const { failures } = await orderEach(await listMembers(), "awaitAgent", {});
+  for (const { error } of failures) if (error.code === "deadline") remark(error.message);
 }

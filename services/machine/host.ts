@@ -9,6 +9,7 @@ import { runCommand } from "../../shared/programs/command.ts";
 import { removeNetwork } from "../../agent/machine/removal.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { type JoinToken, keyHashOf } from "../../proto/contract/join-token.ts";
+import { askOwnAgent } from "../../proto/contract/leaving-socket.ts";
 import { newKey, selfSigned } from "../api/membership/authority.ts";
 import { natsUrlOf } from "./control/config.ts";
 import { ask, type Line, patiently } from "./control-client.ts";
@@ -107,6 +108,14 @@ export async function follow(hosts: readonly string[]): Promise<void> {
   store(FILES.agent, { ...agent, natsUrl });
   await systemctl("try-restart", "godwit-agent");
   store(FILES.membership, { ...membership, hosts });
+}
+
+/** Resolves when the agent gets an answer from the leader, and at once if its unit is stopped. */
+export async function awaitAgent(): Promise<void> {
+  if ((await runCommand("systemctl", ["is-active", "godwit-agent"])).code !== 0) return;
+  await patiently("its agent is not back: see 'journalctl -u godwit-agent'", READY_WITHIN_MS, () =>
+    askOwnAgent(readAgentConfig(FILES.agent).stateDir, { $case: "status", value: true }),
+  );
 }
 
 /**

@@ -7,7 +7,7 @@ import { GodwitError } from "../../shared/error.ts";
 import { keyHashOf } from "../../proto/contract/join-token.ts";
 import { newKey, selfSigned, sign } from "../api/membership/authority.ts";
 import { remark } from "../cli/say.ts";
-import { awaitControlPlane, listMembers } from "./cluster.ts";
+import { awaitAgents, awaitControlPlane, listMembers } from "./cluster.ts";
 import { type ControlPlane, has, type Member, namesOf } from "./control/plane.ts";
 import { needRole, newSecrets, nextSerial } from "./control/role.ts";
 import { FILES, pairOf, readJson, readText, store } from "./files.ts";
@@ -90,4 +90,5 @@ export async function replaceAuthority(): Promise<void> {
       `${namesOf(missing)} still trust the stolen key: repeat this when they are back, or after 'godwit node rm'`,
     );
   rmSync(FILES.newAuthority);
+  await awaitAgents();
 }

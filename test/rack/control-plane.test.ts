@@ -163,7 +163,7 @@ async function replaceAuthority(control: Machine, host: Machine): Promise<void> 
   expect(readFileSync(`${host.root}/etc/godwit/tls/ca.crt`)).toEqual(
     readFileSync(`${control.root}/root/ca.crt`),
   );
-  await until(`${host.name} to be connected again`, () => control.sh("godwit exec cache -- echo here"));
+  expect(await control.sh("godwit exec cache -- echo here")).toBe("here\n");
 }
 
 /** Changes the cluster in ways that a restored log knows nothing of. */

@@ -11,7 +11,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { remark } from "../../cli/say.ts";
-import { awaitControlPlane, listMembers } from "../cluster.ts";
+import { awaitAgents, awaitControlPlane, listMembers } from "../cluster.ts";
 import { FILES, pairOf, readText, store } from "../files.ts";
 import { order, orderEach } from "../remote/client.ts";
 import { settle } from "../remote/orders.ts";
@@ -139,6 +139,7 @@ export async function changeControlPlane(wish: Wish): Promise<ControlPlane> {
   }
   store(FILES.change, { ...change, isCopied: true });
   await conclude(change, wanted);
+  await awaitAgents();
   return wanted;
 }
 

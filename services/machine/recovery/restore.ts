@@ -10,7 +10,7 @@ import type { State } from "../../../proto/gen/godwit/v1/log.ts";
 import { isStolen, rewriteState } from "../../../scheduler/mod.ts";
 import { ROLES, selfSigned } from "../../api/membership/authority.ts";
 import { remark, say } from "../../cli/say.ts";
-import { askApi, awaitControlPlane, listNodes } from "../cluster.ts";
+import { askApi, awaitAgents, awaitControlPlane, listNodes } from "../cluster.ts";
 import { leadsAt } from "../control-client.ts";
 import { type ControlPlane, type Member, namesOf } from "../control/plane.ts";
 import { newPlane, readRole, startApi, stopApi, takeRole } from "../control/role.ts";
@@ -180,4 +180,5 @@ export async function restoreCluster(wish: RestoreWish, joinAsHost: () => Promis
   await joinAsHost();
   for (const note of notes) say(note);
   rmSync(FILES.restore);
+  await awaitAgents();
 }

@@ -19,7 +19,7 @@ const PATIENCE_MS = 30_000;
 const MAX_CONNECTIONS = 64;
 /** systemd passes its socket as this descriptor. */
 const SOCKET = 3;
-const READING: readonly Verb[] = ["describe", "examine", "inventory"];
+const READING: readonly Verb[] = ["awaitAgent", "describe", "examine", "inventory"];
 /** After these orders, this process has outdated code or certificates. */
 const OUTDATING: readonly Verb[] = ["install", "trust"];
 

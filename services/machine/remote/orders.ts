@@ -18,7 +18,7 @@ import {
 } from "../control/role.ts";
 import { examineHost } from "../doctor.ts";
 import { pairOf, store, FILES, readMembership } from "../files.ts";
-import { follow, ownKeyHash } from "../host.ts";
+import { awaitAgent, follow, ownKeyHash } from "../host.ts";
 import { installedNats, installPackage } from "../package.ts";
 import { takeInventory } from "../../../agent/machine/inventory.ts";
 
@@ -85,6 +85,7 @@ async function trust({ authority, certificate, control }: Trust): Promise<void> 
 }
 
 export const ORDERS = {
+  awaitAgent,
   describe: async () => ({
     version: VERSION,
     /** Machines of 0.2 leave this out. */
