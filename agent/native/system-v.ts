@@ -18,7 +18,9 @@ const shmdt: (address: number) => number = libc.func("int shmdt(intptr_t address
 const shmctl: (id: number, command: number, status: null) => number = libc.func(
   "int shmctl(int id, int command, void *status)",
 );
+const flock: (descriptor: number, how: number) => number = libc.func("int flock(int descriptor, int how)");
 
+const [TRY_EXCLUSIVE, UNLOCK] = [6, 8];
 const [CREATE_NEW, SHM_RDONLY, IPC_RMID] = [0o3600, 0o10000, 0];
 
 export interface SystemVSegment {
@@ -49,6 +51,13 @@ export function openSystemV({ id, sizeBytes }: SystemVSegment, flags: "r" | "r+"
   } finally {
     shmdt(start);
   }
+}
+
+/** A segment's inode number is only its id, which a later segment can get too. But locks conflict only on one file. */
+export function isSameSystemV(descriptor: number, other: number): boolean {
+  const conflicts = flock(descriptor, TRY_EXCLUSIVE) === 0 && flock(other, TRY_EXCLUSIVE) !== 0;
+  for (const one of [descriptor, other]) flock(one, UNLOCK);
+  return conflicts;
 }
 
 export function makeSystemV({ id, key, sizeBytes }: SystemVSegment): void {

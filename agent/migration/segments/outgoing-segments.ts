@@ -9,6 +9,7 @@ import { RecordKind, type SentSegments, SharedSegment } from "../../../proto/gen
 import { pinnedWritesEnded } from "../../memory/io/pinned-pages.ts";
 import { findSegments, findSystemV, type FoundSegment, type Segment } from "../../memory/segments.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { isSameSystemV } from "../../native/system-v.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
 import type { InTurn } from "../source/freeze.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH, SegmentWatch, type WatchMeans } from "./segment-watch.ts";
@@ -133,7 +134,8 @@ export class OutgoingSegments implements Disposable {
   #isUsable(inode: number): boolean {
     const one = this.#followed.get(inode);
     if (one === undefined || one.segment.sizeBytes < PAGE_BYTES) return false;
-    return isSame(one, one.sent.systemVKey === undefined ? {} : findSystemV(this.#means.pids()).get(inode));
+    if (one.sent.systemVKey === undefined) return fits(one.segment, one.sent);
+    return isSame(one, findSystemV(this.#means.pids()).get(inode));
   }
 
   async #follow(found: ReadonlyMap<number, FoundSegment>): Promise<void> {
@@ -202,12 +204,16 @@ export class OutgoingSegments implements Disposable {
   }
 }
 
-/** Tells whether a segment still exists, with the same properties that the target can only set at creation. */
-const isSame = (
-  { segment, sent }: Omit<Followed, "pages">,
-  found: Pick<FoundSegment, "systemV"> | undefined,
-): boolean =>
-  found !== undefined &&
-  found.systemV?.key === sent.systemVKey &&
+/** Tells whether a segment has the same properties that the target can only set at creation. */
+const fits = (segment: Segment, sent: SharedSegment): boolean =>
   segment.isSealable === sent.isSealable &&
-  segment.name.equals(sent.name);
+  segment.name.equals(sent.name) &&
+  (sent.systemVKey === undefined || [0, segment.sizeBytes].includes(sent.sizeBytes));
+
+/** Tells whether a segment still exists and fits. After a restore, the kernel soon reuses the ids of System V segments. */
+function isSame({ segment, sent }: Omit<Followed, "pages">, found: FoundSegment | undefined): boolean {
+  if (found === undefined || found.systemV?.key !== sent.systemVKey || !fits(segment, sent)) return false;
+  if (found.systemV === undefined) return true;
+  using present = found.open();
+  return present !== undefined && isSameSystemV(segment.descriptor, present.descriptor);
+}

@@ -6,12 +6,14 @@ import { fstatSync, ftruncateSync, closeSync, readlinkSync, writeSync } from "no
 import { createInterface } from "node:readline";
 
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 
 import { RecordKind, SharedSegment } from "../../../proto/gen/godwit/v1/stream.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { punchHole } from "../../native/files.ts";
 import { makeMemfd } from "../../native/memfd.ts";
+import { listSystemV, makeSystemV, openSystemV, removeSystemV } from "../../native/system-v.ts";
+import { withinIpc } from "../../native/within-namespace.ts";
 import { encodePageRun } from "../pages/page-run.ts";
 import { contentOf, copyFrozen, give, handOver, newSource, newTarget } from "./testing/both-ends.ts";
 
@@ -135,6 +137,43 @@ test("a checkpoint drops the segments of the one before that no longer exist", a
   using next = newSource(copy.target, { pids: () => [], base: await copy.source.stored() });
   await next.copyRunning();
   expect(() => handOver(copy.target, copy.inode, PAGES * PAGE_BYTES)).toThrow("did not arrive");
+});
+
+// A restored IPC namespace counts its ids from zero again, so it soon gives out those of the segments that came with it.
+describe.each([32, 48])("a System V segment of %i pages that gets the id of a removed one of 32", (pages) => {
+  test.each(["freeze", "round", "checkpoint"])("is not taken for that one by the next %s", async (next) => {
+    await using here = await setUp();
+    await using there = await setUp();
+    using stack = new DisposableStack();
+    const [from = "", to = ""] = [here, there].map(({ pids }) => `/proc/${pids()[0]}/ns/ipc`);
+    const make = (content: Buffer): void => {
+      const segment = { id: 0, key: 0, sizeBytes: content.length };
+      withinIpc(from, () => {
+        makeSystemV(segment);
+        writeSync(stack.adopt(openSystemV(segment, "r+"), closeSync), content);
+      });
+    };
+    const target = stack.use(newTarget(to));
+    let source = stack.use(newSource(target, { pids: here.pids }));
+    make(Buffer.alloc(32 * PAGE_BYTES, "old"));
+    await source.copyRunning();
+    const content = Buffer.alloc(pages * PAGE_BYTES, "new");
+    withinIpc(from, () => removeSystemV(0));
+    make(content);
+
+    if (next === "checkpoint")
+      source = stack.use(newSource(target, { pids: here.pids, base: await source.stored() }));
+    // One round drops the old segment, and the next one finds the new.
+    if (next === "round") await source.copyRunning();
+    if (next !== "freeze") await source.copyRunning();
+    await copyFrozen(source);
+    await target.complete();
+    const arrived = withinIpc(to, () =>
+      listSystemV().map((one) => stack.adopt(openSystemV(one, "r"), closeSync)),
+    );
+    expect(arrived.map((one) => contentOf(one).equals(content))).toEqual(next === "freeze" ? [] : [true]);
+    expect(source.leavesOut(0)).toBe(next !== "freeze");
+  });
 });
 
 test("pages outside of their segment, and a dump of another size, are refused", async () => {
