@@ -160,9 +160,7 @@ export class Machine {
   newInit(): InitProcess {
     return { pid: (this.#nextPid += 1), startTicks: this.#nextPid };
   }
-  record(
-    containerId: string,
-  ): Pick<ContainerRecord, "epoch" | "restartGeneration" | "spec" | "status"> | undefined {
+  record(containerId: string): Pick<ContainerRecord, "epoch" | "restartGeneration" | "status"> | undefined {
     const text = this.records.get(containerId);
     return text === undefined ? undefined : (JSON.parse(text) as ContainerRecord);
   }

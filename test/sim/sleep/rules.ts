@@ -1,5 +1,6 @@
 /** Checks what the log does with sleepers, and how they settle. */
 
+import { decodeRecord } from "../../../agent/model/record.ts";
 import {
   AllocationState,
   type Command,
@@ -87,10 +88,11 @@ export function sleeperFault({ kernel, referee }: SimCluster, container: Contain
 
 /** Marks the saved memories that no longer fit their volumes if this container runs. */
 export function disturbSleepers(machine: Machine, containerId: string): void {
-  if (machine.copies.get(containerId)?.state !== "running") return;
+  const record = machine.records.get(containerId);
+  if (record === undefined || machine.copies.get(containerId)?.state !== "running") return;
   for (const [id, files] of machine.sleeps)
     for (const { isExclusive, volume } of id === containerId ? [] : files.holds) {
-      const mount = machine.record(containerId)?.spec.volumes.find(({ name }) => name === volume);
+      const mount = decodeRecord(record).spec.volumes.find(({ name }) => name === volume);
       if (mount !== undefined && (isExclusive || !mount.readOnly)) files.disturbedBy = containerId;
     }
 }
