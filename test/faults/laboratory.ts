@@ -11,6 +11,7 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { RedisClient } from "../demo/client-process.ts";
 import type { Window } from "../demo/redis-client.ts";
 import { IS_ISOLATED, REDIS_COMMAND, redisClientArgv, TestCluster, until } from "../e2e/cluster.ts";
+import { VERIFICATION_FAILED } from "../../proto/contract/verification.ts";
 import { UNVERIFIED } from "../e2e/cluster-user.ts";
 import { leftovers, switches } from "./host-view.ts";
 import { FS } from "../e2e/volume-kind.ts";
@@ -151,7 +152,7 @@ export class Laboratory implements AsyncDisposable {
   }
 
   async ended(id: string): Promise<MigrationInfo> {
-    return await until(
+    const ended = await until(
       `migration ${id} to end`,
       async () => {
         const info = await this.migration(id);
@@ -159,6 +160,9 @@ export class Laboratory implements AsyncDisposable {
       },
       SETTLE_MS,
     );
+    // A fault may call a move off, but not this way: without verification, the container would run on with wrong content.
+    if (ended.error.includes(VERIFICATION_FAILED)) throw new Error(ended.error);
+    return ended;
   }
 
   /** Returns true if the container's tasks run within that time. */

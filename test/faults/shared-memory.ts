@@ -62,7 +62,6 @@ async function moveSharer(
     });
     await whole(laboratory);
     const { state, error } = await laboratory.ended(migration);
-    if (error.includes("verification failed")) throw new Error(error);
     return await guest.goesOn(state, error);
   } finally {
     await cluster.must("rm", "-f", GUEST);

@@ -9,6 +9,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
+import { VERIFICATION_FAILED } from "../../proto/contract/verification.ts";
 import { TestCluster, until } from "../e2e/cluster.ts";
 import { PYTHON_IMAGE } from "../e2e/workload-program.ts";
 import { leftovers } from "../faults/host-view.ts";
@@ -92,6 +93,7 @@ async function move(cluster: TestCluster, plan: Plan): Promise<string> {
     },
     SETTLE_MS,
   );
+  if (ended.error.includes(VERIFICATION_FAILED)) throw new Error(ended.error);
   const home = ended.state === "finished" ? target : source;
   if (plan.trouble === "none" && home !== target) {
     if (!MISSED.test(ended.error)) throw new Error(`it was called off: ${ended.error}`);
