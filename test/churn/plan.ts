@@ -21,7 +21,7 @@ export interface PlannedMove {
 export interface Plan {
   readonly seed: number;
   readonly ballastPages: number;
-  /** A slow disk keeps direct reads in flight; 0 means no limit. */
+  /** A disk that is slower than the program's thirty or so direct reads a second keeps them in flight; 0 means no limit. */
   readonly readsPerSecond: number;
   /** Kinds of operation that are switched off. */
   readonly without: readonly string[];
@@ -34,7 +34,7 @@ export function planOf(seed: number, onlyMode?: Mode): Plan {
   return {
     seed,
     ballastPages: random.pick([0, 0, 0, 0, BALLAST_PAGES]),
-    readsPerSecond: random.pick([0, 0, 150]),
+    readsPerSecond: random.pick([0, 0, 20]),
     // A program that clears its own soft-dirty bits may make a move compare all pages, which hides other faults.
     without: [...random.pick([[], [], ["fork"]]), ...random.pick([[], ["clear-refs"]])],
     moves: Array.from({ length: MOVES_PER_SEED }, () => {
