@@ -14,7 +14,7 @@ export function withChecksums(tar: Buffer): Buffer {
     header.fill(0x20, CHECKSUM.from, CHECKSUM.to);
     const sum = header.reduce((total, byte) => total + byte, 0);
     header.write(`${sum.toString(8).padStart(6, "0")}\0 `, CHECKSUM.from, "latin1");
-    const size = parseInt(header.toString("latin1", SIZE.from, SIZE.to), 8) || 0;
+    const size = Math.max(0, parseInt(header.toString("latin1", SIZE.from, SIZE.to), 8) || 0);
     at += BLOCK_BYTES * (1 + Math.ceil(size / BLOCK_BYTES));
   }
   return fixed;
