@@ -142,3 +142,9 @@ test("a blocker's reason stays short for a path of any length, and still explain
   );
   expect(found?.reason.length).toBeLessThan(600);
 });
+
+test("a descriptor with a long name makes a short blocker", () => {
+  expect(JSON.stringify(anonymousBlocker("it", `anon_inode:[${"x".repeat(4_000)}]`)).length).toBeLessThan(
+    1_000,
+  );
+});

@@ -55,7 +55,7 @@ export function anonymousBlocker(who: string, link: string): Blocker | undefined
 }
 
 const kindOf = (name: string): string =>
-  name === "io_uring" ? "io-uring" : name.replace(/[^a-z0-9]+/gi, "-");
+  name === "io_uring" ? "io-uring" : name.slice(0, LONGEST_REASON).replace(/[^a-z0-9]+/gi, "-");
 
 /** Names of protocols in the kernel (struct proto), without the 6 of IPv6. */
 const PROTOCOLS_SUPPORTED = new Set([
