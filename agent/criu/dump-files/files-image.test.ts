@@ -47,6 +47,11 @@ test("a periodic timer that was dumped with no time left expires at once, and ot
   expect(keepTimersGoing(bytes)).toBe(0);
 });
 
+test("a timer that has its time left twice is corrected only once", () => {
+  const bytes = image(Buffer.from("08116206400040004801", "hex"));
+  expect([keepTimersGoing(bytes), keepTimersGoing(bytes)]).toEqual([1, 0]);
+});
+
 test("data that is not a list of open files is left unchanged", () => {
   for (const bytes of [Buffer.alloc(0), Buffer.alloc(7), Buffer.alloc(100, 1)]) {
     expect(keepTimersGoing(bytes)).toBe(0);

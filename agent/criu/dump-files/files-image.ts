@@ -38,7 +38,7 @@ function keepGoing(timer: Uint8Array): boolean {
   const { numbers } = fieldsOf(timer);
   const isZero = (...fields: number[]): boolean => fields.every((field) => (numbers.get(field) ?? 0) === 0);
   const left = cursorAt(timer, [8]);
-  if (left === undefined || !isZero(7, 8) || isZero(9, 10)) return false;
+  if (left === undefined || timer[left.at] !== 0 || !isZero(7, 8) || isZero(9, 10)) return false;
   timer[left.at] = 1;
   return true;
 }
