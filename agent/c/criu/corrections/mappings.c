@@ -44,7 +44,7 @@ static void examine_head(struct examination *it, char *line)
 
 static void examine_line(struct examination *it, char *line)
 {
-	if (line[strspn(line, "0123456789abcdef")] == '-')
+	if (line[0] != '-' && line[strspn(line, "0123456789abcdef")] == '-')
 		return examine_head(it, line);
 	const int key = strncmp(line, "ProtectionKey:", 14) == 0 ? atoi(line + 14) : 0;
 	/* The kernel assigns a protection key to execute-only mappings by itself. */

@@ -30,7 +30,7 @@ void *list(const struct listing *listing, pid_t pid, size_t *rows)
 void seed(void)
 {
 	puts("1000-2000 r-xs 00000000 00:01 7 /a name\nffffffffff600000-ffffffffff601000 --xp 00000000 00:00 0\n"
-	     "Max file size             unlimited 5\nProtectionKey: 1\nVmFlags: rd sl\nnotify: signal/tid.0\n"
+	     "Max file size             unlimited 5\nProtectionKey: 1\nVmFlags: rd sl\nnotify: signal/tid.0\n-1\n"
 	     "tfd: 5 events: 19 data: 5 pos:0 ino:2a sdev:8\nTgid:\t70\nNSpid:\t70\t7\nSigIgn:\t10");
 }
 
