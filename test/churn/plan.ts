@@ -21,7 +21,7 @@ export interface PlannedMove {
 export interface Plan {
   readonly seed: number;
   readonly ballastPages: number;
-  /** A disk that is slower than the program's thirty or so direct reads a second keeps them in flight; 0 means no limit. */
+  /** A disk that is slower than the program's direct reads keeps them in flight; 0 means no limit. */
   readonly readsPerSecond: number;
   /** Kinds of operation that are switched off. */
   readonly without: readonly string[];
