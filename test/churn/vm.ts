@@ -7,7 +7,8 @@
 
 import { tmpdir } from "node:os";
 
-import { bootWithCheckout, compileSources, fetchLogs, interruption, runNode } from "../vm/checkout.ts";
+import { bootWithCheckout, fetchLogs, interruption, runNode } from "../vm/checkout.ts";
+import { compileSources } from "../vm/compiled-code.ts";
 import { churnImage, holderImage } from "./image.ts";
 
 const KERNELS = [

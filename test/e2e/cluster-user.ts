@@ -56,11 +56,16 @@ export class ClusterUser {
   /** Address in the form of $GODWIT_API. */
   readonly target: string;
   readonly #patienceMs: number;
+  readonly #variables: Record<string, string>;
 
   readonly api: GodwitClient;
 
-  /** @param patienceMs Longest time that one command may take. */
-  constructor(target: string, patienceMs = 400_000) {
+  /**
+   * @param patienceMs Longest time that one command may take.
+   * @param variables Further variables for each command.
+   */
+  constructor(target: string, patienceMs = 400_000, variables: Record<string, string> = {}) {
+    this.#variables = variables;
     this.target = target;
     this.#patienceMs = patienceMs;
     this.api = new GodwitClient(target, credentials.createInsecure());
@@ -69,7 +74,7 @@ export class ClusterUser {
   /** Runs `godwit …` and waits until it ends. */
   async cli(args: readonly string[], input?: string): Promise<CommandResult> {
     const timeoutMs = this.#patienceMs;
-    const env = { ...CODE_CACHE, GODWIT_API: this.target };
+    const env = { ...CODE_CACHE, ...this.#variables, GODWIT_API: this.target };
     return await runCommand(args, {
       env,
       stdin: input === undefined ? undefined : Buffer.from(input),

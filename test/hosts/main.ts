@@ -12,14 +12,8 @@ import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
 
 import { holderImage } from "../churn/image.ts";
-import {
-  bootWithCheckout,
-  compileSources,
-  fetchLogs,
-  interruption,
-  REPOSITORY,
-  runNode,
-} from "../vm/checkout.ts";
+import { bootWithCheckout, fetchLogs, interruption, runNode } from "../vm/checkout.ts";
+import { compileSources, REPOSITORY } from "../vm/compiled-code.ts";
 
 const SUITES = new Map([
   ["12", "bookworm"],

@@ -10,8 +10,9 @@ import { promisify } from "node:util";
 import { API_SOCKET } from "../../services/client/address.ts";
 import { REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { ClusterUser } from "../e2e/cluster-user.ts";
+import { compileAsInstalled, COMPILED, REPOSITORY, useCompiledCode } from "./compiled-code.ts";
 import { install } from "./installation.ts";
-import { type MachineOptions, VirtualMachine } from "./machine.ts";
+import { type MachineOptions, SLOW_CLOCK, VirtualMachine } from "./machine.ts";
 
 const here = fileURLToPath(new URL("./", import.meta.url));
 const APP = "/opt/godwit/app";
@@ -27,7 +28,8 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
   readonly #stack: AsyncDisposableStack;
 
   private constructor(target: string, machines: readonly VirtualMachine[], stack: AsyncDisposableStack) {
-    super(target, COMMAND_TIMEOUT_MS);
+    // The command runs on this machine, and its deadlines must pass as slowly as the time of the others.
+    super(target, COMMAND_TIMEOUT_MS, SLOW_CLOCK);
     this.machines = machines;
     this.#stack = stack;
   }
@@ -36,9 +38,12 @@ export class VmCluster extends ClusterUser implements AsyncDisposable {
    * Boots the machines and installs Godwit on them. Resolves when all nodes are ready and "redis" is
    * imported.
    */
-  static async start(wanted: readonly Wanted[]): Promise<VmCluster> {
+  static async start(wanted: readonly Omit<Wanted, "clock">[]): Promise<VmCluster> {
     await using stack = new AsyncDisposableStack();
-    const { machines, runDir } = await bootMachines(wanted, stack);
+    compileAsInstalled(REPOSITORY);
+    const slow = wanted.map((one) => ({ ...one, clock: "slow" as const }));
+    const { machines, runDir } = await bootMachines(slow, stack, ["--checkout", COMPILED]);
+    await Promise.all(machines.map((one) => useCompiledCode(one, "/opt/godwit/compiled")));
     await install(machines, runDir);
     const socket = `${runDir}/api.sock`;
     const cluster = new VmCluster(`unix:${socket}`, machines, stack.move());
@@ -126,7 +131,7 @@ export async function journalsOf(machines: readonly VirtualMachine[]): Promise<s
 
 /**
  * Boots machines that are linked to each other. Disposing of the stack removes them and all their files.
- * @param files are put on their second disk instead of this checkout
+ * @param files what app-disk.sh puts on their second disk
  */
 export async function bootMachines(
   wanted: readonly Wanted[],

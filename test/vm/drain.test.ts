@@ -14,8 +14,8 @@ import type { Finding } from "../../proto/contract/verdict.ts";
 import { VERSION } from "../../shared/daemon/version.ts";
 import { type ContainerRow, type MoveRow, PREFIX } from "../e2e/cluster.ts";
 import { tokenIn } from "../rack/operator.ts";
-import { compileSources, FASTER, REPOSITORY } from "./checkout.ts";
 import { bootMachines, CONTAINERS, journalsOf } from "./cluster.ts";
+import { compileAsInstalled, COMPILED, REPOSITORY, useCompiledCode } from "./compiled-code.ts";
 import type { VirtualMachine } from "./machine.ts";
 
 const THREADS = 200;
@@ -46,12 +46,9 @@ const waitIn = (machine: VirtualMachine, script: string): Promise<string> =>
 
 /** Follows docs/install.md. */
 async function installOn(machine: VirtualMachine): Promise<void> {
-  await machine.sh(`set -e; umount /opt/godwit; rmdir /opt/godwit; mount -o ro /dev/vdb /mnt
+  await machine.sh(`set -e; umount /opt/godwit; rmdir /opt/godwit; mount /dev/vdb /mnt
     ip route add default dev eth1; systemctl enable --now firewalld; apt-get install -y /mnt/godwit.deb`);
-  // Godwit would fill these caches at its first start, which takes an emulated processor ten minutes.
-  await machine.sh(
-    "for to in /opt/godwit/cache/node /var/lib/godwit/code-cache; do mkdir -p $to; cp -rs /mnt/node/. $to; done",
-  );
+  await useCompiledCode(machine, "/mnt/compiled");
   const closed = (await json<Finding[]>(machine, "doctor")).find(({ check }) => check === "firewall");
   expect(closed?.found).toContain("firewalld closes");
   await machine.sh(closed?.cure ?? "false");
@@ -123,14 +120,14 @@ test("PostgreSQL and a Java server near its memory limit are drained and return,
   const { path } = stack.use(mkdtempDisposableSync(`${tmpdir()}/godwit-packages-`));
   execFileSync(`${REPOSITORY}/deploy/images/build.sh`, ["postgres", "java"]);
   buildDeb(`${path}/root`, VERSION, `${path}/godwit.deb`);
-  compileSources(`${path}/root/opt/godwit`);
-  const machine = { suite: "trixie", clock: "slow", memoryMegabytes: 4096, bootWords: FASTER } as const;
+  compileAsInstalled(`${path}/root/opt/godwit/app`);
+  const machine = { suite: "trixie", clock: "slow", memoryMegabytes: 4096 } as const;
   const { machines } = await bootMachines(
     ["n1", "n2"].map((name) => ({ ...machine, name })),
     stack,
     [
       `${path}/godwit.deb`,
-      `${path}/root/opt/godwit/cache/node`,
+      COMPILED,
       ...["postgres", "java"].map((name) => `${PREFIX}/images/${name}.tar`),
       `${REPOSITORY}/test/programs/workload/Server.java`,
     ],

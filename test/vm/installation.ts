@@ -30,6 +30,8 @@ export async function install(machines: readonly VirtualMachine[], runDir: strin
   ]) {
     await promisify(execFile)(`${repo}deploy/certificates.sh`, args);
   }
+  // The machines' slow clocks have fallen behind, and the certificates would not be valid yet.
+  await Promise.all(machines.map((machine) => machine.sh(`date -s @${Math.ceil(Date.now() / 1000)}`)));
   await installControl(control, machines, tls, passwords);
   await Promise.all(
     machines.map((machine) =>

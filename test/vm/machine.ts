@@ -6,15 +6,21 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { freePort } from "../support/free-port.ts";
 import { until } from "../e2e/cluster.ts";
 
-const IMAGES = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/vm`;
+export const IMAGES = `${process.env["GODWIT_PREFIX"] ?? "/opt/godwit"}/vm`;
 const MEMORY_MEGABYTES = 1536;
 /**
  * This is all that QEMU can emulate, less what is slow there: five levels of page tables, and the two flags that make
  * the kernel and libc copy with "rep movsb", which it does byte by byte.
  */
 const CPU = "max,la57=off,erms=off,fsrm=off";
+/**
+ * Without random addresses, QEMU can use the code that it has translated for one process in the next one too, and short
+ * programs take a quarter of the time. A test to which addresses matter turns them on again. The other two words spare
+ * work that no program can see.
+ */
+const FASTER = "norandmaps init_on_alloc=0 cryptomgr.notests";
 /** This library slows QEMU's own clocks down, from which it makes those of the machine. */
-const SLOW_CLOCK = {
+export const SLOW_CLOCK = {
   LD_PRELOAD: "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
   FAKETIME: "+0 x0.125",
 };
@@ -43,7 +49,7 @@ export interface MachineOptions {
    *   not matter and waiting costs little, but all CPUs take turns on one core, and two machines do not agree on the time.
    * - "slow" runs at a fixed fraction of the real time. Each CPU needs a core of this host to itself.
    */
-  readonly clock?: "instructions" | "slow";
+  readonly clock: "instructions" | "slow";
   /** Address on the link between the machines. */
   readonly address: string;
   /** The first machine has a hub with a socket for each other machine, which connects to its own. */
@@ -112,7 +118,7 @@ export class VirtualMachine implements AsyncDisposable {
       "-append",
       // On a busy host, emulated clocks fail the kernel's checks. Mitigations for weaknesses of real
       // processors only cost time here. A kernel panic ends the machine. Secure Boot would lock the kernel down like this.
-      `root=/dev/vda rw fsck.mode=skip lockdown=integrity console=ttyS0 quiet no_timer_check tsc=reliable mitigations=off panic=-1 net.ifnames=0 systemd.hostname=${options.name} godwit.address=${options.address}/24 ${options.bootWords ?? ""}`,
+      `root=/dev/vda rw fsck.mode=skip lockdown=integrity console=ttyS0 quiet no_timer_check tsc=reliable mitigations=off panic=-1 net.ifnames=0 systemd.hostname=${options.name} godwit.address=${options.address}/24 ${FASTER} ${options.bootWords ?? ""}`,
       ...["-serial", `file:${consoleOf(options)}`],
       ...["-drive", `file=${system}/root.img,format=raw,if=virtio,snapshot=on`],
       ...["-drive", `file=${options.runDir}/app.img,format=raw,if=virtio,snapshot=on`],

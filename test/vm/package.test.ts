@@ -13,6 +13,7 @@ import { VERSION } from "../../shared/daemon/version.ts";
 import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
 import { tokenIn } from "../rack/operator.ts";
 import { bootMachines } from "./cluster.ts";
+import { compileAsInstalled, COMPILED, useCompiledCode } from "./compiled-code.ts";
 import type { VirtualMachine } from "./machine.ts";
 
 const PATIENCE_MS = 900_000;
@@ -57,20 +58,22 @@ test("three machines become a cluster, get three control machines, are upgraded,
   const { path } = stack.use(mkdtempDisposableSync(`${tmpdir()}/godwit-packages-`));
   buildDeb(`${path}/first`, VERSION, `${path}/first.deb`);
   buildDeb(`${path}/newer`, NEWER, `${path}/newer.deb`);
+  compileAsInstalled(`${path}/first/opt/godwit/app`);
   const wanted = [
-    { name: "n1", suite: "trixie" },
-    { name: "n2", suite: "bookworm", bootWords: "ipv6.disable=1" },
-    { name: "n3", suite: "bookworm" },
+    { name: "n1", suite: "trixie", clock: "slow" },
+    { name: "n2", suite: "bookworm", clock: "slow", bootWords: "ipv6.disable=1" },
+    { name: "n3", suite: "bookworm", clock: "slow" },
   ] as const;
   const { machines } = await bootMachines(wanted, stack, [
     `${path}/first.deb`,
     `${path}/newer.deb`,
     REDIS_IMAGE,
+    COMPILED,
   ]);
   // The first machine has the hub, so it is the one that stays.
   const [n1, n2, n3] = machines as [VirtualMachine, VirtualMachine, VirtualMachine];
   await Promise.all(
-    machines.map((one) => one.sh("umount /opt/godwit && rmdir /opt/godwit && mount -o ro /dev/vdb /mnt")),
+    machines.map((one) => one.sh("umount /opt/godwit && rmdir /opt/godwit && mount /dev/vdb /mnt")),
   );
 
   await n1.sh(
@@ -79,6 +82,7 @@ test("three machines become a cluster, get three control machines, are upgraded,
 
   await timed("install, init and two joins", async () => {
     await Promise.all(machines.map((one) => one.sh("apt-get install -y /mnt/first.deb")));
+    await Promise.all(machines.map((one) => useCompiledCode(one, "/mnt/compiled")));
     await n1.writeFile("/settings.yaml", SETTINGS);
     const first = await n1.sh(
       `godwit init --address ${n1.address} --api-name api.example --config /settings.yaml`,
