@@ -17,10 +17,10 @@ import { firstObstacle, awaitPassing } from "./passing.ts";
 
 const TRIES = 40;
 /**
- * How long to retry for a moment when no process waits in vfork, which CRIU cannot dump. On a busy host the children of
- * some programs wait for a core most of the time, so few attempts succeed. The container runs between attempts.
+ * How long to retry for a moment when no process exits or waits in vfork, which CRIU cannot dump. On a busy host the
+ * children of some programs wait for a core most of the time, so few attempts succeed. The container runs between attempts.
  */
-const VFORK_MS = 10_000;
+const DUMPABLE_MS = 10_000;
 /** Timeout for half-read folders. It is shorter than the one before the freeze, because new connections wait meanwhile. */
 const FOLDER_MS = 5_000;
 const PATIENCE_MS = 15;
@@ -129,12 +129,13 @@ export async function freezeAtRest(
     const reader = firstObstacle(pids(), halfRead);
     if (reader !== undefined && performance.now() - beganMs > FOLDER_MS)
       throw new DumpRefused(reader.blocker.reason);
-    // After this many tries the container stays frozen as it is, and CRIU may still refuse it.
-    if (!vfork && reader === undefined && (isAtRest || tries >= TRIES)) {
+    const givesUp = tries >= TRIES && (!(vfork || ending) || performance.now() - beganMs > DUMPABLE_MS);
+    // In the end the container stays frozen as it is, and CRIU may still refuse it.
+    if (!vfork && reader === undefined && (isAtRest || givesUp)) {
       await finishAsyncIo(runtime.cgroup, signal);
       return { exitCodes, cutOff: await lastBytesSent(plug, signal) };
     }
-    if (vfork && tries >= TRIES && performance.now() - beganMs > VFORK_MS)
+    if (vfork && givesUp)
       throw new DumpRefused(
         "a process keeps waiting in vfork, which CRIU cannot dump; try again when the container starts fewer programs",
       );
