@@ -181,11 +181,11 @@ export class TracedThread {
   }
 
   /**
-   * Releases a stopped thread and delivers the signal that it was stopped for. A thread that is gone is no
-   * error.
+   * Releases a stopped thread and delivers the signal that it was stopped for. Returns false for a thread that
+   * was killed meanwhile: it stays a zombie until `waitForStop` has reaped it.
    */
-  detach(): void {
-    ptraceCall(PTRACE_DETACH, this.tid, 0, this.#pendingSignal);
+  detach(): boolean {
+    return Number(ptraceCall(PTRACE_DETACH, this.tid, 0, this.#pendingSignal)) === 0;
   }
 }
 

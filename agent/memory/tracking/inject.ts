@@ -81,10 +81,9 @@ export function makeUserfaultfdIn(pid: number, whileStopped?: (userfaultfd: numb
     }
     return userfaultfd;
   } finally {
-    attemptAllSync([
-      ...[...stopped].map((thread) => () => thread.detach()),
-      () => letGo([...threads.values()].filter((thread) => !stopped.has(thread))),
-    ]);
+    for (const thread of stopped) if (thread.detach()) threads.delete(thread.tid);
+    // The kernel reports the end of the main thread only after the others have been reaped.
+    letGo([...threads.values()].reverse());
   }
 }
 
@@ -96,7 +95,7 @@ const LET_GO_MS = 3_000;
 
 /**
  * Releases threads that were asked to stop and have not stopped yet. Without this, each would hang as soon as
- * it stops.
+ * it stops. Reaps those that were killed, for which their parent would wait as long as the tracer lives.
  */
 function letGo(threads: readonly TracedThread[]): void {
   const deadlineMs = performance.now() + LET_GO_MS;
@@ -104,7 +103,7 @@ function letGo(threads: readonly TracedThread[]): void {
     const stop = thread.waitForStop(deadlineMs);
     if (stop === undefined)
       throw new GodwitError("unavailable", `thread ${thread.tid} did not stop and cannot be released`);
-    if (stop.kind !== "gone") thread.detach();
+    if (stop.kind !== "gone" && !thread.detach()) release(thread);
   };
   attemptAllSync(threads.map((thread) => () => release(thread)));
 }
