@@ -6,7 +6,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test("memory is returned once after a move that has used much, and never during a drain", () => {
+test("memory is returned once after a move that has used much, and during a drain only if it has piled up", () => {
   vi.useFakeTimers();
   let now = { isMoving: false, megabytes: 150 };
   const done: string[] = [];
@@ -28,4 +28,8 @@ test("memory is returned once after a move that has used much, and never during 
   // That has freed nothing, so the agent needs this much now.
   expect(minuteOf(true, 240)).toEqual([]);
   expect(minuteOf(false, 240)).toEqual([]);
+  expect(minuteOf(true, 330)).toEqual([]);
+  now.isMoving = false;
+  vi.advanceTimersByTime(250);
+  expect(minuteOf(true, 330)).toEqual(["collect", "trim"]);
 });

@@ -11,6 +11,8 @@ const LOOK_MS = 250;
 const CALM_LOOKS = 3;
 /** A full garbage collection stops the agent for about 100 ms, so it is not worth running for less than this. */
 const WORTH_BYTES = 24 * 1024 * 1024;
+/** This much is returned even between two moves of a drain. */
+const URGENT_BYTES = 4 * WORTH_BYTES;
 
 export interface OwnMemory {
   readonly usedBytes: () => number;
@@ -25,7 +27,8 @@ const THIS_PROCESS: OwnMemory = {
     const { external, rss } = process.memoryUsage();
     return rss + external;
   },
-  collect: () => findCollect()({ type: "major" }),
+  // Another thread frees the collected buffers, and the second collection waits for it.
+  collect: () => (["major", "minor"] as const).forEach((type) => findCollect()({ type })),
   trim: () => void trimHeap(0),
 };
 
@@ -35,20 +38,14 @@ const THIS_PROCESS: OwnMemory = {
  */
 export function returnMemoryAfterMoves(isMoving: () => boolean, memory = THIS_PROCESS): Disposable {
   let restingBytes = memory.usedBytes();
-  let next: "collect" | "trim" | undefined;
-  let calmLooks = 0;
+  let calmLooks = CALM_LOOKS;
   const timer = setInterval(() => {
     calmLooks = isMoving() ? 0 : calmLooks + 1;
-    if (calmLooks === 0) next = "collect";
-    else if (next === "collect" && calmLooks >= CALM_LOOKS) {
-      // Another thread frees the collected buffers, so the trim waits for the next tick.
-      next = memory.usedBytes() - restingBytes >= WORTH_BYTES ? "trim" : undefined;
-      if (next === "trim") memory.collect();
-    } else if (next === "trim") {
-      memory.trim();
-      restingBytes = memory.usedBytes();
-      next = undefined;
-    }
+    if (calmLooks === 0 || calmLooks > CALM_LOOKS) return;
+    if (memory.usedBytes() - restingBytes < (calmLooks < CALM_LOOKS ? URGENT_BYTES : WORTH_BYTES)) return;
+    memory.collect();
+    memory.trim();
+    restingBytes = memory.usedBytes();
   }, LOOK_MS).unref();
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
