@@ -73,7 +73,7 @@ KIND(sequences)
 	for (int went_on = 0; goes_on(); MUST(!went_on))
 		__asm__ volatile("lea 1f(%%rip), %%rax; mov %%rax, 8(%2); movq $2f-1f, 16(%2); lea 3f(%%rip), %%rax\n"
 		                 "mov %%rax, 24(%2); mov %2, 8(%1)\n"
-		                 "1: pause; cmpq $0, 8(%1); jne 1b\n"
+		                 "1: cmpq $0, 8(%1); jne 1b\n" /* An emulator is very slow at "pause". */
 		                 "2: inc %0; jmp 3f; .long %c3; 3:"
 		                 : "+&r"(went_on)
 		                 : "r"(area), "r"(&sequence), "i"(RSEQ_SIG)
