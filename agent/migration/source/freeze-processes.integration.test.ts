@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 import { freezeAtRest } from "./freeze-processes.ts";
 
@@ -35,9 +35,9 @@ test("the freeze waits for a process that is exiting, also when other reasons ha
     unfinishedConnections: () => [],
   };
   await freezeAtRest(
-    { cgroup: { freeze, thaw: vi.fn(), processes: () => [] } } as never,
+    { cgroup: { freeze, thaw: () => {}, processes: () => [] } } as never,
     child.pid ?? 0,
-    { plug, stragglers: { containerFrozen: vi.fn(), containerThawed: vi.fn() } } as never,
+    { plug, stragglers: { containerFrozen: () => {}, containerThawed: () => {} } } as never,
     undefined,
     new AbortController().signal,
   );
