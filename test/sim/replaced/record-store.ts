@@ -1,14 +1,25 @@
 /** Replaces agent/runtime/container/record-store.ts: records are on the simulated host's disk. */
 
 import type { AgentConfig } from "../../../agent/config.ts";
-import { decodeRecord, encodeRecord, type ContainerRecord } from "../../../agent/model/record.ts";
+import {
+  decodeRecord,
+  encodeRecord,
+  lacksMemory,
+  type ContainerRecord,
+} from "../../../agent/model/record.ts";
 import { context, machineOf } from "../context.ts";
+
+/** Few records say that a post-copy has ended. At the usual rate, thousands of seeds would lose none of them. */
+const FAILED_END_OF_POSTCOPY = 0.5;
 
 export function writeRecord(config: AgentConfig, record: ContainerRecord): void {
   const machine = machineOf({ config });
   const { conditions, random } = context();
   machine.writes();
-  if (random.chance(conditions.troubles.failedWrite)) throw new Error("EIO: i/o error, write");
+  const { failedWrite } = conditions.troubles;
+  const isRare =
+    failedWrite > 0 && !lacksMemory(record.status) && lacksMemory(machine.record(record.containerId)?.status);
+  if (random.chance(isRare ? FAILED_END_OF_POSTCOPY : failedWrite)) throw new Error("EIO: i/o error, write");
   machine.records.set(record.containerId, encodeRecord(record));
 }
 
