@@ -11,11 +11,11 @@ import { CODE_CACHE } from "../../services/dev/mod.ts";
 import { IMAGES, type VirtualMachine } from "./machine.ts";
 
 export const REPOSITORY = join(import.meta.dirname, "../..");
-/** Stands in for a host's /opt/godwit while the sources are compiled. */
+/** This folder stands in for a host's /opt/godwit while the sources are compiled. */
 const STAGE = `${IMAGES}/stage`;
-/** What `compileAsInstalled` has made. */
+/** `compileAsInstalled` leaves its cache in this folder. */
 export const COMPILED = `${STAGE}/compiled`;
-/** Those of godwit-api.service that V8 reads. */
+/** These must match the flags for V8 in godwit-api.service, or the API ignores the cache. */
 const API_FLAGS = ["--external-memory-accounted-in-global-limit"];
 const COMPILE = `${import.meta.dirname}/compile.ts`;
 const TIMEOUT_MS = 900_000;
