@@ -20,6 +20,8 @@ describe("two machines with different kernels, cgroup v2 and systemd", () => {
       { name: "n1", suite: "bookworm" },
       { name: "n2", suite: "trixie" },
     ]);
+    // Users' programs move between kernels with random addresses, which the machines boot without.
+    for (const machine of cluster.machines) await machine.sh("echo 2 >/proc/sys/kernel/randomize_va_space");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
