@@ -46,12 +46,15 @@ let [faults, outages] = [0, [] as string[]];
 for (let round = 0; performance.now() < endMs && outages.length === 0; round += 1)
   for (const [name, fault] of Object.entries(FAULTS)) {
     const node = `n${(round % 3) + 1}`;
+    const beganMs = performance.now();
     await fault(node);
+    // The loops delay this program too, so a silence may last longer than it should.
+    const seconds = ((performance.now() - beganMs) / 1_000).toFixed(1);
     await delay(10_000);
     await until(`${node} to work again`, () => cluster.sh(`on-${node}`, "echo"), 300_000);
     faults += 1;
     outages = await outagesOf(cluster);
-    say(`${node}, ${name}: ${outages.join("; ") || "unnoticed"}`);
+    say(`${node}, ${name} (took ${seconds} s): ${outages.join("; ") || "unnoticed"}`);
   }
 say(`${faults} faults, ${outages.length} outages`);
 process.exitCode = outages.length === 0 ? 0 : 1;
