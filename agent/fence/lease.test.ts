@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 
 import { quorum, vouchMs } from "../../proto/contract/vouching.ts";
 import { LeaseTerms } from "../../proto/gen/godwit/v1/agent.ts";
+import { beatEveryMs } from "./beat.ts";
 import { type Grant, Lease } from "./lease.ts";
 
 const LEASE_MS = 15_000;
@@ -57,6 +58,15 @@ function host(name: string, first: Told = {}): Lease {
 }
 
 describe("a host that no leader answers", () => {
+  test.each([6_000, 8_000, 15_000, 60_000])(
+    "sends beats while half of a lease of %d ms and a new connection still fit into the rest",
+    (leaseMs) => {
+      const lease = host("n1", { leaseMs });
+      expect(lease.needsBeat(leaseMs / 2 - 1_000 - beatEveryMs(leaseMs))).toBe(true);
+      expect(lease.needsBeat(1_100)).toBe(false);
+    },
+  );
+
   test("asks the other voters once its lease has not been renewed for a while, and then every second", () => {
     const lease = host("n1");
     expect(lease.deadlineMs).toBe(LEASE_MS);

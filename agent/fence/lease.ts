@@ -18,6 +18,10 @@ import type { LeaseKnown, ReportReply, Voters } from "../../proto/gen/godwit/v1/
  * because in a large cluster the leader asks for a report only every third of the lease.
  */
 const QUIET_PART = 0.4;
+/** After an outage, the next attempt to connect and the next beat may each be a second away. */
+const RECONNECT_MS = 2_000;
+/** A host whose reports are answered every second needs no beats. */
+const OVERDUE_MS = 1_200;
 /**
  * At least this many questions are sent while one vouch lasts, and all of them have to get lost before a host
  * is frozen.
@@ -207,8 +211,15 @@ export class Lease {
     };
   }
 
-  /** Whether no leader has answered for so long that this host sends beats and asks the voters. */
-  isQuiet(nowMs: number): boolean {
+  /** Whether this host must send beats, so that an outage of half the lease could still begin now and do no harm. */
+  needsBeat(nowMs: number): boolean {
+    const { leaseMs } = this.#memory;
+    const afterMs = Math.max(OVERDUE_MS, leaseMs / 2 - RECONNECT_MS);
+    return this.#isQuiet(nowMs) || (leaseMs > 0 && nowMs - this.#answeredMs >= afterMs);
+  }
+
+  /** Whether no leader has answered for so long that this host asks the voters. */
+  #isQuiet(nowMs: number): boolean {
     const { leaseMs } = this.#memory;
     return leaseMs > 0 && nowMs - this.#answeredMs >= leaseMs * QUIET_PART;
   }
@@ -226,7 +237,7 @@ export class Lease {
     const { leaseMs } = this.#memory;
     const voters = this.#memory.voters?.nodes ?? [];
     const pauseMs = Math.min(LONGEST_PAUSE_MS, vouchMs(leaseMs) / QUESTIONS_PER_VOUCH);
-    if (!this.isQuiet(nowMs) || voters.length === 0 || nowMs - this.#askedMs < pauseMs) return undefined;
+    if (!this.#isQuiet(nowMs) || voters.length === 0 || nowMs - this.#askedMs < pauseMs) return undefined;
     this.#askedMs = nowMs;
     this.#round += 1;
     for (const [round, { askedMs }] of this.#rounds)

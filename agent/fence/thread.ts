@@ -155,7 +155,7 @@ class LeaseThread {
       this.#line.ask(question);
       void this.#arm(); // this host may be the only voter
     }
-    if (this.#lease.isQuiet(atMs) && atMs - this.#beatenMs >= beatEveryMs(this.#lease.leaseMs))
+    if (this.#lease.needsBeat(atMs) && atMs - this.#beatenMs >= beatEveryMs(this.#lease.leaseMs))
       void this.#beat(atMs);
     this.#standIn.keepFor(this.#lease.leaseMs, atMs);
     void this.#store();

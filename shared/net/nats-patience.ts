@@ -8,9 +8,10 @@ export const patienceWith = (servers: readonly string[]) =>
 
 /**
  * A connection that only renews a lease can be dropped early. After a network outage, a new connection works sooner than
- * the old one, which is in TCP's exponential backoff.
+ * the old one, which is in TCP's exponential backoff. Linux before 6.5 repeats a SYN after 1 s and then only after 3 s, so
+ * a new attempt begins between the two.
  */
-export const IMPATIENT = { pingInterval: 500, maxPingOut: 3, timeout: 3_000 };
+export const IMPATIENT = { pingInterval: 500, maxPingOut: 3, timeout: 2_000 };
 
 /** These go into the `cluster` section of nats-server, which sends requests to a silent server for 90 s by default. */
 export const ROUTE_PINGS = { ping_interval: "1s", ping_max: 5 };

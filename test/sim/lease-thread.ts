@@ -100,7 +100,10 @@ export class LeaseThread {
           });
       this.#arm(); // a host may be the only voter, and then needs nobody's answer
     }
-    if (this.#lease.isQuiet(world.nowMs) && world.nowMs - this.#beatenMs >= beatEveryMs(this.#lease.leaseMs))
+    if (
+      this.#lease.needsBeat(world.nowMs) &&
+      world.nowMs - this.#beatenMs >= beatEveryMs(this.#lease.leaseMs)
+    )
       void this.#beat(world.nowMs);
     void this.#store();
   }
