@@ -19,7 +19,8 @@ import type { VirtualMachine } from "./machine.ts";
 const PATIENCE_MS = 900_000;
 const NEWER = `${VERSION}.1`;
 /** An agent or a scheduler on an emulated processor takes a minute to start. */
-const SETTINGS = "api: { leaseMs: 240000, leaderLeaseMs: 60000 }";
+const LEADER_LEASE_MS = 60_000;
+const SETTINGS = `api: { leaseMs: 240000, leaderLeaseMs: ${LEADER_LEASE_MS} }`;
 
 /** An emulated machine is often too busy to answer within the time that a command waits. */
 const repeat = (machine: VirtualMachine, script: string): Promise<string> =>
@@ -111,6 +112,8 @@ test("three machines become a cluster, get three control machines, are upgraded,
   await timed("loss of one", () => repeat(n2, "godwit node label n1 rack=a"));
   await timed("backup", () => n1.sh("godwit cluster backup /cluster.age --key /backup.key"));
   await n2[Symbol.asyncDispose]();
+  // A restore is refused while a scheduler leads, and n1 may do so for the rest of its lease.
+  await n1.sh(`sleep ${LEADER_LEASE_MS / 1_000}`);
   await timed("restore", () =>
     n1.sh("godwit cluster restore /cluster.age --key /backup.key --gone n2 --gone n3"),
   );
