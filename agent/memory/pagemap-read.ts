@@ -1,8 +1,9 @@
 /** Finds a process's own pages by reading its pagemap, on kernels without PAGEMAP_SCAN (before 6.7). */
 
-import { readSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 
 import { GodwitError } from "../../shared/error.ts";
+import { mapMemory } from "../native/anonymous-memory.ts";
 import type { AddressRange, RangeFound } from "../native/pagemap-scan.ts";
 import { PAGE_BYTES } from "../model/page-size.ts";
 
@@ -32,6 +33,8 @@ export function checkReserved(pid: number, mappings: readonly AddressRange[]): v
     );
 }
 
+const isShared = (entry: number): boolean => (entry & (PRESENT | EXCLUSIVE)) === PRESENT;
+
 /**
  * Tells by the upper half of its entry whether a page has content of its own, and whether that may have changed since
  * the soft-dirty bits were cleared. Pure.
@@ -41,25 +44,47 @@ export function checkReserved(pid: number, mappings: readonly AddressRange[]): v
  */
 export function stateOf(entry: number): "none" | "unchanged" | "written" {
   if ((entry & (PRESENT | SWAPPED)) === 0 || (entry & (FILE_OR_SHARED | GUARD)) !== 0) return "none";
-  const isShared = (entry & (PRESENT | EXCLUSIVE)) === PRESENT;
-  return isShared || (entry & SOFT_DIRTY) !== 0 ? "written" : "unchanged";
+  return isShared(entry) || (entry & SOFT_DIRTY) !== 0 ? "written" : "unchanged";
 }
 
 const window = new Int32Array(WINDOW_PAGES * 2);
+const frameAt = (index: number): number =>
+  ((window[index * 2 + 1] ?? 0) & (SOFT_DIRTY - 1)) * 2 ** 32 + ((window[index * 2] ?? 0) >>> 0);
+
+/**
+ * The kernel maps one page of zeros wherever a process reads memory that it has never written. That costs the process
+ * nothing, but a restore would give it a copy for each place. The huge zero page is reported as a file's.
+ */
+let zeroFrame: number | undefined;
+
+/** Returns NaN if the kernel hides frames from this process, as it does without CAP_SYS_ADMIN. */
+function findZeroFrame(): number {
+  using opened = new DisposableStack();
+  const open = (name: string): number => opened.adopt(openSync(`/proc/self/${name}`, "r"), closeSync);
+  const { start } = opened.use(mapMemory(PAGE_BYTES, "read"));
+  readSync(open("mem"), window, 0, 1, start);
+  return (readEntries(open("pagemap"), start, 1) === 1 && isShared(window[1] ?? 0) && frameAt(0)) || NaN;
+}
+
+function stateAt(index: number): ReturnType<typeof stateOf> {
+  const entry = window[index * 2 + 1] ?? 0;
+  return isShared(entry) && frameAt(index) === zeroFrame ? "none" : stateOf(entry);
+}
 
 /**
  * Finds the pages in a range, as PagemapScanner.steps does. `written` follows the soft-dirty bits.
  * @param pagemap An open /proc/PID/pagemap.
  */
 export function* readSteps(pagemap: number, { start, end }: AddressRange, tell: RangeFound): Generator<void> {
+  zeroFrame ??= findZeroFrame();
   for (let address = start; address < end;) {
     const pages = readEntries(pagemap, address, Math.min(WINDOW_PAGES, (end - address) / PAGE_BYTES));
     if (pages === 0) return;
     for (let index = 0; index < pages;) {
       const first = index;
-      const state = stateOf(window[index * 2 + 1] ?? 0);
+      const state = stateAt(index);
       do index += 1;
-      while (index < pages && stateOf(window[index * 2 + 1] ?? 0) === state);
+      while (index < pages && stateAt(index) === state);
       if (state !== "none")
         tell(address + first * PAGE_BYTES, address + index * PAGE_BYTES, state === "written");
     }

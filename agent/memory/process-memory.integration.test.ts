@@ -10,7 +10,7 @@ import { checkReserved, readSteps } from "./pagemap-read.ts";
 import { ProcessMemory } from "./process-memory.ts";
 import { testIf } from "../../test/ci/test-if.ts";
 
-/** Reserves as much memory as it is told to, and writes 300 pages in the middle of it. */
+/** Reserves as much memory as it is told to, writes 300 pages in the middle of it, and only reads the next 100. */
 const PROGRAM = `
 import ctypes, sys
 libc = ctypes.CDLL(None)
@@ -20,6 +20,7 @@ size = int(sys.argv[1]) << 30
 start = libc.mmap(None, size, 3, 0x4022, -1, 0)  # private, anonymous, MAP_NORESERVE
 assert start != 2**64 - 1
 ctypes.memset(start + size // 2, 1, 300 * 4096)
+ctypes.string_at(start + size // 2, 400 * 4096)
 print(start + size // 2, flush=True)
 sys.stdin.read()
 `;
@@ -41,10 +42,10 @@ async function reserve(gibibytes: number): Promise<{ pid: number; written: numbe
   return { pid: started.pid ?? 0, written: Number(line.toString()) };
 }
 
-/** Counts how many of the 300 pages are in the runs. */
+/** Counts how many of those 400 pages are in the runs. */
 const found = (runs: readonly Pages[], written: number): number =>
   runs
-    .filter(({ address }) => address >= written && address < written + 300 * 4096)
+    .filter(({ address }) => address >= written && address < written + 400 * 4096)
     .reduce((sum, { pages }) => sum + pages, 0);
 
 testIf(canScanPagemap(), "the kernel has no PAGEMAP_SCAN")(

@@ -10,15 +10,11 @@ import { constants } from "node:os";
 
 import koffi from "koffi";
 
-import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "../../shared/linux/kernel-constants.ts";
+import { mapMemory } from "./anonymous-memory.ts";
 
 const libc = koffi.load(null);
 const dlsym = libc.func("void *dlsym(void *handle, const char *name)");
 const clone = libc.func("int clone(void *function, uintptr_t stack, int flags, void *argument)");
-const mmap = libc.func(
-  "uintptr_t mmap(void *address, size_t length, int protection, int flags, int fd, long offset)",
-);
-const munmap = libc.func("int munmap(uintptr_t address, size_t length)");
 const sigfillset = libc.func("int sigfillset(void *set)");
 const pthreadSigmask = libc.func("int pthread_sigmask(int how, const void *set, void *old)");
 
@@ -34,17 +30,14 @@ const STACK_BYTES = 64 * 1024;
  * this process's memory as it is now.
  */
 export function holdDescriptors(): number {
-  const stack = Number(mmap(null, STACK_BYTES, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0));
+  using stack = mapMemory(STACK_BYTES, "write");
   const [all, before] = [Buffer.alloc(SIGSET_BYTES), Buffer.alloc(SIGSET_BYTES)];
   sigfillset(all);
   // Only SIGKILL may reach the second process: other signals would call this process's handlers in it.
   pthreadSigmask(SIG_SETMASK, all, before);
-  const pid = Number(
-    clone(dlsym(null, "pause"), stack + STACK_BYTES, CLONE_FILES | constants.signals.SIGCHLD, null),
-  );
+  const pid = Number(clone(dlsym(null, "pause"), stack.end, CLONE_FILES | constants.signals.SIGCHLD, null));
   const errno = koffi.errno();
   pthreadSigmask(SIG_SETMASK, before, null);
-  munmap(stack, STACK_BYTES);
   if (pid < 0) throw new Error(`clone: errno ${errno}`);
   return pid;
 }

@@ -13,8 +13,6 @@ export const AT_SYMLINK_NOFOLLOW = 0x100;
 export const O_CLOEXEC = 0o2000000;
 /** Length of the longest file name, in bytes. */
 export const NAME_MAX = 255;
-export const PROT_READ_WRITE = 3;
-export const MAP_PRIVATE_ANONYMOUS = 0x22;
 export const WNOHANG = 1;
 /** Size of struct sock_filter, one instruction of a classic BPF program. */
 export const BPF_INSTRUCTION_BYTES = 8;

@@ -6,7 +6,7 @@ import koffi from "koffi";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { MAP_PRIVATE_ANONYMOUS, PROT_READ_WRITE } from "../../../shared/linux/kernel-constants.ts";
+import { mapMemory } from "../../native/anonymous-memory.ts";
 import { type AddressRange, PagemapScanner } from "../../native/pagemap-scan.ts";
 import { enableWriteTracking, openUserfaultfd, trackWrites } from "../../native/userfaultfd.ts";
 import { isSoftDirty } from "../pagemap-read.ts";
@@ -23,12 +23,7 @@ export interface WriteTracking {
   readonly reason?: string;
 }
 
-const libc = koffi.load(null);
-const mmap = libc.func(
-  "intptr_t mmap(uintptr_t address, size_t length, int protection, int flags, int fd, intptr_t offset)",
-);
-const munmap = libc.func("int munmap(uintptr_t address, size_t length)");
-const memset = libc.func("void *memset(uintptr_t address, int value, size_t length)");
+const memset = koffi.load(null).func("void *memset(uintptr_t address, int value, size_t length)");
 
 /**
  * @param wanted The operator's choice; undefined means the best way that works.
@@ -60,15 +55,9 @@ export const possibleTracking = (): WriteTracking["kind"][] => [
 
 /** Runs `body` with two newly mapped pages, both written. */
 function withPages<T>(body: (pages: AddressRange) => T): T {
-  const length = 2 * PAGE_BYTES;
-  const start = Number(mmap(0, length, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0));
-  if (start < 0) throw new Error(`mmap: errno ${koffi.errno()}`);
-  try {
-    memset(start, 1, length);
-    return body({ start, end: start + length });
-  } finally {
-    munmap(start, length);
-  }
+  using pages = mapMemory(2 * PAGE_BYTES, "write");
+  memset(pages.start, 1, pages.end - pages.start);
+  return body(pages);
 }
 
 function whyNoSoftDirty(): string | undefined {

@@ -10,6 +10,11 @@ def prctl(option, value=0):
     return libc.prctl(option, *map(ctypes.c_ulong, (value, 0, 0, 0)))
 
 
+def anonymous_bytes():
+    with open("/proc/self/status") as status:
+        return next(int(line.split()[1]) << 10 for line in status if line.startswith("RssAnon:"))
+
+
 def scatter(pages, advice=mmap.MADV_NORMAL):
     """Writes small pages that lie far apart, as a program gets them when the host is short of huge ones."""
     before = prctl(GET_THP_DISABLE)
@@ -40,8 +45,12 @@ def advised():
     unwritten = mmap.mmap(-1, 32 * HUGE, mmap.MAP_PRIVATE)
     unwritten.madvise(mmap.MADV_NOHUGEPAGE, 0, 16 * HUGE)
     assert not any(unwritten[::4096])
+    before = anonymous_bytes()
     while (yield):
         pass
+    # This makes the pager fill in whatever it has for these pages.
+    assert not any(unwritten[::4096])
+    assert anonymous_bytes() < before + 4 * HUGE, (before, anonymous_bytes())
     assert (memory[::HUGE], prctl(GET_THP_DISABLE)) == (b"x" * 40, 0)
 
 
