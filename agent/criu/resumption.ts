@@ -1,10 +1,10 @@
 /** Tells whether a restored container may have run, after the agent that restored it has died. */
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../shared/error.ts";
-import { readLink } from "../../shared/linux/proc.ts";
+import { readLink, readText } from "../../shared/linux/proc.ts";
 
 /**
  * File that the agent writes before it answers CRIU's "pre-resume" notification, the last one before a task can execute
@@ -38,19 +38,12 @@ export async function mayHaveResumed(imagesDir: string, pids: () => readonly num
   for (;;) {
     // Look for CRIU before reading its log: if it ends in between, the log is complete.
     const isAtWork = pids().some(isCriu);
-    if (existsSync(`${imagesDir}/${MARK}`) || UNANSWERED.test(logOf(imagesDir))) return true;
+    if (existsSync(`${imagesDir}/${MARK}`) || UNANSWERED.test(readText(`${imagesDir}/restore.log`)))
+      return true;
     if (!isAtWork) return false;
     if (performance.now() > deadlineMs)
       throw new GodwitError("deadline", "CRIU has not finished a restore that an earlier agent began");
     await delay(10);
-  }
-}
-
-function logOf(imagesDir: string): string {
-  try {
-    return readFileSync(`${imagesDir}/restore.log`, "latin1");
-  } catch {
-    return ""; // the restore had not begun
   }
 }
 

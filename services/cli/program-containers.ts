@@ -147,18 +147,6 @@ export function addContainerVerbs(program: Command): void {
   for (const [action, text] of [
     ["pause", "freeze the processes of containers; they do not move until they are unpaused"],
     ["unpause", "let paused containers run again"],
-  ] as const)
-    program
-      .command(action)
-      .description(text)
-      .argument("<names...>")
-      .addOption(detachOption())
-      .addOption(apiOption())
-      .action(async (names: string[], _: unknown, self: Command) => {
-        const { setPaused } = await import("./verb/signal.ts");
-        await setPaused(action, names, self.optsWithGlobals());
-      });
-  for (const [action, text] of [
     ["sleep", "save containers to disk and free their memory; the next packet wakes them"],
     ["wake", "let sleeping containers run again"],
   ] as const)
@@ -169,8 +157,9 @@ export function addContainerVerbs(program: Command): void {
       .addOption(detachOption())
       .addOption(apiOption())
       .action(async (names: string[], _: unknown, self: Command) => {
-        const { sleepOrWake } = await import("./verb/sleep.ts");
-        await sleepOrWake(action, names, self.optsWithGlobals());
+        if (action === "pause" || action === "unpause")
+          await (await import("./verb/signal.ts")).setPaused(action, names, self.optsWithGlobals());
+        else await (await import("./verb/sleep.ts")).sleepOrWake(action, names, self.optsWithGlobals());
       });
   addEndVerbs(program);
   program

@@ -557,13 +557,8 @@ export class ContainerCgroup {
   }
 }
 
-function read(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return ""; // the cgroup is gone, so it holds nothing
-  }
-}
+/** A cgroup that is gone holds nothing. */
+const read = (file: string): string => orUndefined(() => readFileSync(file, "utf8")) ?? "";
 
 /** Finds the line "NAME VALUE" in the text of a cgroup's file. */
 function counterIn(text: string, name: string): number | undefined {

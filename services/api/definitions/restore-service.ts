@@ -77,8 +77,26 @@ async function addImage(
   return name;
 }
 
+/** Checks that the caller may run the saved template, and restores its image. */
+export async function restoreTemplate(
+  restoring: Restoring,
+  undo: AsyncDisposableStack,
+  saved: SavedService | SavedJob,
+  stored: StoredDefinitions,
+): Promise<ContainerSpec> {
+  const former = withoutUnlimited(
+    restoring.scheduler.state(),
+    saved.spec?.template ?? ContainerSpec.create(),
+  );
+  demand(former.project || DEFAULT_PROJECT, "run");
+  checkPrivileges(former, undefined);
+  const image = await restoreImage(restoring, undo, saved, stored);
+  // The template has all that it took from its image, so a health check that is missing now was not wanted.
+  return { ...former, image, imageDigest: "", noHealthcheck: former.health === undefined };
+}
+
 /** Returns the name of the template's image. It is the former one, unless that stands for another image now. */
-export async function restoreImage(
+async function restoreImage(
   restoring: Restoring,
   undo: AsyncDisposableStack,
   { imageProject: project, spec }: SavedService | SavedJob,
@@ -252,16 +270,8 @@ export async function restoreService(
   earlierSecrets: readonly Secret[],
 ): Promise<string[]> {
   const { scheduler } = restoring;
-  const former = withoutUnlimited(
-    restoring.scheduler.state(),
-    saved.spec?.template ?? ContainerSpec.create(),
-  );
-  demand(former.project || DEFAULT_PROJECT, "run");
-  checkPrivileges(former, undefined);
   await using undo = new AsyncDisposableStack();
-  const image = await restoreImage(restoring, undo, saved, stored);
-  // The template has all that it took from its image, so a health check that is missing now was not wanted.
-  const template = { ...former, image, imageDigest: "", noHealthcheck: former.health === undefined };
+  const template = await restoreTemplate(restoring, undo, saved, stored);
   const spec = ServiceSpec.fromPartial({ ...saved.spec, template });
   scheduler.services.plan([{ spec }]); // throws before any data is copied
   const notes = await restoreNamesakes(restoring, saved);
@@ -269,7 +279,7 @@ export async function restoreService(
     ...restoring,
     spec,
     template,
-    formerDigest: former.imageDigest,
+    formerDigest: saved.spec?.template?.imageDigest ?? "",
     undo,
     notes,
     restored: [],
