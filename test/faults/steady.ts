@@ -30,10 +30,8 @@ const { dev } = cluster;
 for (const { name } of dev.nodes)
   await cluster.must(...`run --node ${name} --failover auto on-${name} redis -- sleep 99999`.split(" "));
 // This host repeats a SYN as seldom as Linux before 6.5, which lacks the setting.
-await once(
-  dev.exec("n3", ["sysctl", "-qew", "net.ipv4.tcp_syn_linear_timeouts=0"], { stdio: "inherit" }),
-  "exit",
-);
+const sysctl = dev.exec("n3", ["sysctl", "-qew", "net.ipv4.tcp_syn_linear_timeouts=0"], { stdio: "inherit" });
+if ((await once(sysctl, "exit"))[0] !== 0) throw new Error("sysctl could not slow the SYNs of n3 down");
 using loops = new DisposableStack();
 // The loops compete with the agents as equals, which those in containers would not.
 for (let at = 0; at < Number(values.loops); at += 1)
