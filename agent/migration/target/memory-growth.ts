@@ -13,11 +13,17 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 /** The agent logs a container's memory before its dump and after its restore with these words. Tests compare the two. */
 export const CHARGE_MESSAGE = "the memory is restored";
 
+/** Leaves out the placeholder, which has up to 7 MiB with huge pages. It must still live: a killed one frees them at any time. */
+export function restoredBytes(cgroup: ContainerRuntime["cgroup"], placeholderPid?: number): number {
+  const status = placeholderPid === undefined ? "" : readText(`/proc/${placeholderPid}/status`);
+  return Math.max(0, (cgroup.ownMemoryBytes() ?? 0) - bytesIn(status, "RssAnon"));
+}
+
 /**
  * Must be called before the restored processes run, while the source can still take the container back.
  *
  * @param pids the restored processes
- * @param chargedBytes what their cgroup holds now
+ * @param chargedBytes see `restoredBytes`
  * @throws GodwitError `refused`
  */
 export function refuseGrowthOverLimit(

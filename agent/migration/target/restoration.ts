@@ -34,7 +34,7 @@ import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
 import { ArrivalCheck } from "./arrival-check.ts";
 import { addEmptyParents } from "./criu-lists.ts";
-import { CHARGE_MESSAGE, refuseGrowthOverLimit } from "./memory-growth.ts";
+import { CHARGE_MESSAGE, refuseGrowthOverLimit, restoredBytes } from "./memory-growth.ts";
 import { raiseOomScores } from "./oom-scores.ts";
 import { Paused } from "../../criu/paused.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
@@ -239,10 +239,10 @@ export class Restoration implements AsyncDisposable {
   #takeOver(): void {
     const { host, migrationId, origin, record, runtime } = this.#job;
     const { placeholderPid } = this.#job.place;
+    const afterBytes = restoredBytes(runtime.cgroup, placeholderPid);
     if (placeholderPid !== undefined) process.kill(placeholderPid, "SIGKILL");
     raiseOomScores(runtime.cgroup.processes());
     this.pids = runtime.cgroup.processes().filter((pid) => pid !== placeholderPid);
-    const afterBytes = runtime.cgroup.ownMemoryBytes() ?? 0;
     // A checkpoint or a sleeper has no source to fall back to.
     if (origin.kind === "move" || origin.kind === "retry")
       refuseGrowthOverLimit(runtime.cgroup, this.pids, afterBytes, this.#description, record.spec.limits);
