@@ -6,6 +6,7 @@ import koffi from "koffi";
 
 import { listFolder, readLink } from "../../shared/linux/proc.ts";
 import { syscall } from "../../shared/linux/system-call.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 
 /** The numbers of these system calls are the same on every architecture. */
 const SYS_PIDFD_OPEN = 434;
@@ -29,16 +30,10 @@ export function takeDescriptor(pid: number, descriptor: number): number {
 
 /**
  * Copies the process's descriptors whose link in /proc/PID/fd begins with `link`. The caller has to close the
- * copies. Returns none when the process has ended.
+ * copies. Leaves out those that were closed meanwhile.
  */
 export function copyDescriptors(pid: number, link: string): number[] {
-  return descriptorsOf(pid, link).flatMap((number) => {
-    try {
-      return [takeDescriptor(pid, number)];
-    } catch {
-      return []; // the descriptor was closed in the meantime, or the process has ended
-    }
-  });
+  return descriptorsOf(pid, link).flatMap((number) => orUndefined(() => takeDescriptor(pid, number)) ?? []);
 }
 
 const descriptorsOf = (pid: number, link: string): number[] =>

@@ -7,6 +7,7 @@ import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
 import { readBootId } from "../../shared/linux/proc.ts";
 import { processStat, signalExactly } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { orUndefined } from "../../shared/or-undefined.ts";
 import { announced, withdraw } from "./api.ts";
 import { clusterGroup, killGroups, readHierarchies, removeGroups } from "./cgroups.ts";
 import { deleteNetns, listNetns, processesInNetns } from "./ip.ts";
@@ -168,15 +169,11 @@ async function unmountBelow(dataDir: string): Promise<number> {
 }
 
 function loopDevicesBelow(dataDir: string): string[] {
+  const fileOf = (name: string): string | undefined =>
+    orUndefined(() => readFileSync(`/sys/block/${name}/loop/backing_file`, "utf8"));
   return readdirSync("/sys/block")
     .filter((name) => name.startsWith("loop"))
-    .filter((name) => {
-      try {
-        return readFileSync(`/sys/block/${name}/loop/backing_file`, "utf8").startsWith(`${dataDir}/`);
-      } catch {
-        return false; // not set up
-      }
-    });
+    .filter((name) => fileOf(name)?.startsWith(`${dataDir}/`) === true);
 }
 
 async function detachLoopDevices(dataDir: string): Promise<number> {

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
+import { orUndefined } from "../../../shared/or-undefined.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { Image, ImageLayer } from "../../../proto/gen/godwit/v1/spec.ts";
 import { ignoreMissing } from "../../../shared/files/missing.ts";
@@ -228,13 +229,8 @@ class DiskImageStore implements ImageStore {
   async #readImage(hex: string): Promise<string[] | undefined> {
     const text = await readFile(join(this.#imagesDir, `${hex}.json`), "utf8").catch(ignoreMissing);
     if (text === undefined) return undefined;
-    let parsed: unknown;
-    try {
-      parsed = JSON.parse(text);
-    } catch {
-      return undefined; // `ensure` writes it again
-    }
-    const layers = (parsed as { layers?: unknown } | null)?.layers;
+    // `ensure` writes a damaged file again.
+    const layers = orUndefined(() => JSON.parse(text) as { layers?: unknown } | null)?.layers;
     const valid =
       Array.isArray(layers) && layers.every((layer) => typeof layer === "string" && HEX.test(layer));
     return valid ? (layers as string[]) : undefined;
