@@ -162,6 +162,8 @@ export interface Scheduler extends AsyncDisposable, ResourceOperations {
   readonly id: string;
   /** Whether this scheduler leads, as far as it knows; see `confirm`. */
   readonly leads: boolean;
+  /** Whether it leads, and the log has confirmed that within this time or the leader's lease. */
+  confirmedWithin(ms: number): boolean;
   /** @param explained lost nodes that the caller reports itself; the warnings that follow from them are left out */
   status(explained?: ReadonlySet<string>): SchedulerStatus;
   /** Says when the containers of this lost node start elsewhere, or what prevents that. */

@@ -319,6 +319,9 @@ export class RunningScheduler implements Scheduler {
   get leads(): boolean {
     return this.#leader !== undefined && this.#committer.leading && this.#disposed === undefined;
   }
+  confirmedWithin(ms: number): boolean {
+    return this.leads && this.#committer.confirmedWithin(Math.max(ms, this.#options.leaderLeaseMs));
+  }
   certificates(): readonly Certificate[] {
     return certificatesOf(this.#cluster, this.#seen, this.#membership.expiries());
   }

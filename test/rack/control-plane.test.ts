@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 
 import { expect, test } from "vitest";
 
@@ -271,4 +272,29 @@ test("a control plane grows, is upgraded, is damaged, burns down and is restored
   expect(await m6.sh("godwit exec newer -- cat /data/file")).toBe("kept\n");
   await expectClientToGoOn();
   expect([changes.untried, disasters.untried]).toEqual([[], []]);
+});
+
+test("the leader's machine restores the cluster when both other control machines are lost", async () => {
+  const rack = rackForTest();
+  const machines = await Promise.all([install(rack, 1), install(rack, 2), install(rack, 3)]);
+  const [m1, ...others] = machines;
+  await m1.sh("godwit init");
+  for (const one of others) await join(m1, one);
+  await m1.sh("godwit control-plane add m2 m3");
+  const { leader } = await json<Status>(m1, "status");
+  const survivor = machines.find(({ name }) => name === leader) ?? expect.fail(`${leader} is no machine`);
+  const expectClientToGoOn = await startCache(survivor, leader, survivor);
+  await survivor.sh("godwit cluster backup /cluster.age --key /backup.key");
+  expect(await json(survivor, "status")).toMatchObject({ leader });
+
+  const gone = [1, 2, 3].filter((number) => `m${number}` !== leader);
+  const restore = `godwit cluster restore /cluster.age --key /backup.key --gone m${gone.join(" --gone m")}`;
+  for (const number of gone) await rack.switchOff(number, { losesDisk: true });
+  // So far, the nats-servers may only be holding an election.
+  expect((await survivor.try(restore)).stderr).toMatch(/the control machine at .* works/);
+  await delay(30_000);
+  await survivor.sh(restore);
+  await expectClientToGoOn();
+  expect(await json(survivor, "node ls")).toMatchObject([{ name: leader, state: "ready" }]);
+  expect(await containers(survivor)).toMatchObject([{ name: "cache", state: "running", restarts: 0 }]);
 });

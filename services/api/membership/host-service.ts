@@ -18,6 +18,8 @@ import type { JoinConfig } from "../config.ts";
 import { sign } from "./authority.ts";
 
 const USUAL_SECONDS = 3_600;
+/** The log counts as lost when it has not answered for this long. An election among nats-servers takes up to 9 s. */
+const LOG_LOST_MS = 30_000;
 
 /** The certificate need not be valid. Its host has proved that it has the key, and that is what counts. */
 export type Caller = HostRequest & { readonly certificate: X509Certificate };
@@ -71,7 +73,10 @@ export class HostService {
     return { certificate: await sign(this.#config.authority, caller.certificate.publicKey, subject) };
   }
 
-  status(caller: Caller): HostAnswers["status"] {
+  /** `cluster restore` asks this to learn whether a control plane works. Nothing deposes a leader whose log is lost. */
+  status(caller: Caller, lostMs = LOG_LOST_MS): HostAnswers["status"] {
+    if (this.#scheduler.leads && !this.#scheduler.confirmedWithin(lostMs))
+      throw new GodwitError("unavailable", "this control machine cannot reach the log");
     this.#check(caller);
     return {
       isReady: this.#scheduler.state().nodes[caller.node]?.state === NodeState.READY,

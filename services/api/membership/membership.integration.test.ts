@@ -10,10 +10,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type JoinToken, parseToken } from "../../../proto/contract/join-token.ts";
 import { freePort } from "../../../test/support/free-port.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
+import { startScheduler } from "../../../scheduler/mod.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { ask, type Line, meet } from "../../machine/control-client.ts";
 import { natsConfig } from "../../machine/control/config.ts";
 import { newSecrets } from "../../machine/control/role.ts";
+import type { JoinConfig } from "../config.ts";
 import { ApiCluster } from "../testing/api-cluster.ts";
 import { newKey, selfSigned, sign } from "./authority.ts";
 import { HostService } from "./host-service.ts";
@@ -22,6 +24,7 @@ import { serveNatsGate } from "./nats-gate.ts";
 
 const logger = pino({ level: "silent" });
 let cluster: ApiCluster;
+let join: JoinConfig;
 let hosts: HostService;
 let guarded: NatsServer;
 let plainUrl: string;
@@ -51,7 +54,7 @@ beforeAll(async () => {
     certFile: fileWith("nats.crt", certificate),
     keyFile: fileWith("nats.key", key),
   };
-  const join = {
+  join = {
     authority,
     host: "127.0.0.1",
     port: await freePort(),
@@ -156,4 +159,24 @@ test("a host's certificate cannot serve, and opens only its own subjects until t
   await cluster.scheduler.nodes.markStolen("web");
   for (const one of [line, renewed]) await expect(connectAs(one)).rejects.toThrow(/authorization/i);
   await expect(ask(line, "renew", { node: "web" })).rejects.toThrow("was removed");
+});
+
+test("a leader whose log is lost does not pass for a control machine that works", async () => {
+  await using server = await NatsServer.start();
+  await using stack = new AsyncDisposableStack();
+  const connection = stack.adopt(await server.connect(), (one) => one.close());
+  await using scheduler = await startScheduler({ connection, logger, settings: server.settings, id: "s1" });
+  const certificate = new X509Certificate(readFileSync(join.authority.certFile));
+  // Only a leader that works answers "not-found", which makes `cluster restore` refuse.
+  const refusal = (): Promise<unknown> =>
+    Promise.try(() => new HostService(scheduler, join).status({ node: "nobody", certificate }, 0)).catch(
+      (error: unknown) => error,
+    );
+  const patience = { timeout: 60_000 };
+  await expect.poll(refusal, patience).toMatchObject({ code: "not-found" });
+  await server.kill();
+  await expect.poll(refusal, patience).toMatchObject({ code: "unavailable" });
+  expect(scheduler.leads).toBe(true);
+  await server.launch();
+  await expect.poll(refusal, patience).toMatchObject({ code: "not-found" });
 });
