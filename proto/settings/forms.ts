@@ -50,12 +50,13 @@ export const inMs = (flags: string, help: string, name = camelName(flags)): Form
   key: key(name, (map) => map.durationMs(name), durationText),
 });
 
+const wholeSeconds = (ms: number | undefined): number | undefined => ms && Math.ceil(ms / 1_000);
 /** Like `inMs`, for a field of whole seconds. It rounds up. */
 export const inSeconds = (flags: string, help: string): Form<number> => ({
   flag: flag(flags, help, parseSeconds),
   key: key(
     camelName(flags),
-    (map, name) => Math.ceil((map.durationMs(name) ?? 0) / 1_000),
+    (map, name) => wholeSeconds(map.durationMs(name)),
     (seconds) => durationText(seconds * 1_000),
   ),
 });
