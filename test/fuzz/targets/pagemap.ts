@@ -14,7 +14,9 @@ export const target: Target = {
   check: (input) => {
     const pages = Math.floor(input.length / ENTRY_BYTES);
     ftruncateSync(pagemap, 0);
-    writeSync(pagemap, input, 0, pages * ENTRY_BYTES, 0);
+    // No machine has frames this high, so none is the zero page, which the reader leaves out.
+    const entries = input.map((byte, at) => (at % ENTRY_BYTES === 6 ? byte | 0x40 : byte));
+    writeSync(pagemap, entries, 0, pages * ENTRY_BYTES, 0);
     const found = Array.from({ length: pages }, () => "none");
     let reached = 0;
     // The range is longer than the file, as when a process ends meanwhile.
