@@ -44,13 +44,15 @@ def advised():
     # What is only read is the kernel's page of zeros, small or huge, and costs nothing.
     unwritten = mmap.mmap(-1, 32 * HUGE, mmap.MAP_PRIVATE)
     unwritten.madvise(mmap.MADV_NOHUGEPAGE, 0, 16 * HUGE)
+    # A mapping without any written page is left out of the dump as a whole.
+    unwritten[1] = unwritten[-1] = 1
     assert not any(unwritten[::4096])
     before = anonymous_bytes()
     while (yield):
         pass
     # This makes the pager fill in whatever it has for these pages.
     assert not any(unwritten[::4096])
-    assert anonymous_bytes() < before + 4 * HUGE, (before, anonymous_bytes())
+    assert anonymous_bytes() < before + 8 * HUGE, (before, anonymous_bytes())
     assert (memory[::HUGE], prctl(GET_THP_DISABLE)) == (b"x" * 40, 0)
 
 
