@@ -39,8 +39,8 @@ const isShared = (entry: number): boolean => (entry & (PRESENT | EXCLUSIVE)) ===
  * Tells by the upper half of its entry whether a page has content of its own, and whether that may have changed since
  * the soft-dirty bits were cleared. Pure.
  *
- * A clear bit proves nothing for a page that other processes map too: the kernel replaces a discarded page with its
- * shared zero page, without setting the bit.
+ * A clear bit proves nothing for a page that other processes map too: it may be a zero page that `stateAt` does not
+ * recognise, which the kernel puts in the place of a discarded page without setting the bit.
  */
 export function stateOf(entry: number): "none" | "unchanged" | "written" {
   if ((entry & (PRESENT | SWAPPED)) === 0 || (entry & (FILE_OR_SHARED | GUARD)) !== 0) return "none";
