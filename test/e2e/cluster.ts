@@ -183,15 +183,19 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     );
   }
 
-  /** Kills a host's agent, and resolves when the shim has started another. */
+  /** Kills a host's agent, and resolves when the next one has reported. That report calls off any move begun before it. */
   async restartAgent(name: string): Promise<void> {
     // The same shim would wait twice as long each time.
     await this.dev.killShim(name);
     await this.dev.startShim(name);
-    const node = this.dev.node(name);
-    const pid = await node.agentPid();
-    process.kill(pid, "SIGKILL");
-    await until("another agent", async () => (await node.agentPid()) !== pid);
+    const { agentPid, logPath } = this.dev.node(name);
+    const earlier = statSync(logPath).size;
+    process.kill(await agentPid(), "SIGKILL");
+    await until("a report of another agent", () =>
+      /"the agent is up".*"the scheduler accepts reports"/s.test(
+        readFileSync(logPath).toString("utf8", earlier),
+      ),
+    );
   }
 
   /** Returns how many threads, siblings and connections the source has taken aside, if any. */
