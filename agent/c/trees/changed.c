@@ -114,8 +114,10 @@ static bool add_names(struct paths *paths, const struct row *logged, const char 
 		return true;
 	struct table settled = { 0 };
 	int folder = open_inode(logged, O_RDONLY | O_DIRECTORY);
-	bool is_whole = folder >= 0 && add_entries(paths, folder, path, &settled, true) &&
-	                (folder = open_beneath(mirror, path, O_RDONLY | O_DIRECTORY)) >= 0 && add_entries(paths, folder, path, &settled, false);
+	bool is_whole = folder >= 0 && add_entries(paths, folder, path, &settled, true);
+	/* ENOTDIR means that the folder is new after all: it has the name and the inode number of a deleted file. */
+	folder = is_whole ? open_beneath(mirror, path, O_RDONLY | O_DIRECTORY) : -1;
+	is_whole = is_whole && (folder < 0 ? errno == ENOTDIR : add_entries(paths, folder, path, &settled, false));
 	clear_table(&settled);
 	return is_whole;
 }

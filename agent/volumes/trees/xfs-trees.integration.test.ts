@@ -7,7 +7,7 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 import type { FileSystem } from "../../../proto/contract/volumes.ts";
 import type { LocalVolume } from "../local-volume.ts";
@@ -110,6 +110,34 @@ test.for(SEEDS)("rounds look only at what has changed, and miss nothing (seed %i
     parent = name;
   }
   expect(walks).toBe(0);
+});
+
+test("a folder with the name and the inode number of a deleted file causes no walk of the whole tree", async () => {
+  const { files } = await newVolume("xfs");
+  const [idle, replaced] = [`${files.live}/idle`, `${files.live}/replaced`];
+  fs.mkdirSync(idle);
+  fs.writeFileSync(replaced, "");
+  await using prepared = await files.prepareCopy();
+
+  const { ino } = fs.statSync(replaced);
+  fs.unlinkSync(replaced);
+  // XFS frees an inode in the background, and spreads new folders over its allocation groups.
+  await vi.waitUntil(
+    () => {
+      const folder = fs.mkdtempSync(`${files.live}/try-`);
+      if (fs.statSync(folder).ino === ino) fs.renameSync(folder, replaced);
+      return fs.existsSync(replaced);
+    },
+    { interval: 5, timeout: 10_000 },
+  );
+  fs.writeFileSync(`${replaced}/new`, "text");
+
+  // A walk would delete this file from the draft.
+  const [draft] = fs.readdirSync(`${files.live}/../drafts`);
+  fs.writeFileSync(`${files.live}/../drafts/${draft}/idle/bait`, "");
+  const snapshot = files.pathOf(await files.take("move", "", Date.now(), prepared));
+  expect(describeTree(`${snapshot}/replaced`)).toEqual(describeTree(replaced));
+  expect(fs.readdirSync(`${snapshot}/idle`)).toEqual(["bait"]);
 });
 
 test("only new blocks are sent, also of renamed files and of copies", async () => {
