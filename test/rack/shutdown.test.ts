@@ -5,7 +5,8 @@ import { basename } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { REDIS_COMMAND, REDIS_IMAGE, until } from "../e2e/cluster.ts";
+import { REDIS_COMMAND, until } from "../e2e/cluster.ts";
+import { imagePath } from "../e2e/image-path.ts";
 import { INSTALL, json, PACKAGE, rackForTest, tokenIn } from "./operator.ts";
 
 const POSTGRES = `initdb -A trust && echo "host all all all trust" >>$PGDATA/pg_hba.conf && exec postgres -h 0.0.0.0`;
@@ -24,7 +25,7 @@ test("a reboot costs PostgreSQL no transaction, and a counter in memory survives
   await Promise.all([m1, m2].map((one) => one.sh(`cd; ${INSTALL}`)));
   await m2.sh(`godwit join ${tokenIn(await m1.sh("godwit init"))}`);
   for (const image of ["redis", "postgres"]) {
-    copyFileSync(REDIS_IMAGE.replace("redis.tar", `${image}.tar`), `${m1.root}/root/image.tar`);
+    copyFileSync(imagePath(image), `${m1.root}/root/image.tar`);
     await m1.sh(`godwit image import ${image} /root/image.tar`);
   }
   const inside = (name: string, script: string): Promise<string> =>
