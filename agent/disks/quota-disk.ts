@@ -180,15 +180,15 @@ export class QuotaDisk {
 
   async enforce(quotaBytes: number): Promise<void> {
     if (!this.isMounted || quotaBytes === 0) return;
-    const { bavail, bsize } = statfsSync(this.#mounted);
     const [present, wanted] = [this.#ballastBytes, this.#roomBeyond(quotaBytes)];
     if (wanted < present) return await truncate(`${this.#mounted}/ballast`, Math.max(0, wanted));
-    // fallocate cannot allocate the last two megabytes.
-    const more = Math.min(wanted - present, bavail * bsize - 2 * MIB);
-    if (more > 0) {
-      const range = ["--offset", String(present), "--length", String(more)];
+    // fallocate cannot allocate the last two megabytes. btrfs may refuse more of its room at once, but grants it in pieces.
+    const end = Math.min(wanted, present + roomIn(this.#mounted).freeBytes - 2 * MIB);
+    for (let [at, step] = [present, end - present]; at < end && step > 0; at = this.#ballastBytes) {
+      const range = ["--offset", String(at), "--length", String(Math.min(step, end - at))];
       const { code, stderr } = await runCommand("fallocate", [...range, `${this.#mounted}/ballast`]);
-      if (code !== 0)
+      if (code !== 0) step = step > MIB ? Math.floor(step / 2) : 0;
+      if (step === 0)
         this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
     }
     const keptBytes = this.#format.canShrink ? 0 : this.#ballastBytes;
@@ -196,8 +196,8 @@ export class QuotaDisk {
   }
 
   #roomBeyond(quotaBytes: number): number {
-    const { blocks, bsize } = statfsSync(this.#mounted);
-    return blocks * bsize - this.#format.overheadOf(blocks * bsize) - quotaBytes;
+    const { sizeBytes } = roomIn(this.#mounted);
+    return sizeBytes - this.#format.overheadOf(sizeBytes) - quotaBytes;
   }
 
   /** Writes can use some of the last 2 MB. If a full container got that at each restart, no ballast would be left. */
@@ -329,8 +329,8 @@ export class QuotaDisk {
   async #resize(quotaBytes: number): Promise<void> {
     const format = this.#format;
     this.#quotaBytes = quotaBytes;
-    const sizeOf = (path: string): number => statfsSync(path).blocks * statfsSync(path).bsize;
-    const [present, needed] = [sizeOf(this.#mounted), sizeFor(format, quotaBytes || sizeOf(this.#data))];
+    const present = roomIn(this.#mounted).sizeBytes;
+    const needed = sizeFor(format, quotaBytes || roomIn(this.#data).sizeBytes);
     const wanted = Math.max(needed, format.smallestResizeBytes);
     // If the file system cannot shrink, its ballast takes up the difference.
     if (present >= needed && (present <= wanted || !format.canShrink)) return;

@@ -52,7 +52,7 @@ test.for(FILE_SYSTEMS)(
     sh(volume, write(90));
     // XFS has allocated blocks beyond the file's end, also from the advance.
     const grownBytes = (await fill(volume)) * MIB;
-    expect(grownBytes).toBeLessThan(2 * sizeBytes);
+    expect(grownBytes).toBeLessThan(fileSystem === "xfs" ? 2 * sizeBytes : 94 * MIB);
     await volume.files.keepOnly([await takeSnapshot(volume, "replica")]);
     await volume.files.freeRoom();
     await expect
