@@ -12,6 +12,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, statfsSync, 
 import { GodwitError } from "../../shared/error.ts";
 import type { Output } from "../../shared/programs/piped-command.ts";
 import { isFull } from "../../shared/files/disk-room.ts";
+import { isReadOnly } from "../../shared/linux/read-only.ts";
 import { setModified } from "../native/files.ts";
 import { describe, isSnapshotName, nextName, type SnapshotKind } from "./snapshot-names.ts";
 import { BtrfsTrees } from "./trees/btrfs-trees.ts";
@@ -27,7 +28,7 @@ export class VolumeFiles {
   readonly #top: string;
   readonly #snapshots: string;
   readonly #onHost: string;
-  /** Paths of the snapshots that are deleted once the host has room. */
+  /** Paths of the snapshots that are deleted once the host has room and the file system can be written to. */
   readonly #postponed = new Set<string>();
   /** `recover` picks the implementation for the mounted file system. */
   #trees: Trees;
@@ -107,7 +108,7 @@ export class VolumeFiles {
   }
 
   async #removeOrPostpone(path: string, mayLinger = false): Promise<void> {
-    if (isFull(this.#onHost)) this.#postponed.add(path);
+    if (isFull(this.#onHost) || isReadOnly(this.#top)) this.#postponed.add(path);
     else await this.#trees.remove(path, mayLinger);
   }
 
@@ -184,7 +185,10 @@ export class VolumeFiles {
 
   /** A user's snapshot frees its space at once. A mark's space may stay allocated until `freeRoom`. */
   async drop(snapshot: string): Promise<void> {
-    await this.#removeOrPostpone(this.pathOf(snapshot), describe(snapshot).kind !== "user");
+    const [path, isUsers] = [this.pathOf(snapshot), describe(snapshot).kind === "user"];
+    await this.#removeOrPostpone(path, !isUsers);
+    // Without a commit, the snapshot would be back after a failure of the file system or a loss of power.
+    if (isUsers) await this.sync().catch(() => this.#postponed.add(path));
   }
 
   async keepOnly(snapshots: readonly string[]): Promise<void> {

@@ -132,6 +132,8 @@ async function expectNothingLeft(tidy?: () => Promise<void>): Promise<void> {
 
 test("a volume that was written to on a full disk has a warning, and all synced files after a restart", async () => {
   const { id, node } = await cluster.container("db");
+  for (const line of ["create data early", "create data late", "rm data early"])
+    await godwit(`volume snapshot ${line}`);
   {
     using _ = disks.get(node)?.fill();
     // No exec session starts on a full disk.
@@ -143,9 +145,12 @@ test("a volume that was written to on a full disk has a warning, and all synced 
   // XFS may go on, but a copy would lack what the container still reads from its cache.
   if (FS.endsWith("xfs")) await expect(godwit("volume snapshot create data")).rejects.toThrow(/restart|EIO/);
   else await expect(cluster.sh("db", WRITE)).rejects.toThrow(/Read-only|Input\/output error|I\/O error/);
+  await godwit("volume snapshot rm data late");
   await restartAsWarned("db");
   await expectWhole("db");
   expect(await godwit("status")).not.toContain("godwit restart");
+  // Snapshots that were deleted just before or after the failure do not come back.
+  await expectNothingLeft();
 });
 
 const STEPS = POINTS.filter(
