@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { pino } from "pino";
 import { expect, onTestFinished, test, vi } from "vitest";
 
+import { FILE_SYSTEMS } from "../../proto/contract/volumes.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "./quota-disk.ts";
@@ -29,8 +30,15 @@ async function smallHost(): Promise<{
 test("the files stay where they are if the host has no room for their copy", async () => {
   const { disk, sh } = await smallHost();
   await sh("head -c 25M /dev/urandom >upper/large");
-  await expect(disk.prepare(QUOTA, signal)).rejects.toThrow(/No space left|Input\/output|Read-only/);
+  await expect(disk.prepare(QUOTA, signal)).rejects.toThrow("the host's disk is full");
   expect(await sh("ls . upper")).toBe(".:\nupper\n\nupper:\nfile\nlarge\n");
+});
+
+test.for(FILE_SYSTEMS)("a host that has no room for a new %s says so", async (fileSystem) => {
+  const { disk, sh } = await smallHost();
+  await sh("! cat /dev/zero >large");
+  await expect(disk.prepare(QUOTA, signal, fileSystem)).rejects.toThrow("the host's disk is full");
+  expect(await sh("ls")).toBe("large\nupper\n");
 });
 
 test("the files are there after a crash in the first copy, and after a reboot", async () => {

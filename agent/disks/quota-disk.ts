@@ -12,8 +12,9 @@ import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 import type { Logger } from "pino";
 
 import type { FileSystem } from "../../proto/contract/volumes.ts";
+import { GodwitError } from "../../shared/error.ts";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
-import { roomIn } from "../../shared/files/disk-room.ts";
+import { isFull, roomIn } from "../../shared/files/disk-room.ts";
 import { isReadOnly, isShutDown } from "../../shared/linux/read-only.ts";
 import { hasOwnFileSystem } from "../../shared/linux/mountinfo.ts";
 import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
@@ -50,9 +51,11 @@ interface DiskOptions {
 }
 
 export class QuotaDisk {
+  readonly image: string;
+  readonly mountPoint: string;
   readonly #data: string;
   readonly #folder: string;
-  readonly #mounted: string;
+  readonly #draft: string;
   readonly #logger: Logger;
   readonly #options: readonly string[];
   readonly #keepsFreedRoom: boolean;
@@ -66,7 +69,9 @@ export class QuotaDisk {
     this.#keepsFreedRoom = keepsFreedRoom;
     this.#data = data;
     this.#folder = `${data}/${DISK_FOLDER}`;
-    this.#mounted = `${this.#folder}/mounted`;
+    this.#draft = `${this.#folder}.new`;
+    this.image = `${this.#folder}/image`;
+    this.mountPoint = `${this.#folder}/mounted`;
     this.#logger = logger;
   }
 
@@ -88,41 +93,31 @@ export class QuotaDisk {
     return this.fileSystem === "xfs" ? superblockIn(this.#folder).subarray(...XFS_FEATURES) : undefined;
   }
 
-  get image(): string {
-    return `${this.#folder}/image`;
-  }
-
-  get mountPoint(): string {
-    return this.#mounted;
-  }
-
   get isMounted(): boolean {
-    return hasOwnFileSystem(this.#mounted);
+    return hasOwnFileSystem(this.mountPoint);
   }
 
   /** After an I/O error, such as a full disk of the host, btrfs stays read-only until it is mounted again. XFS cannot even be read. */
   get isReadOnly(): boolean {
-    return isReadOnly(this.#mounted);
+    return isReadOnly(this.mountPoint);
   }
 
   /** Returns how much the container has stored; undefined if it has no quota. */
   usedBytes(): number | undefined {
-    if (!this.isMounted || isShutDown(this.#mounted)) return undefined;
-    const { bfree, blocks, bsize } = statfsSync(this.#mounted);
-    return Math.max(
-      0,
-      (blocks - bfree) * bsize - this.#ballastBytes - this.#format.reservedOf(blocks * bsize),
-    );
+    if (!this.isMounted || isShutDown(this.mountPoint)) return undefined;
+    const { bfree, blocks, bsize } = statfsSync(this.mountPoint);
+    const reservedBytes = this.#format.reservedOf(blocks * bsize);
+    return Math.max(0, (blocks - bfree) * bsize - this.#ballastBytes - reservedBytes);
   }
 
   /** Changes when files take or free room, and when anything is written back. */
   get activity(): string {
-    const { bfree, ffree } = statfsSync(this.#mounted);
+    const { bfree, ffree } = statfsSync(this.mountPoint);
     return [bfree, ffree, statSync(this.image).mtimeMs].join();
   }
 
   get #ballastBytes(): number {
-    return statSync(`${this.#mounted}/ballast`, { throwIfNoEntry: false })?.size ?? 0;
+    return statSync(`${this.mountPoint}/ballast`, { throwIfNoEntry: false })?.size ?? 0;
   }
 
   /** Mounts the file system if there is one. It stays mounted for as long as the container is on this host. */
@@ -139,10 +134,8 @@ export class QuotaDisk {
    * @param fileSystem applies only if no file system exists yet
    */
   async prepare(quotaBytes: number, signal: AbortSignal, fileSystem: FileSystem = "btrfs"): Promise<void> {
-    if (!this.exists) {
-      if (quotaBytes === 0) return;
-      await this.#make(quotaBytes, fileSystem, signal);
-    }
+    if (!this.exists && quotaBytes === 0) return;
+    if (!this.exists) await this.#make(quotaBytes, fileSystem, signal);
     await unmountAndRemove(this.#draft);
     await this.#trimming;
     if (this.#keepsFreedRoom && this.isMounted && this.fileSystem === "xfs") await this.thaw();
@@ -157,7 +150,7 @@ export class QuotaDisk {
 
   /** `godwit-trees settle` leaves the file system frozen if it is killed half-way. Otherwise this does nothing. */
   async thaw(): Promise<void> {
-    await runCommand("fsfreeze", ["--unfreeze", this.#mounted]);
+    await runCommand("fsfreeze", ["--unfreeze", this.mountPoint]);
   }
 
   /** Changes the quota, also while the container runs. With 0, it may fill the host's disk. */
@@ -172,7 +165,7 @@ export class QuotaDisk {
   /** Makes room for at least this many bytes of files. Unlike `change`, it never shrinks or waits for a commit. */
   async allow(quotaBytes: number): Promise<void> {
     if (!this.isMounted) return;
-    if (roomIn(this.#mounted).sizeBytes < sizeFor(this.#format, quotaBytes))
+    if (roomIn(this.mountPoint).sizeBytes < sizeFor(this.#format, quotaBytes))
       await this.#resize(quotaBytes + GROWTH_BYTES).then(() => this.enforce(quotaBytes));
     else if (this.#roomBeyond(quotaBytes) < this.#ballastBytes) await this.enforce(quotaBytes);
     this.#quotaBytes = quotaBytes;
@@ -181,12 +174,12 @@ export class QuotaDisk {
   async enforce(quotaBytes: number): Promise<void> {
     if (!this.isMounted || quotaBytes === 0) return;
     const [present, wanted] = [this.#ballastBytes, this.#roomBeyond(quotaBytes)];
-    if (wanted < present) return await truncate(`${this.#mounted}/ballast`, Math.max(0, wanted));
+    if (wanted < present) return await truncate(`${this.mountPoint}/ballast`, Math.max(0, wanted));
     // fallocate cannot allocate the last two megabytes. btrfs may refuse more of its room at once, but grants it in pieces.
-    const end = Math.min(wanted, present + roomIn(this.#mounted).freeBytes - 2 * MIB);
+    const end = Math.min(wanted, present + roomIn(this.mountPoint).freeBytes - 2 * MIB);
     for (let [at, step] = [present, end - present]; at < end && step > 0; at = this.#ballastBytes) {
       const range = ["--offset", String(at), "--length", String(Math.min(step, end - at))];
-      const { code, stderr } = await runCommand("fallocate", [...range, `${this.#mounted}/ballast`]);
+      const { code, stderr } = await runCommand("fallocate", [...range, `${this.mountPoint}/ballast`]);
       if (code !== 0) step = step > MIB ? Math.floor(step / 2) : 0;
       if (step === 0)
         this.#logger.warn({ stderr }, "a nearly full container has some room beyond its disk quota");
@@ -196,14 +189,14 @@ export class QuotaDisk {
   }
 
   #roomBeyond(quotaBytes: number): number {
-    const { sizeBytes } = roomIn(this.#mounted);
+    const { sizeBytes } = roomIn(this.mountPoint);
     return sizeBytes - this.#format.overheadOf(sizeBytes) - quotaBytes;
   }
 
   /** Writes can use some of the last 2 MB. If a full container got that at each restart, no ballast would be left. */
   async #writeBallast(bytes: number): Promise<void> {
     try {
-      while (this.#ballastBytes < bytes) await appendFile(`${this.#mounted}/ballast`, BALLAST_STEP);
+      while (this.#ballastBytes < bytes) await appendFile(`${this.mountPoint}/ballast`, BALLAST_STEP);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOSPC")
         this.#logger.warn({ err: error }, "could not write the ballast of a disk quota");
@@ -213,9 +206,11 @@ export class QuotaDisk {
   /** Makes a little room in a full file system, until `enforce` is called. */
   async dropBallast(): Promise<void> {
     if (this.#ballastBytes === 0) return;
-    const [format, ballast] = [this.#format, `${this.#mounted}/ballast`];
+    const [format, ballast] = [this.#format, `${this.mountPoint}/ballast`];
     // A volume's files may have outgrown its size, and it still needs room for a snapshot.
-    const spareBytes = this.#keepsFreedRoom ? this.#ballastBytes + roomIn(this.#mounted).freeBytes : Infinity;
+    const spareBytes = this.#keepsFreedRoom
+      ? this.#ballastBytes + roomIn(this.mountPoint).freeBytes
+      : Infinity;
     // A file system that cannot shrink keeps the part of its ballast that covers its excess size.
     const keptBytes = format.canShrink
       ? 0
@@ -239,7 +234,7 @@ export class QuotaDisk {
   #trimBeyond(keptBytes: () => number): Promise<void> {
     const trim = async (): Promise<void> => {
       if (!this.isMounted || this.isReadOnly || !this.#freed.exceeds(keptBytes(), this.#room)) return;
-      const { code, stderr } = await runCommand("fstrim", [this.#mounted], LONG);
+      const { code, stderr } = await runCommand("fstrim", [this.mountPoint], LONG);
       this.#freed.trimmed(this.#room);
       if (code !== 0) throw new Error(stderr);
     };
@@ -255,17 +250,13 @@ export class QuotaDisk {
   /** Changes the discard option, if the file system keeps freed space. Both are safe, so a failure is only logged. */
   async #discard(how: (typeof Discard)[keyof typeof Discard]): Promise<void> {
     if (!this.#keepsFreedRoom || !this.#format.canShrink) return;
-    const { code, stderr } = await runCommand("mount", ["-o", `remount,${how}`, this.#mounted], LONG);
+    const { code, stderr } = await runCommand("mount", ["-o", `remount,${how}`, this.mountPoint], LONG);
     if (code !== 0) this.#logger.warn({ stderr }, `could not set the mount option ${how}`);
   }
 
   /** btrfs updates its count of free space only with a commit. */
   async #commit(): Promise<void> {
-    await mustRun("sync", ["-f", this.#mounted], LONG);
-  }
-
-  get #draft(): string {
-    return `${this.#folder}.new`;
+    await mustRun("sync", ["-f", this.mountPoint], LONG);
   }
 
   /** Builds the file system, with the files that the container has so far. One rename makes it the valid copy. */
@@ -318,23 +309,28 @@ export class QuotaDisk {
     mkdirSync(`${draft}/mounted`, { recursive: true, mode: 0o700 });
     await writeFile(`${draft}/image`, "", { mode: 0o600 });
     await truncate(`${draft}/image`, sizeFor(format, quotaBytes) + format.hiddenBytes);
-    await mustRun(`mkfs.${fileSystem}`, ["-q", ...format.make, `${draft}/image`], options);
-    if (fill === undefined) return;
-    await mountIn(draft, this.#options);
-    await fill(`${draft}/mounted`);
-    await mustRun("sync", ["-f", `${draft}/mounted`], options);
+    try {
+      await mustRun(`mkfs.${fileSystem}`, ["-q", ...format.make, `${draft}/image`], options);
+      if (fill === undefined) return;
+      await mountIn(draft, this.#options);
+      await fill(`${draft}/mounted`);
+      await mustRun("sync", ["-f", `${draft}/mounted`], options);
+    } catch (cause) {
+      // mkfs and the new file system report a full disk of the host as an I/O error.
+      throw isFull(this.#data) ? new GodwitError("exhausted", "the host's disk is full", { cause }) : cause;
+    }
     await unmountBelow(draft);
   }
 
   async #resize(quotaBytes: number): Promise<void> {
     const format = this.#format;
     this.#quotaBytes = quotaBytes;
-    const present = roomIn(this.#mounted).sizeBytes;
+    const present = roomIn(this.mountPoint).sizeBytes;
     const needed = sizeFor(format, quotaBytes || roomIn(this.#data).sizeBytes);
     const wanted = Math.max(needed, format.smallestResizeBytes);
     // If the file system cannot shrink, its ballast takes up the difference.
     if (present >= needed && (present <= wanted || !format.canShrink)) return;
-    const resize = format.resize(wanted, this.#mounted);
+    const resize = format.resize(wanted, this.mountPoint);
     if (wanted > present) {
       // The file never shrinks: the part beyond the end of the file system has been discarded, and takes no space.
       const { image } = this;
@@ -355,7 +351,7 @@ export class QuotaDisk {
   }
 
   async device(): Promise<string> {
-    return (await mustRun("findmnt", ["-nvo", "SOURCE", "--mountpoint", this.#mounted])).stdout.trim();
+    return (await mustRun("findmnt", ["-nvo", "SOURCE", "--mountpoint", this.mountPoint])).stdout.trim();
   }
 }
 
