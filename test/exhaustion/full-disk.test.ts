@@ -179,8 +179,10 @@ describe.each(["source", "target"])("the %s's disk runs full", (full) => {
 
 test("`volume rm --now` also deletes what an aborted move has left on its target", async () => {
   const folder = cluster.dev.node("n1").stateDir;
-  const copies = (): string[] => readdirSync(`${cluster.dev.node("n2").dataDir}/volumes`);
-  const before = copies();
+  const volumes = `${cluster.dev.node("n2").dataDir}/volumes`;
+  const before = readdirSync(volumes);
+  // Only new copies count: the full disk may make the agent delete a spare one that an earlier test has left.
+  const copies = (): string[] => readdirSync(volumes).filter((name) => !before.includes(name));
   await godwit(
     `run --node n1 --stop-signal KILL --volume copy-data:/data:size=100m${FS} copy redis -- sleep 999`,
   );
@@ -193,9 +195,10 @@ test("`volume rm --now` also deletes what an aborted move has left on its target
     withdrawHold(folder);
   }
   await godwit("rm -f copy");
-  expect(copies()).toHaveLength(before.length + 1);
+  expect(copies()).toHaveLength(1);
   await godwit("volume rm --now copy-data");
-  expect(copies()).toEqual(before);
+  expect(copies()).toEqual([]);
+  await expectWhole("db");
 });
 
 interface Operation {
