@@ -2,13 +2,13 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import {
-  AllocationState,
   Container,
   DesiredState,
   type ContainerCreated,
   type ContainerUpdated,
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, FailoverPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isOver } from "../../model/allocation-state.ts";
 import { formatBytes, formatCpus } from "../../model/quantity.ts";
 import { resolveRouting, resolveSpec, withLxcfs } from "../../model/resolve-spec.ts";
 import { checkSpec } from "../../model/spec-check.ts";
@@ -160,26 +160,24 @@ export class ContainerOperations extends Operations {
 
   async setDesired(id: string, action: "start" | "stop" | "restart"): Promise<void> {
     const container = knownContainer(this.cluster, id);
-    const { desired, restartGeneration } = container;
-    if (action === "stop") {
-      await this.propose(
-        command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration }),
-      );
-      return;
-    }
-    if (action === "start" && desired === DesiredState.RUNNING && isAsleep(container)) {
+    const { allocation, restartGeneration } = container;
+    const isWanted = action === "start" && container.desired === DesiredState.RUNNING;
+    if (isWanted && isAsleep(container)) {
       await this.propose(command("sleepRequested", { containerId: id, wake: true }));
       return;
     }
-    const state = container.allocation?.state;
-    const over = state === AllocationState.EXITED || state === AllocationState.FAILED;
-    if (action === "start" && desired === DesiredState.RUNNING && !over && !container.removing) return;
+    // The log keeps the last end while the host carries out a start. A second start would then stop the container again.
+    const seen = allocation && this.seen.nodes.get(allocation.node)?.allocations.get(id);
+    const isUnderWay = seen && (seen.restartGeneration < restartGeneration || !isOver(seen.state));
+    const hasEnded = allocation !== undefined && isOver(allocation.state) && !isUnderWay;
+    if (isWanted && !hasEnded && !container.removing) return;
     // An agent cannot tell a container that may start again from one that ended for good under its restart
     // policy. The raised generation tells it to start.
-    const next = restartGeneration + 1;
-    await this.propose(
-      command("containerDesiredSet", { id, desired: DesiredState.RUNNING, restartGeneration: next }),
-    );
+    const order =
+      action === "stop"
+        ? { desired: DesiredState.STOPPED, restartGeneration }
+        : { desired: DesiredState.RUNNING, restartGeneration: restartGeneration + 1 };
+    await this.propose(command("containerDesiredSet", { id, ...order }));
   }
 
   /** Stops the container by SIGKILL, also if it is being stopped already. */
