@@ -22,6 +22,8 @@ const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
 const WITH_EVERYTHING = 8;
 /** A job's node is removed, without and with a replica; two replicas want one place; a drain aborts a group's move. */
 const RARE_WITH_EVERYTHING = [3_000_117, 3_000_355, 3_000_182, 3_001_512];
+/** One seed in twenty saves a database after a notice. If a change of timing takes that from this one, look for another. */
+const NOTICE_SEED = 3_000_013;
 const WITH_POWER = 2;
 const WITH_SHUTDOWNS = 7;
 /** One seed in six saves a container for a shutdown. If a change of timing takes that from these, look for others. */
@@ -44,6 +46,7 @@ const KINDS = {
   everything: [
     ...Array.from({ length: WITH_EVERYTHING }, (_, at) => FIRST_SEED_WITH_EVERYTHING + at),
     ...RARE_WITH_EVERYTHING,
+    NOTICE_SEED,
   ],
   power: Array.from({ length: WITH_POWER }, (_, at) => POWER_OFFSET + 1 + at),
 };
@@ -162,7 +165,7 @@ describe("simulation", () => {
     const ran = outcomesOf(KINDS.everything);
     expect(faultsOf(ran)).toEqual([]);
     expect(ran.flatMap(({ counts }) => Object.keys(counts))).toEqual(
-      expect.arrayContaining(["jobAttemptEnded", "what-if said: waits"]),
+      expect.arrayContaining(["jobAttemptEnded", "what-if said: waits", "saved database lost its host"]),
     );
   });
 

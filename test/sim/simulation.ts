@@ -94,7 +94,7 @@ export const simulate = async (
     open = await settle(cluster);
   }
   if (open === undefined && hasEverything(seed)) {
-    await loseHost(cluster);
+    await loseHost(cluster, seed);
     open = await settle(cluster);
   }
   if (open !== undefined) world.violated(`not settled after ${SETTLES_WITHIN_MS / 1_000} s: ${open}`);

@@ -6,6 +6,7 @@
 import { STOPPED_FOR_SHUTDOWN } from "../../../proto/contract/leaving.ts";
 import type { Fate } from "../../../proto/gen/godwit/v1/failover.ts";
 import { RunResult } from "../../../proto/gen/godwit/v1/job.ts";
+import { ContainerSpec, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { SimCluster } from "../cluster.ts";
 import type { Machine } from "../machine.ts";
@@ -18,6 +19,15 @@ const CALM_MS = 35_000;
 const LATE_MS = 1_000;
 /** A simulated move that makes room may take this long. */
 const MOVES_MS = 40_000;
+/** This container fails over only because it has a replica. Few of the random ones are like that when the faults end. */
+const DATABASE = ContainerSpec.fromPartial({
+  ...{ name: "ledger", hostname: "ledger", image: "redis", limits: { memoryBytes: 2 ** 24 } },
+  restart: RestartPolicy.ALWAYS,
+  volumes: [{ name: "ledger", path: "/ledger", sizeBytes: 2 ** 26, copies: 2 }],
+});
+
+/** In these seeds the host that is taken away runs `DATABASE`. */
+const hasDatabase = (seed: number): boolean => [1, 3].includes(seed % 10);
 
 /** Calls the leader in its own process. Undefined means that there is none, or that it has refused. */
 async function askLeader<T>(
@@ -72,20 +82,23 @@ function checkFate(cluster: SimCluster, { container: name, from, to, way }: Fate
     );
 }
 
-export async function loseHost(cluster: SimCluster): Promise<void> {
+export async function loseHost(cluster: SimCluster, seed: number): Promise<void> {
   const { machines, referee, world } = cluster;
   const random = world.random.fork("last scene");
+  if (hasDatabase(seed)) await askLeader(cluster, ({ containers }) => containers.create(DATABASE));
   await world.runUntil(world.nowMs + CALM_MS);
-  const machine = random.maybe(
-    machines.filter(({ isOld, isUp, records }) => isUp && !isOld && records.size > 0),
-  );
-  const { draining, moving, returning } = referee.replica.cluster.index;
+  const { draining, idByName, moving, returning } = referee.replica.cluster.index;
+  const inUse = machines.filter(({ isOld, isUp, records }) => isUp && !isOld && records.size > 0);
+  const machine =
+    inUse.find(({ records }) => records.has(idByName.get(DATABASE.name) ?? "")) ?? random.maybe(inUse);
   if (machine === undefined || !world.hasTrueClocks || draining.size + moving.size + returning.size > 0)
     return;
   const { fates = [], notices = [] } =
     (await askLeader(cluster, (scheduler) => scheduler.whatIf([machine.name]))) ?? {};
   const isSudden = random.chance(0.5);
   if (!isSudden && (await giveNotice(cluster, machine))) cluster.storage?.checkReplicasOf(machine);
+  const { allocation } = referee.state.containers[idByName.get(DATABASE.name) ?? ""] ?? {};
+  if (allocation?.node === machine.name && allocation.asleep) cluster.count("saved database lost its host");
   cluster.powerOff(machine);
   const isTimed = isSudden && notices.length === 0;
   await world.runUntil(
