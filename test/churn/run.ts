@@ -130,6 +130,8 @@ class Run {
     try {
       const { slowness } = this.#options;
       await using churner = new RandomProgram(this.#cluster, `churn-${plan.seed}`, slowness);
+      // Its children change the sizes and rights of mappings, so each may get its own copy of the whole arena.
+      if (!plan.without.includes("fork")) this.#cluster.mayUnshare.add(churner.name);
       await churner.start(
         plan.readsPerSecond === 0 ? [] : ["--iops-read", `${plan.readsPerSecond}`],
         "churn",

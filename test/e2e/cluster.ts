@@ -37,6 +37,8 @@ export const HIGH_ID = IS_ISOLATED ? 65_535 : 70_000;
 export class TestCluster extends ClusterUser implements AsyncDisposable {
   readonly dev: DevCluster;
   /** A test adds the names of containers here whose processes share memory that CRIU is known not to share again. */
+  readonly mayUnshare = new Set<string>();
+  /** The memory of these containers is not checked at all. */
   readonly mayGrow = new Set<string>();
   readonly #reported = new Set<string>();
   /** How a borrowed cluster looked when this file got it. */
@@ -110,7 +112,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     const cluster = stack.use(
       waiting === undefined ? await TestCluster.start() : new TestCluster(DevCluster.open(waiting)),
     );
-    for (const line of harmedIn(cluster.dev, cluster.mayGrow)) cluster.#reported.add(line);
+    for (const line of harmedIn(cluster)) cluster.#reported.add(line);
     await cluster.importImages("redis", ...images);
     cluster.#asBorrowed = await portraitOf(cluster);
     stack.move();
@@ -213,7 +215,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
 
   /** Throws if a restore since the last call has left a container with more memory than it had, or in another state. */
   checkRestores(): void {
-    const harmed = harmedIn(this.dev, this.mayGrow).filter((line) => !this.#reported.has(line));
+    const harmed = harmedIn(this).filter((line) => !this.#reported.has(line));
     for (const line of harmed) this.#reported.add(line);
     if (harmed.length > 0) throw new Error(`a restore has harmed a container:\n${harmed.join("\n")}`);
   }

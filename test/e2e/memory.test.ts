@@ -154,7 +154,7 @@ test("a container that would outgrow its memory limit by a move stays, and moves
   expect(code).toBe(3);
   await until("it to run on its source alone", () => cluster.runningOn(id).join() === "n1");
 
-  cluster.mayGrow.add("family");
+  cluster.mayUnshare.add("family");
   await cluster.must("update", "family", "--memory", "400m");
   await cluster.must("move", "family", "n2");
   await until("each process to have its copy", () => containerBytes(cluster, "n2", id) > 6 * 48 * 2 ** 20);
