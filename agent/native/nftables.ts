@@ -19,28 +19,30 @@ import { openNetlinkIn, sendNetlink } from "./netlink-socket.ts";
 const BATCH_BEGIN = 0x10;
 const BATCH_END = 0x11;
 export const NFTABLES = 10;
+const NEW_TABLE = NFTABLES << 8;
 const DELETE_TABLE = (NFTABLES << 8) | 2;
 const NEW_ELEMENT = (NFTABLES << 8) | 12;
 const DELETE_ELEMENTS = (NFTABLES << 8) | 14;
-const FAMILY_INET = 1;
+/** This struct nfgenmsg names the family inet. */
+const INET = Buffer.from([1, 0, 0, 0]);
 
 /** @param table name of a table in the family inet */
 export function addToSet(namespacePath: string, table: string, set: string, key: Uint8Array): void {
   const elements = nested(3, nested(1, nested(1, attribute(1, key))));
-  const parts = [Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table), text(2, set), elements];
+  const parts = [INET, text(1, table), text(2, set), elements];
   commit(namespacePath, [message(NEW_ELEMENT, NLM_F_ACK | NLM_F_CREATE, ...parts)]);
 }
 
 /** Empties a set of a table in the family inet. Returns false if there is no such set. */
 export function flushSet(namespacePath: string, table: string, set: string): boolean {
-  const parts = [Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table), text(2, set)];
+  const parts = [INET, text(1, table), text(2, set)];
   return commit(namespacePath, [message(DELETE_ELEMENTS, NLM_F_ACK, ...parts)], constants.errno.ENOENT);
 }
 
-/** Deletes a table of the family inet, if it exists. */
+/** Deletes a table of the family inet, if it exists. It is added first, because a failed transaction blocks for 10 ms. */
 export function deleteTable(namespacePath: string, table: string): void {
-  const deletion = message(DELETE_TABLE, NLM_F_ACK, Buffer.from([FAMILY_INET, 0, 0, 0]), text(1, table));
-  commit(namespacePath, [deletion], constants.errno.ENOENT);
+  const change = (type: number): Buffer => message(type, NLM_F_ACK, INET, text(1, table));
+  commit(namespacePath, [change(NEW_TABLE), change(DELETE_TABLE)]);
 }
 
 /**

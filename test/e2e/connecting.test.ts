@@ -55,3 +55,29 @@ test("every client that connects while a container moves gets an answer, however
   expect(answered).toBeGreaterThan(MOVES * 125);
   expect(others).toEqual({});
 });
+
+/** Connects to a closed port all the time, and deletes /asked once its last attempt has been refused. */
+const KNOCKER = `
+import os, socket
+while True:
+    with socket.socket() as end: end.connect_ex(("127.0.0.1", 9))
+    if os.path.exists("/asked"): os.remove("/asked")
+`;
+
+// One rule drops FINs and RSTs during a restore. Only a dropped RST shows in a counter: its SYN is sent again.
+test("a container can end connections from the moment at which it runs again", async () => {
+  await cluster.must("run", "--node", "n1", "knocker", "python", "--", "python3", "-c", KNOCKER);
+  for (const steps of [
+    ["move knocker n2"],
+    ["move knocker n1 --no-verify"],
+    ["sleep knocker", "wake knocker"],
+  ]) {
+    for (const step of steps) await cluster.must(...step.split(" "));
+    const counters = await cluster.sh(
+      "knocker",
+      "touch /asked; while [ -e /asked ]; do sleep 0.1; done; grep Tcp: /proc/net/snmp",
+    );
+    const [names = [], values = []] = counters.split("\n").map((line) => line.split(" "));
+    expect(values[names.indexOf("RetransSegs")], steps.join()).toBe("0");
+  }
+});

@@ -29,6 +29,7 @@ import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
 import { isGuest } from "../../model/guest.ts";
 import { userOf } from "../../runtime/container/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
+import { releaseClosings } from "../../runtime/network/closings.ts";
 import { restoreFlows } from "../../runtime/network/moving-flows.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
 import { correctRememberedFiles } from "../inodes/remembered-files.ts";
@@ -298,6 +299,8 @@ export class Restoration implements AsyncDisposable {
     // The network must not be connected earlier. If the container were resumed on its source host, its sockets there
     // would never get the data that the restored sockets had acknowledged.
     this.#heldPackets = this.#plug?.plugIn(this.#job.hold) ?? 0;
+    // The dump is never restored again after the mark. A FIN that is dropped now would be repeated a second or more later.
+    releaseClosings(runtime.attachment);
     await this.#criu?.end();
   }
 

@@ -48,10 +48,7 @@ export async function restoreAgain(inputs: TargetInputs, encodedDescription: str
   return await restoreDump({ ...inputs, place, received, origin: { kind: "retry" } });
 }
 
-/**
- * Lets the container close connections again, once it runs. Returns how many connections were reset because
- * the move had cut them off.
- */
+/** Removes the closing rules if an interrupted restore has left them. Resets and counts the connections that were cut off. */
 export function releaseNetwork(runtime: ContainerRuntime): number {
   let reset = 0;
   attemptAllSync([
