@@ -35,7 +35,7 @@ export interface CriuSessionOptions {
 const END_MS = 2_000;
 
 /** Called for each of CRIU's notifications. CRIU waits until the promise settles, and fails if it rejects. */
-export type CriuNotification = (script: string, pid: number) => Promise<void>;
+type CriuNotification = (script: string, pid: number) => Promise<void>;
 
 /**
  * One `criu swrk` process. It is started early and idles until `run` gives it its one request, so that its

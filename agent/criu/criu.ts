@@ -5,7 +5,7 @@ import { closeSync, openSync } from "node:fs";
 import { GodwitError } from "../../shared/error.ts";
 import { CgroupMode, NetworkLock, Options, RequestType, type Response } from "../../proto/gen/criu/rpc.ts";
 import { mustRun } from "../../shared/programs/command.ts";
-import { type CriuNotification, CriuSession } from "./criu-session.ts";
+import { CriuSession } from "./criu-session.ts";
 import { DumpRefused } from "./dump-refused.ts";
 import { PARENT_FOLDER } from "./dump-files/parent-image.ts";
 import { RestoreWatch } from "./restore-watch.ts";
@@ -103,94 +103,84 @@ export async function criuVersion(criuPath: string): Promise<string> {
  * @throws GodwitError with CRIU's own reason.
  */
 export async function dump(inputs: DumpInputs): Promise<void> {
-  const images = openSync(inputs.imagesDir, "r");
-  try {
-    const options = Options.fromPartial({
-      imagesDirFd: images,
-      pid: inputs.initPid,
-      root: inputs.rootfs,
-      leaveRunning: true,
-      freezeCgroup: inputs.freezerPath,
-      tcpEstablished: true,
-      extUnixSk: true,
-      fileLocks: true,
-      linkRemap: true,
-      orphanPtsMaster: true,
-      ghostLimit: GHOST_LIMIT_BYTES,
-      cgroups: { $case: "manageCgroupsMode", value: CgroupMode.IGNORE },
-      networkLock: NetworkLock.SKIP,
-      notifyScripts: true,
-      ...(inputs.pageSocketIndex !== undefined && {
-        ps: { fd: CriuSession.inheritedAs(inputs.pageSocketIndex) },
-        trackMem: true,
-        parentImg: PARENT_FOLDER,
-      }),
-      external: [
-        `net[${inputs.netnsInode}]:${EXTERNAL_NETNS}`,
-        ...inputs.externalMounts.map((path) => `mnt[${path}]:${path}`),
-      ],
-      logLevel: LOG_LEVEL,
-      logFile: "dump.log",
-    });
-    const running = inputs.session.run(RequestType.DUMP, options, async (script) => {
-      if (script === "pre-dump") await inputs.onBegun();
-      if (script === "network-lock") {
-        demandProof(inputs.imagesDir, "seized");
-        for (const reason of reported(inputs.imagesDir, "refused")) throw new DumpRefused(reason);
-        await inputs.onNetworkLock();
-      }
-      if (script === "query-ext-files") inputs.onLastQuestion?.();
-      if (script === "post-dump") {
-        demandProof(inputs.imagesDir, "dumped");
-        await inputs.onDumped();
-      }
-    });
-    const failure = await failureOf(running, inputs.imagesDir, "dump");
-    if (failure !== undefined)
-      throw new DumpRefused(`CRIU cannot checkpoint it: ${failure.words}`, failure.cause);
-  } finally {
-    closeSync(images);
-  }
+  using opened = new DisposableStack();
+  const images = opened.adopt(openSync(inputs.imagesDir, "r"), closeSync);
+  const options = Options.fromPartial({
+    imagesDirFd: images,
+    pid: inputs.initPid,
+    root: inputs.rootfs,
+    leaveRunning: true,
+    freezeCgroup: inputs.freezerPath,
+    tcpEstablished: true,
+    extUnixSk: true,
+    fileLocks: true,
+    linkRemap: true,
+    orphanPtsMaster: true,
+    ghostLimit: GHOST_LIMIT_BYTES,
+    cgroups: { $case: "manageCgroupsMode", value: CgroupMode.IGNORE },
+    networkLock: NetworkLock.SKIP,
+    notifyScripts: true,
+    ...(inputs.pageSocketIndex !== undefined && {
+      ps: { fd: CriuSession.inheritedAs(inputs.pageSocketIndex) },
+      trackMem: true,
+      parentImg: PARENT_FOLDER,
+    }),
+    external: [
+      `net[${inputs.netnsInode}]:${EXTERNAL_NETNS}`,
+      ...inputs.externalMounts.map((path) => `mnt[${path}]:${path}`),
+    ],
+    logLevel: LOG_LEVEL,
+    logFile: "dump.log",
+  });
+  const running = inputs.session.run(RequestType.DUMP, options, async (script) => {
+    if (script === "pre-dump") await inputs.onBegun();
+    if (script === "network-lock") {
+      demandProof(inputs.imagesDir, "seized");
+      for (const reason of reported(inputs.imagesDir, "refused")) throw new DumpRefused(reason);
+      await inputs.onNetworkLock();
+    }
+    if (script === "query-ext-files") inputs.onLastQuestion?.();
+    if (script === "post-dump") {
+      demandProof(inputs.imagesDir, "dumped");
+      await inputs.onDumped();
+    }
+  });
+  const failure = await failureOf(running, inputs.imagesDir, "dump");
+  if (failure !== undefined)
+    throw new DumpRefused(`CRIU cannot checkpoint it: ${failure.words}`, failure.cause);
 }
 
 /** Restores a container and resolves when it runs. RestoreInputs lists the points at which CRIU waits. */
 export async function restore(inputs: RestoreInputs): Promise<void> {
-  const images = openSync(inputs.imagesDir, "r");
-  try {
-    const options = Options.fromPartial({
-      imagesDirFd: images,
-      workDirFd: images,
-      ...(inputs.lazy ? { lazyPages: true } : {}),
-      root: inputs.rootfs,
-      ...(inputs.closesConnections ? { tcpClose: true } : { tcpEstablished: true }),
-      extUnixSk: true,
-      fileLocks: true,
-      linkRemap: true,
-      evasiveDevices: true,
-      orphanPtsMaster: true,
-      ghostLimit: GHOST_LIMIT_BYTES,
-      cgroups: { $case: "manageCgroupsMode", value: CgroupMode.IGNORE },
-      networkLock: NetworkLock.SKIP,
-      notifyScripts: true,
-      inheritFd: [
-        { key: EXTERNAL_NETNS, fd: CriuSession.inheritedAs(inputs.netnsIndex) },
-        ...inputs.inheritedPipes.map(({ key, index }) => ({ key, fd: CriuSession.inheritedAs(index) })),
-      ],
-      external: inputs.externalMounts.map(({ path, source }) => `mnt[${path}]:${source}`),
-      logLevel: LOG_LEVEL,
-      logFile: "restore.log",
-    });
-    await runRestore(inputs, options);
-  } finally {
-    closeSync(images);
-  }
-}
-
-async function runRestore(inputs: RestoreInputs, options: Options): Promise<void> {
+  using opened = new DisposableStack();
+  const images = opened.adopt(openSync(inputs.imagesDir, "r"), closeSync);
+  const options = Options.fromPartial({
+    imagesDirFd: images,
+    workDirFd: images,
+    ...(inputs.lazy ? { lazyPages: true } : {}),
+    root: inputs.rootfs,
+    ...(inputs.closesConnections ? { tcpClose: true } : { tcpEstablished: true }),
+    extUnixSk: true,
+    fileLocks: true,
+    linkRemap: true,
+    evasiveDevices: true,
+    orphanPtsMaster: true,
+    ghostLimit: GHOST_LIMIT_BYTES,
+    cgroups: { $case: "manageCgroupsMode", value: CgroupMode.IGNORE },
+    networkLock: NetworkLock.SKIP,
+    notifyScripts: true,
+    inheritFd: [
+      { key: EXTERNAL_NETNS, fd: CriuSession.inheritedAs(inputs.netnsIndex) },
+      ...inputs.inheritedPipes.map(({ key, index }) => ({ key, fd: CriuSession.inheritedAs(index) })),
+    ],
+    external: inputs.externalMounts.map(({ path, source }) => `mnt[${path}]:${source}`),
+    logLevel: LOG_LEVEL,
+    logFile: "restore.log",
+  });
   const { session } = inputs;
   const log = `${inputs.imagesDir}/restore.log`;
   using watch = new RestoreWatch(log, inputs.work, () => void session[Symbol.asyncDispose]());
-  const notified: CriuNotification = async (script, pid) => {
+  const running = session.run(RequestType.RESTORE, options, async (script, pid) => {
     watch.isCriusTurn = false;
     if (script === "setup-namespaces") inputs.onInit(pid);
     if (script === "post-setup-namespaces") await inputs.onMounted();
@@ -202,13 +192,8 @@ async function runRestore(inputs: RestoreInputs, options: Options): Promise<void
     if (script === "may-resume") await inputs.onReady();
     if (script === "pre-resume") await inputs.onResuming();
     watch.isCriusTurn = true;
-  };
-  const failure = await failureOf(
-    session.run(RequestType.RESTORE, options, notified),
-    inputs.imagesDir,
-    "restore",
-    watch,
-  );
+  });
+  const failure = await failureOf(running, inputs.imagesDir, "restore", watch);
   if (failure !== undefined) throw new RestoreFailed(failure);
 }
 

@@ -22,6 +22,10 @@ export class Paused<Moment extends string> implements AsyncDisposable {
     this.#ended.catch(() => undefined); // `until` or `end` reports it
   }
 
+  get isWaiting(): boolean {
+    return this.#answer !== undefined;
+  }
+
   /** Lets CRIU continue, and resolves when it pauses at this moment, or at once if it is there. Rejects if it fails. */
   async until(moment: Moment): Promise<void> {
     if (this.#moment === moment) return;

@@ -1,7 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { until } from "../e2e/cluster.ts";
+import { criuOf, signal } from "./faults.ts";
+import { heldAt } from "./held-at.ts";
 import { notePoints, passedPoints } from "./hold.ts";
 import { keepLogs } from "./kept-logs.ts";
 import { Laboratory } from "./laboratory.ts";
@@ -86,4 +89,23 @@ describe("rows of the fault matrix", () => {
     }
     expect(`${result.outcome}: ${result.words}`).toMatch(/^(moved|stayed|ended): /);
   });
+
+  test.each(["make the crowd", "verify the memory"])(
+    'a restore does not blame the copy if CRIU has died after "%s"',
+    async (step) => {
+      const { source, target } = await laboratory.ready();
+      const id = await heldAt(laboratory, target, `step ${step}`, "after", async (held) => {
+        const started = await laboratory.startMove(target, MigrationMode.AUTO, 0, { verify: true });
+        for (const { pid } of criuOf(laboratory, target, await held())) signal(pid, "SIGKILL");
+        await until("the restored processes to end", () =>
+          laboratory.cluster
+            .processesOn(target, laboratory.containerId)
+            .every((pid) => !readText(`/proc/${pid}/comm`).startsWith("redis")),
+        );
+        return started;
+      });
+      expect((await laboratory.ended(id)).error).toContain("CRIU died");
+      await laboratory.checkUnharmed(source);
+    },
+  );
 });

@@ -3,6 +3,7 @@
 import { setImmediate } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { readLink } from "../../../shared/linux/proc.ts";
 import { canRestore } from "../../../proto/contract/criu-release.ts";
 import { platformDifference } from "../../../proto/contract/platform.ts";
 import { diskQuotaOf } from "../../../proto/contract/rates.ts";
@@ -222,6 +223,13 @@ export class Restoration implements AsyncDisposable {
       await setImmediate();
     }
     this.#takeOver();
+  }
+
+  /** The restored tasks die with CRIU, so a step that fails then, even a verification, says nothing about the dump. */
+  throwIfCriuDied(cause: unknown): void {
+    const { place, signal } = this.#job;
+    if (this.#criu?.isWaiting && !signal.aborted && readLink(`/proc/${place.session.pid}/exe`) === "")
+      throw new GodwitError("internal", "CRIU died during the restore", { cause });
   }
 
   /** CRIU has no way to abort a restore, but killing it also ends the processes that it has built. */

@@ -33,6 +33,7 @@ export async function restoreDump(job: RestoreJob): Promise<InitProcess> {
     await step("CRIU resumes", () => dump.resume());
   } catch (error) {
     received.pager?.died.throwIfAborted();
+    dump.throwIfCriuDied(error);
     const mayBeCrowd = error instanceof RestoreFailed && hasCrowd(runtime.paths.images);
     throw mayBeCrowd
       ? new GodwitError("internal", `${WITH_CROWD}: ${error.message}`, { cause: error })
