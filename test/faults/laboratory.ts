@@ -120,6 +120,12 @@ export class Laboratory implements AsyncDisposable {
     return around("n1");
   }
 
+  /** Makes the host fetch the image. Without it, a target starts CRIU only after its first phases. */
+  async giveImageTo(node: string): Promise<void> {
+    await this.cluster.must("run", "--node", node, "fetcher", "redis", "--", ...REDIS_COMMAND);
+    await this.cluster.must("rm", "-f", "fetcher");
+  }
+
   async container(): Promise<ContainerInfo> {
     return await this.cluster.info(CONTAINER);
   }

@@ -71,6 +71,7 @@ async function faultAt(
   await laboratory.refreshShims();
   if (point.shared === true) return await killAgentAfter(laboratory, point);
   const { source, target } = await laboratory.ready();
+  if (point.side === "target" && fault.endsWith(" criu")) await laboratory.giveImageTo(target);
   const check = async (home: string): Promise<void> =>
     await (point.cold === true ? laboratory.checkStartedAgain(home) : laboratory.checkUnharmed(home));
   const here = point.side === "source" ? source : point.side === "target" ? target : "scheduler";
