@@ -228,6 +228,7 @@ export class Restoration implements AsyncDisposable {
   /** The restored tasks die with CRIU, so a step that fails then, even a verification, says nothing about the dump. */
   throwIfCriuDied(cause: unknown): void {
     const { place, signal } = this.#job;
+    // This link is gone before the kernel kills CRIU's tracees; `isAlive` would still be true then.
     if (this.#criu?.isWaiting && !signal.aborted && readLink(`/proc/${place.session.pid}/exe`) === "")
       throw new GodwitError("internal", "CRIU died during the restore", { cause });
   }
