@@ -6,6 +6,7 @@ import koffi from "koffi";
 
 import { failed } from "../../shared/linux/errno.ts";
 import { BPF_INSTRUCTION_BYTES } from "../../shared/linux/kernel-constants.ts";
+import { callOnThread } from "../../shared/linux/system-call.ts";
 import { addressOf } from "./sockets.ts";
 
 const syscall = koffi
@@ -128,20 +129,11 @@ export const loadProgram = (program: readonly Instruction[]): number =>
   bpf(Command.load, { 0: RAW_TRACEPOINT, 4: program.length, 8: encode(program), 16: LICENCE }).result;
 
 /** Attaches a program until the returned descriptor is closed. The kernel patches its code, so this runs on a thread. */
-export function attachProgram(program: number, tracepoint: string): Promise<number> {
-  const fields = { 0: textOf(tracepoint), 8: program };
-  return new Promise((resolve, reject) => {
-    syscall.async(
-      SYS_BPF,
-      Command.attach,
-      argumentOf(fields),
-      ARGUMENT_BYTES,
-      (error: Error | null, link: number) => {
-        // This reference also keeps the name from being collected meanwhile.
-        if (error !== null || link < 0)
-          reject(error ?? failed(`attaching to ${fields[0].toString("latin1", 0, tracepoint.length)}`));
-        else resolve(link);
-      },
-    );
-  });
+export async function attachProgram(program: number, tracepoint: string): Promise<number> {
+  // The name follows the argument in one buffer, so that it lives as long as the call.
+  const argument = textOf("\0".repeat(ARGUMENT_BYTES) + tracepoint);
+  argumentOf({ 0: argument.subarray(ARGUMENT_BYTES), 8: program }).copy(argument);
+  const { errno, result } = await callOnThread(syscall, SYS_BPF, Command.attach, argument, ARGUMENT_BYTES);
+  if (result < 0) throw failed(`attaching to ${tracepoint}`, errno);
+  return result;
 }

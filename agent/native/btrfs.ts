@@ -7,6 +7,7 @@ import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
 import { errorName, failed } from "../../shared/linux/errno.ts";
+import { callOnThread } from "../../shared/linux/system-call.ts";
 
 const ioctl = koffi
   .load("libc.so.6")
@@ -35,12 +36,10 @@ const openFolder = (path: string): number =>
   openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
 
 /** Returns the error number, or 0. These calls may wait for the disk, so they run on a thread of libuv's pool. */
-const call = (descriptor: number, request: number, args: Buffer): Promise<number> =>
-  new Promise((resolve, reject) => {
-    ioctl.async(descriptor, request, args, (error: Error | null, result: number) =>
-      error === null ? resolve(result >= 0 ? 0 : koffi.errno() || -1) : reject(error),
-    );
-  });
+async function call(descriptor: number, request: number, args: Buffer): Promise<number> {
+  const { errno, result } = await callOnThread(ioctl, descriptor, request, args);
+  return result >= 0 ? 0 : errno || -1;
+}
 
 async function change(request: number, path: string, source?: string, flags = 0n): Promise<void> {
   using opened = new DisposableStack();

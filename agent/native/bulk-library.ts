@@ -3,6 +3,7 @@
 import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
+import { callOnThread } from "../../shared/linux/system-call.ts";
 import { toolsFolder } from "../../shared/programs/installed.ts";
 
 const PATH = `${toolsFolder()}/lib/libgodwit-bulk.so`;
@@ -33,14 +34,6 @@ export function bulkFunction(prototype: string): BulkFunction {
   const find = () => (declared ??= (library ??= load()).func(prototype));
   return {
     now: (...values) => Number(find()(...values)),
-    onThread: (...values) =>
-      new Promise((resolve, reject) => {
-        find().async(...values, (error: Error | null, result: number | bigint) => {
-          // This reference keeps the arrays from being collected while the thread uses them.
-          values.length = 0;
-          if (error === null) resolve(Number(result));
-          else reject(error);
-        });
-      }),
+    onThread: async (...values) => (await callOnThread(find(), ...values)).result,
   };
 }

@@ -12,6 +12,7 @@ import { closeSync, lstatSync, openSync } from "node:fs";
 import koffi from "koffi";
 
 import { AT_FDCWD, AT_SYMLINK_NOFOLLOW } from "../../shared/linux/kernel-constants.ts";
+import { callOnThread } from "../../shared/linux/system-call.ts";
 
 /** stat(2) counts blocks of this size, whatever the block size of the file system is. */
 export const BLOCK_BYTES = 512;
@@ -173,14 +174,9 @@ export function nextData(descriptor: number, offset: number): { offset: number; 
 }
 
 /** Writes all data of the descriptor's file system to its disk. The call blocks a thread of libuv's pool. */
-export function syncFileSystem(descriptor: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    syncfs.async(descriptor, (error: Error | null, result: number) => {
-      if (error !== null) reject(error);
-      else if (result !== 0) reject(new Error("syncfs failed: not everything was written to disk"));
-      else resolve();
-    });
-  });
+export async function syncFileSystem(descriptor: number): Promise<void> {
+  const { result } = await callOnThread(syncfs, descriptor);
+  if (result !== 0) throw new Error("syncfs failed: not everything was written to disk");
 }
 
 /**

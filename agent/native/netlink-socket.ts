@@ -6,6 +6,7 @@ import koffi from "koffi";
 
 import { GodwitError } from "../../shared/error.ts";
 import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_RAW } from "../../shared/linux/kernel-constants.ts";
+import { callOnThread } from "../../shared/linux/system-call.ts";
 import { withinNetwork } from "./within-namespace.ts";
 
 const libc = koffi.load("libc.so.6");
@@ -37,10 +38,8 @@ export function sendNetlink(descriptor: number, message: Buffer): void {
 
 /** Sends on another thread. The kernel does the work within the call, which for some requests takes tens of milliseconds. */
 export async function sendNetlinkOnThread(descriptor: number, message: Buffer): Promise<void> {
-  const sent = await new Promise((resolve) => {
-    send.async(descriptor, message, message.byteLength, 0, (_: unknown, bytes: unknown) => resolve(bytes));
-  });
-  if (Number(sent) !== message.byteLength) throw new GodwitError("internal", "netlink send failed");
+  const { result } = await callOnThread(send, descriptor, message, message.byteLength, 0);
+  if (result !== message.byteLength) throw new GodwitError("internal", "netlink send failed");
 }
 
 /** Waits for one datagram and returns its length. What does not fit the buffer is lost. */

@@ -14,6 +14,7 @@ import {
   SOCK_STREAM,
   SOL_SOCKET,
 } from "../../shared/linux/kernel-constants.ts";
+import { callOnThread } from "../../shared/linux/system-call.ts";
 import { readable, wake } from "./readiness.ts";
 
 const libc = koffi.load("libc.so.6");
@@ -99,19 +100,8 @@ export async function receiveInto(
 }
 
 /** Resolves with a negative number when there is no data yet. */
-function takeInto(descriptor: number, address: number, maximumBytes: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    recvInto.async(
-      descriptor,
-      address,
-      maximumBytes,
-      MSG_DONTWAIT,
-      (error: Error | null, result: number | bigint) => {
-        if (error === null) resolve(Number(result));
-        else reject(error);
-      },
-    );
-  });
+async function takeInto(descriptor: number, address: number, maximumBytes: number): Promise<number> {
+  return (await callOnThread(recvInto, descriptor, address, maximumBytes, MSG_DONTWAIT)).result;
 }
 
 /** Shuts a socket down and wakes whoever waits on it, which closing alone would not do. */

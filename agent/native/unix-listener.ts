@@ -50,14 +50,14 @@ export interface Received {
 
 /** Waits for at least one byte. 0 bytes mean that the other side is gone. */
 export function receiveWithDescriptor(connection: number, buffer: Buffer): Received {
-  const vector = Buffer.alloc(16);
+  // The message points to the other two. In buffers of their own, they could be collected before the call.
+  const whole = Buffer.alloc(96);
+  const [message, vector, control] = [whole.subarray(0, 56), whole.subarray(56, 72), whole.subarray(72)];
   vector.writeBigUInt64LE(BigInt(addressOf(buffer)), 0);
   vector.writeBigUInt64LE(BigInt(buffer.byteLength), 8);
-  // Room for one descriptor: cmsghdr (16 bytes), the number, padding.
-  const control = Buffer.alloc(24);
-  const message = Buffer.alloc(56);
   message.writeBigUInt64LE(BigInt(addressOf(vector)), 16);
   message.writeBigUInt64LE(1n, 24);
+  // This has room for one descriptor: cmsghdr (16 bytes), the number, padding.
   message.writeBigUInt64LE(BigInt(addressOf(control)), 32);
   message.writeBigUInt64LE(BigInt(control.byteLength), 40);
   const bytes = Number(recvmsg(connection, message, MSG_CMSG_CLOEXEC));

@@ -2,6 +2,8 @@
 
 import koffi from "koffi";
 
+import { callOnThread } from "../../shared/linux/system-call.ts";
+
 const Local = koffi.struct({ base: "const uint8_t *", length: "size_t" });
 const Remote = koffi.struct({ base: "uint64_t", length: "size_t" });
 const write = koffi
@@ -19,17 +21,8 @@ const write = koffi
  * Returns whether all bytes were written. Unlike a write to /proc/PID/mem, this waits for a page that the pager
  * has yet to provide, so it runs on a thread of libuv's pool.
  */
-export function writeMemory(pid: number, address: number, bytes: Buffer): Promise<boolean> {
+export async function writeMemory(pid: number, address: number, bytes: Buffer): Promise<boolean> {
   const { length } = bytes;
-  return new Promise((resolve) => {
-    write.async(
-      pid,
-      { base: bytes, length },
-      1,
-      { base: address, length },
-      1,
-      0,
-      (_: unknown, written: number) => resolve(written === bytes.length),
-    );
-  });
+  const [local, remote] = [bytes, address].map((base) => ({ base, length }));
+  return (await callOnThread(write, pid, local, 1, remote, 1, 0)).result === length;
 }

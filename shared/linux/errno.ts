@@ -10,7 +10,7 @@ import { GodwitError } from "../error.ts";
 export const errorName = (errno: number): string =>
   Object.entries(constants.errno).find(([, number]) => number === errno)?.[0] ?? `errno ${errno}`;
 
-/** Returns an error with the reason why the last call has failed. */
-export function failed(call: string): GodwitError {
-  return new GodwitError("internal", `${call}: ${errorName(koffi.errno())}`);
+/** Returns an error with the reason why the last call on this thread has failed, or with the given one. */
+export function failed(call: string, errno = koffi.errno()): GodwitError {
+  return new GodwitError("internal", `${call}: ${errorName(errno)}`);
 }

@@ -15,7 +15,7 @@ import { GodwitError } from "../error.ts";
 import { sendSignal } from "../programs/send-signal.ts";
 import { failed } from "./errno.ts";
 import { WNOHANG } from "./kernel-constants.ts";
-import { syscall } from "./system-call.ts";
+import { callOnThread, syscall } from "./system-call.ts";
 import { fieldsOfStat, listFolder, readText } from "./proc.ts";
 
 const libc = koffi.load(null);
@@ -231,18 +231,15 @@ export function mount(
 }
 
 /** Works like `mount`, for a file system that has to read its disk first. */
-export function mountOnThread(
+export async function mountOnThread(
   source: string,
   target: string,
   type: string,
   flags: number,
   data: string,
 ): Promise<void> {
-  return new Promise((resolve, reject) => {
-    mountCall.async(source, target, type, flags, data, (error: Error | null, result: number) =>
-      error === null && result === 0 ? resolve() : reject(error ?? failed(`mount ${type} on ${target}`)),
-    );
-  });
+  const { errno, result } = await callOnThread(mountCall, source, target, type, flags, data);
+  if (result !== 0) throw failed(`mount ${type} on ${target}`, errno);
 }
 
 const MNT_DETACH = 2;
@@ -256,8 +253,8 @@ const UMOUNT_NOFOLLOW = 8;
  * Works like `detachMount`, but on another thread, because the kernel may have to write or free gigabytes first.
  * It does not report a failure: the caller looks at what is still mounted.
  */
-export function tryDetachMount(target: string): Promise<void> {
-  return new Promise((resolve) => umount2.async(target, MNT_DETACH | UMOUNT_NOFOLLOW, () => resolve()));
+export async function tryDetachMount(target: string): Promise<void> {
+  await callOnThread(umount2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
 }
 
 export function setHostName(name: string): void {
