@@ -54,6 +54,8 @@ export class Kernel {
   /** The newest set of files of each container. */
   readonly #files = new Map<string, number>();
   readonly #filesExcused = new Set<string>();
+  /** For each container, those that were switched with it in its last move. */
+  readonly groups = new Map<string, readonly string[]>();
   #nextLife = 1;
   /** For each checkpoint, the one on which it builds. */
   readonly #bases = new Map<string, string>();
@@ -89,6 +91,13 @@ export class Kernel {
   givenBack(containerId: string, source: string): void {
     const copy = this.machines.get(source)?.copies.get(containerId);
     if (copy !== undefined) this.#lives.set(containerId, copy.life);
+  }
+
+  /** The target gives up the container's memory. That is right only if another of its group has run there, with their volumes. */
+  overtaken(target: Machine, containerId: string): void {
+    const hasRun = (id: string): boolean => this.#ranOn.get(this.#lives.get(id) ?? 0) === target;
+    if (this.groups.get(containerId)?.some(hasRun) === true) this.excuse(containerId, "its group has run");
+    else this.#world.violated(`${target.name} gives up ${containerId}, and none of its group has run there`);
   }
 
   runningOn(containerId: string): Machine[] {

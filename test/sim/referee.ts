@@ -174,8 +174,13 @@ export class Referee implements Ruling {
         const migration = this.state.migrations[command.value.id];
         if (migration === undefined) continue;
         const isSwitched = migration.state === MigrationState.SWITCHED;
-        for (const { containerId, id } of movesWith(this, migration))
-          if (isSwitched && !this.#moved.has(id)) this.#moved.set(id, this.#kernel.newestLife(containerId));
+        const moves = movesWith(this, migration);
+        const group = moves.map(({ containerId }) => containerId);
+        for (const { containerId, id } of moves) {
+          if (!isSwitched || this.#moved.has(id)) continue;
+          this.#moved.set(id, this.#kernel.newestLife(containerId));
+          this.#kernel.groups.set(containerId, group);
+        }
         this.onMove(migration.from, migration.to, isSwitched);
       }
   }

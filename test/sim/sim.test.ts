@@ -16,6 +16,8 @@ import type { Outcome } from "./simulation.ts";
 
 const SEEDS = 150;
 const WITH_STORAGE = 30;
+/** The target of a group loses its power when only one container has run. If a change of timing takes that from this seed, look for another. */
+const GROUP_SEED = 1_000_390;
 const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */
 const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
@@ -40,7 +42,7 @@ const AGAIN = 2;
 
 const KINDS = {
   plain: [...Array.from({ length: SEEDS - 1 }, (_, at) => FIRST_SEED + at), RARE_SEED],
-  storage: Array.from({ length: WITH_STORAGE }, (_, at) => FIRST_STORAGE_SEED + at),
+  storage: [...Array.from({ length: WITH_STORAGE }, (_, at) => FIRST_STORAGE_SEED + at), GROUP_SEED],
   sleep: Array.from({ length: WITH_SLEEP }, (_, at) => SLEEP_SEED + at),
   shutdowns: [...Array.from({ length: WITH_SHUTDOWNS - 1 }, (_, at) => SHUTDOWN_SEED + at), RESTART_SEED],
   everything: [
@@ -121,7 +123,7 @@ describe("simulation", () => {
     expect(new Set(first.map(({ traceHash }) => traceHash)).size).toBe(AGAIN);
   });
 
-  test(`${WITH_STORAGE} seeds with storage break no rule`, () => {
+  test(`${KINDS.storage.length} seeds with storage break no rule`, () => {
     const ran = outcomesOf(KINDS.storage);
     expect(faultsOf(ran)).toEqual([]);
     for (const kind of [
@@ -131,6 +133,7 @@ describe("simulation", () => {
       "volumeRemoved",
       "volumeRestored",
       "backup expired",
+      "overtaken by its group",
     ])
       expect(
         ran.some(({ counts }) => kind in counts),

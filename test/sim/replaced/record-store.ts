@@ -7,6 +7,7 @@ import {
   lacksMemory,
   type ContainerRecord,
 } from "../../../agent/model/record.ts";
+import { OVERTAKEN } from "../../../agent/supervisor/allocation/group-arrival.ts";
 import { context, machineOf } from "../context.ts";
 
 /** Few records say that a post-copy has ended. At the usual rate, thousands of seeds would lose none of them. */
@@ -14,7 +15,12 @@ const FAILED_END_OF_POSTCOPY = 0.5;
 
 export function writeRecord(config: AgentConfig, record: ContainerRecord): void {
   const machine = machineOf({ config });
-  const { conditions, random } = context();
+  const { conditions, count, kernel, random } = context();
+  // The agent reports this even if the disk does not take it.
+  if (record.status.kind === "stopped" && record.status.message?.includes(OVERTAKEN) === true) {
+    kernel.overtaken(machine, record.containerId);
+    count("overtaken by its group");
+  }
   machine.writes();
   const { failedWrite } = conditions.troubles;
   const isRare =
