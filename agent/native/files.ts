@@ -203,10 +203,6 @@ export function punchHole(descriptor: number, offset: number, length: number): b
 
 /** Like `syncFileSystem`, for the file system that holds this folder. */
 export async function syncFileSystemAt(path: string): Promise<void> {
-  const folder = openSync(path, "r");
-  try {
-    await syncFileSystem(folder);
-  } finally {
-    closeSync(folder);
-  }
+  using opened = new DisposableStack();
+  await syncFileSystem(opened.adopt(openSync(path, "r"), closeSync));
 }

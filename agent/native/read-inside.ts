@@ -73,21 +73,14 @@ export function openRegular(entry: Buffer, flags?: number): number | undefined {
 export function readInside(root: string, path: string, mostBytes: number): Buffer | undefined {
   const found = locate(root, path, ON_ITS_DISK);
   if (found === undefined) return undefined;
-  try {
-    if (!fstatSync(found).isFile()) return undefined;
-    const file = openAtOnce(pathOf(found));
-    try {
-      const content = Buffer.allocUnsafe(mostBytes + 1);
-      let length = 0;
-      for (let read = -1; read !== 0 && length <= mostBytes; length += read)
-        read = readSync(file, content, length, content.length - length, null);
-      return length > mostBytes ? undefined : content.subarray(0, length);
-    } finally {
-      closeSync(file);
-    }
-  } finally {
-    closeSync(found);
-  }
+  using opened = new DisposableStack();
+  if (!fstatSync(opened.adopt(found, closeSync)).isFile()) return undefined;
+  const file = opened.adopt(openAtOnce(pathOf(found)), closeSync);
+  const content = Buffer.allocUnsafe(mostBytes + 1);
+  let length = 0;
+  for (let read = -1; read !== 0 && length <= mostBytes; length += read)
+    read = readSync(file, content, length, content.length - length, null);
+  return length > mostBytes ? undefined : content.subarray(0, length);
 }
 
 /**
