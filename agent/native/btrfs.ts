@@ -1,6 +1,6 @@
 /** The btrfs ioctls on subvolumes and files (linux/btrfs.h). They are called directly, because a move waits for them. */
 
-import { closeSync, constants, openSync } from "node:fs";
+import { closeSync, constants, openSync, statfsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 
 import koffi from "koffi";
@@ -19,6 +19,7 @@ const SNAP_DESTROY_V2 = 0x5000_943f;
 const GET_SUBVOL_INFO = 0x81f8_943c;
 const GET_SUBVOL_ROOTREF = 0xd000_943d;
 const SET_RECEIVED_SUBVOL = 0xc0c8_9425;
+const TREE_SEARCH = 0xd000_9411;
 const SYNC = 0x9408;
 const FIDEDUPERANGE = 0xc018_9436;
 const ARGUMENT_BYTES = 4096;
@@ -27,6 +28,9 @@ const Args = { source: 0, flags: 16, name: 56 } as const;
 const Info = { id: 0, flags: 288, uuid: 296, changedIn: 344 } as const;
 /** Offsets in file_dedupe_range with one file_dedupe_range_info (linux/fs.h). */
 const Range = { from: 0, length: 8, count: 16, target: 24, to: 32, status: 48, end: 56 } as const;
+/** Offsets in btrfs_ioctl_search_args. The last two are those of the mtime in its first result, a btrfs_inode_item. */
+const Search = { inodes: 8, lastCommit: 48, types: 56, count: 64, seconds: 272, nanoseconds: 280 } as const;
+const INODE_ITEM = 1;
 const UUID_BYTES = 16;
 const CHILD_COUNT = 4088;
 const CREATE_READ_ONLY = 2n;
@@ -101,17 +105,25 @@ export async function shareRange(
   throw new GodwitError(name === "ENOSPC" ? "exhausted" : "internal", `cannot share equal blocks: ${name}`);
 }
 
-function ask(request: number, path: string): Buffer {
-  const answer = Buffer.alloc(ARGUMENT_BYTES);
-  const folder = openFolder(path);
-  try {
-    // Linux 6.1 returns 1 for a success, too. A full list of children ends with an error.
-    if (ioctl(folder, request, answer) < 0 && answer[CHILD_COUNT] === 0)
-      throw failed(`btrfs subvolume ${path}`);
-    return answer;
-  } finally {
-    closeSync(folder);
-  }
+function ask(request: number, path: string, answer = Buffer.alloc(ARGUMENT_BYTES)): Buffer {
+  using opened = new DisposableStack();
+  // Linux 6.1 returns 1 for a success, too. A full list of children ends with an error.
+  if (ioctl(opened.adopt(openFolder(path), closeSync), request, answer) < 0 && answer[CHILD_COUNT] === 0)
+    throw failed(`btrfs subvolume ${path}`);
+  return answer;
+}
+
+export const isBtrfs = (path: string): boolean => statfsSync(path).type === 0x9123_683e;
+
+/** Returns the stored modification time of an inode in this folder's subvolume. It may lag until the next sync. */
+export function storedModifiedNs(folder: string, inode: bigint): bigint {
+  const args = Buffer.alloc(ARGUMENT_BYTES);
+  for (const at of [Search.inodes, Search.inodes + 8]) args.writeBigUInt64LE(inode, at);
+  for (const at of [Search.types, Search.types + 4]) args.writeUInt32LE(INODE_ITEM, at);
+  args.writeBigInt64LE(-1n, Search.lastCommit);
+  args.writeUInt32LE(1, Search.count);
+  ask(TREE_SEARCH, folder, args);
+  return args.readBigInt64LE(Search.seconds) * 10n ** 9n + BigInt(args.readUInt32LE(Search.nanoseconds));
 }
 
 export interface Subvolume {

@@ -101,6 +101,21 @@ longTest("a wake that lacks disk waits for it, and keeps the memory", async () =
   expect(await cluster.must("logs", "tight")).toBe("ready\n");
 });
 
+longTest(
+  "a sleeper whose last writes a full btrfs has refused keeps its memory through a reboot",
+  async () => {
+    await using client = await redis("full", "--disk", "64m", "--volume", "full:/full:size=64m,fs=btrfs");
+    const fill = "for file in /fill /full/fill; do sync -f /; sync -f /full; ! cat /dev/zero >>$file; done";
+    await cluster.sh("full", `${fill}; sleep 0.1; ${fill}; sleep 0.1; ${fill}`);
+    await client.say("set kept yes");
+    await cluster.must("sleep", "full");
+    await reboot(cluster, client.container);
+    await cluster.must("wake", "full");
+    expect(await cluster.container("full")).toMatchObject({ restarts: 0 });
+    expect(await client.say("get kept")).toBe("yes");
+  },
+);
+
 for (const [kind, flags] of Object.entries({
   "a container with a quota and a volume": ["--disk", "300m", "--volume", "kept:/kept:size=300m"],
   "a system container": ["--system", "--stop-grace", "1s"],

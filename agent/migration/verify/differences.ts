@@ -118,6 +118,10 @@ function differingPages(one = NOTHING, other = NOTHING): number[] {
   return pages;
 }
 
+/** This fact may list two times, and either is right. */
+export const MODIFIED = "modification time";
+const timesIn = (facts: FileDigest["facts"]): Set<string> => new Set(facts[MODIFIED]?.split(" "));
+
 export function fileDifference(
   expected: readonly FileDigest[],
   found: readonly FileDigest[],
@@ -127,7 +131,10 @@ export function fileDifference(
   for (const { facts, path } of expected) {
     const other = unmatched.get(Buffer.from(path).toString("latin1"))?.shift();
     if (other === undefined) return `${readable(path)} is missing`;
-    const fact = Object.keys({ ...facts, ...other.facts }).find((name) => facts[name] !== other.facts[name]);
+    const agrees = (name: string): boolean =>
+      facts[name] === other.facts[name] ||
+      (name === MODIFIED && !timesIn(facts).isDisjointFrom(timesIn(other.facts)));
+    const fact = Object.keys({ ...facts, ...other.facts }).find((name) => !agrees(name));
     if (fact !== undefined) return `${readable(path)} differs in its ${fact}`;
   }
   const [extra] = unmatched.values().flatMap((digests) => digests);

@@ -5,7 +5,10 @@ import { crc32 } from "node:zlib";
 
 import type { FileDigest } from "../../../proto/gen/godwit/v1/stream.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
+import { isBtrfs, storedModifiedNs } from "../../native/btrfs.ts";
+import { syncFileSystemAt } from "../../native/files.ts";
 import { readAttributes } from "../../runtime/layer/attributes.ts";
+import { MODIFIED } from "./differences.ts";
 import { PageSummer } from "./page-sums.ts";
 import { openAtOnce } from "../../native/read-inside.ts";
 
@@ -14,6 +17,8 @@ export interface TreeToDigest {
   readonly folder: string;
   /** Path in the container, without a slash at its end. */
   readonly place: string;
+  /** Whether it is in a volume or under a quota: a file system that the container can fill. */
+  readonly hasOwnDisk?: boolean;
 }
 
 /** Paths are byte strings here, because names need not be UTF-8. */
@@ -28,6 +33,9 @@ export async function digestFiles(
   const [summer, turn] = [new PageSummer(signal), fairTurns(signal)];
   for (const tree of trees) {
     const [folder, place] = [tree.folder, tree.place].map((path) => Buffer.from(path).toString("latin1"));
+    const btrfs = tree.hasOwnDisk && isBtrfs(tree.folder) ? lstatSync(tree.folder).dev : undefined;
+    // Without this, a stored time may be one that the container has replaced. A failure must not cost a sleeper's memory.
+    if (btrfs !== undefined) await syncFileSystemAt(tree.folder).catch(() => undefined);
     const firstNames = new Map<bigint, string>();
     const pending = [""];
     for (let path = pending.pop(); path !== undefined; path = pending.pop()) {
@@ -35,6 +43,10 @@ export async function digestFiles(
       const full = bytesOf(`${folder}${path || "/"}`);
       const stats = lstatSync(full, { bigint: true });
       const facts = factsOf(full, stats);
+      // A write that a full btrfs refuses changes the file's time only in memory. The stored time is as right: snapshots
+      // have it, and the file gets it back when the kernel evicts its inode.
+      if (stats.isFile() && Number(stats.dev) === btrfs)
+        facts[MODIFIED] = [...new Set([stats.mtimeNs, storedModifiedNs(tree.folder, stats.ino)])].join(" ");
       if (stats.isDirectory())
         for (const name of readdirSync(full, "latin1").sort().reverse()) pending.push(`${path}/${name}`);
       else if (stats.isFile()) {
@@ -60,7 +72,7 @@ function factsOf(path: Buffer, stats: BigIntStats): Record<string, string> {
     owner: `${stats.uid}:${stats.gid}`,
     ...(stats.isFile() && { size: String(stats.size) }),
     ...(stats.isSymbolicLink() && { target: readlinkSync(path, "latin1") }),
-    "modification time": String(stats.mtimeNs),
+    [MODIFIED]: String(stats.mtimeNs),
     attributes: attributes.sort().join(" "),
   };
 }

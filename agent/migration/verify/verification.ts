@@ -3,7 +3,7 @@
  * what it has built, and compares. Neither looks at what was tracked or sent, so a fault in that cannot hide here.
  */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
@@ -94,11 +94,12 @@ function filesOf({ changing = [], paths, signal, spec }: Verified): Promise<File
   }));
   const volumes = spec.volumes.flatMap((mount, index) =>
     isVolume(mount) && !isRootVolume(mount) && !changing.includes(mount.name)
-      ? { folder: volumeFolder(paths, index), place: mount.path }
+      ? { folder: volumeFolder(paths, index), place: mount.path, hasOwnDisk: true }
       : [],
   );
   const { upper } = layerInVolume(spec, paths) ?? paths;
-  return digestFiles([{ folder: upper, place: "" }, ...inMemory, ...volumes], signal);
+  const hasOwnDisk = statSync(upper).dev !== statSync(paths.data).dev;
+  return digestFiles([{ folder: upper, place: "", hasOwnDisk }, ...inMemory, ...volumes], signal);
 }
 
 async function memoryOf(

@@ -59,6 +59,7 @@ export const EXCEPTIONS: readonly Exception[] = [
 
   { topic: "Files", words: "Files get other [inode numbers](../what-moves.md#inode-numbers), mounts other ids, and bound unix sockets a new time stamp.",
     fields: /^fdinfo\.(ino|mnt_id|eventfd-id|Pid)$/ },
+  { topic: "Files", words: "A write that a full btrfs has refused changes the modification time only in memory, so the file may get its earlier time back." },
   { topic: "Files", words: "A folder stays at its start or its end, but positions from `telldir` lose their meaning.", fields: /^folder\.pos$/ },
   { topic: "Files", words: "An open file on shared storage whose name was removed is open under another of its names. If it has none, the container gets a copy. A deleted file loses its extended attributes, and one of O_TMPFILE can be given a name even if it had O_EXCL.",
     fields: /^removed name$/ },
