@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -15,13 +15,13 @@ async function program(script: string): Promise<number> {
   const child = spawn("python3", ["-u", "-c", `${script}\nprint("ready")\nimport time; time.sleep(600)`], {
     stdio: ["ignore", "pipe", "inherit"],
   });
+  const exited = once(child, "exit");
   onTestFinished(async () => {
     child.kill("SIGKILL");
-    await once(child, "exit");
+    await exited;
   });
   const lines = createInterface({ input: child.stdout });
-  const [line] = (await once(lines, "line")) as [string];
-  expect(line).toBe("ready");
+  expect(await Promise.race([once(lines, "line"), once(lines, "close")])).toEqual(["ready"]);
   return child.pid ?? 0;
 }
 
@@ -83,7 +83,7 @@ test.each([
   expect(await inspect(subject(pid))).toMatchObject({ mostCpus });
 });
 
-testIf(existsSync("/proc/sys/net/mptcp"), "the kernel has no multipath TCP")(
+testIf(readText("/proc/sys/net/mptcp/enabled") === "1\n", "multipath TCP is missing or switched off")(
   "a multipath TCP socket is a blocker",
   async () => {
     expect(await kinds(`${LIBC}s = socket.socket(socket.AF_INET, socket.SOCK_STREAM, 262)`)).toEqual([
