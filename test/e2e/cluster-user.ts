@@ -17,6 +17,7 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { containerRow } from "../../services/cli/shape/container.ts";
 import { type CommandResult, runCommand } from "../../services/cli/testing/run-command.ts";
 import { CODE_CACHE } from "../../services/dev/mod.ts";
+import { until } from "../support/until.ts";
 
 export const CLI = fileURLToPath(new URL("../../services/cli/main.ts", import.meta.url));
 
@@ -137,6 +138,12 @@ export class ClusterUser {
 
   async sh(name: string, script: string): Promise<string> {
     return await this.must("exec", name, "--", "sh", "-c", script);
+  }
+
+  /** `run` returns when the program has started, and a redis listens a moment later. */
+  async untilRedisAnswers(name: string): Promise<void> {
+    const ping = () => this.cli(["exec", name, "--", "redis-cli", "ping"]);
+    await until(`the redis in ${name} to answer`, async () => (await ping()).stdout === "PONG\n");
   }
 
   /** Starts a move and returns at once. */

@@ -170,6 +170,7 @@ describe("lost hosts", () => {
     const inside = (script: string): Promise<string> =>
       cluster.must("exec", "store", "--", "sh", "-c", script);
     const kept = (node: string): string[] => readdirSync(join(cluster.dev.node(node).dataDir, "checkpoints"));
+    await cluster.untilRedisAnswers("store");
     await redis("eval", FILL, "0");
     await redis("mset", "early", "then", "moment", "then");
     await inside("echo then >/early; echo then >/moment; echo then >/gone");
@@ -383,6 +384,7 @@ describe("lost hosts", () => {
       );
       const cache = (...words: string[]): Promise<string> =>
         cluster.must("exec", "cache", "--", "redis-cli", ...words);
+      await cluster.untilRedisAnswers("cache");
       await cache("eval", FILL, "0");
       /** Returns the first wanted checkpoint that was taken after this call. */
       const taken = async (isWanted: (one: CheckpointRow) => boolean): Promise<CheckpointRow> => {

@@ -76,6 +76,7 @@ describe("maintenance of nodes", () => {
         ...REDIS_COMMAND,
         ...files,
       );
+      await cluster.untilRedisAnswers("store");
       await cluster.sh("store", "redis-cli set key kept");
       await sleeper("plain");
       await sleeper("pinned", "--migration", "never");

@@ -19,6 +19,7 @@ beforeAll(async () => {
   await cluster.must("node", "cordon", "n3");
   for (const name of names) {
     await cluster.must("run", "--node", "n1", "--memory", "64m", name, "redis", "--", ...REDIS_COMMAND);
+    await cluster.untilRedisAnswers(name);
     await cluster.sh(name, `redis-cli set who ${name}`);
   }
 });

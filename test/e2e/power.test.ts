@@ -13,6 +13,7 @@ test(
     const { cluster } = power;
     for (const name of ["cache", "sleeper"])
       await cluster.must("run", "--node", "n4", name, "redis", "--", ...REDIS_COMMAND);
+    await cluster.untilRedisAnswers("sleeper");
     await cluster.sh("sleeper", "redis-cli set key kept");
     await cluster.must("sleep", "sleeper");
     await cluster.must(

@@ -20,6 +20,7 @@ describe("a container that is moved back to a host that it left a minute ago", (
   });
   beforeEach(async () => {
     await cluster.must("run", "--node", "n1", "--memory", "512m", "there", "redis", "--", ...REDIS_COMMAND);
+    await cluster.untilRedisAnswers("there");
     await inside("sh", "-c", fill(1, KEYS));
   });
   afterEach(() => cluster.cli(["rm", "--force", "there"]));

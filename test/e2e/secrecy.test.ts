@@ -36,6 +36,7 @@ describe("secrecy of moves", () => {
   beforeAll(async () => {
     cluster = await TestCluster.borrow();
     await cluster.must("run", "--node", "n1", "--memory", "128m", "vault", "redis", "--", ...REDIS_COMMAND);
+    await cluster.untilRedisAnswers("vault");
   });
   afterAll(async () => {
     await cluster[Symbol.asyncDispose]();
