@@ -306,7 +306,7 @@ chmod 755 /etc/service/tick/run; exec runsvdir /etc/service`,
     start: "tmux new-session -d -s s bash; while sleep 1; do :; done",
     inside: true,
     client: command(
-      'run(f"tmux send-keys -t s \'echo {n} >/dev/tty; echo {n} >/tmp/out\' Enter"); time.sleep(0.3); return open("/tmp/out").read().strip() == str(n)',
+      "run(f\"tmux send-keys -t s 'echo {n} >/dev/tty; echo {n} >/tmp/out' Enter\"); return run(f\"timeout 30 sh -c 'until grep -qsx {n} /tmp/out; do sleep 0.1; done'\").returncode == 0",
     ),
   },
   {
