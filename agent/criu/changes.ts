@@ -46,7 +46,7 @@ export const CORRECTIONS = {
   "personalities": { during: "restore", intercepts: "socket", answers: "a process's personality is lost" },
   "exit-codes": { during: "restore", intercepts: "exit", answers: "an exit code that nobody has collected loses its highest bit" },
   "early-ends": { during: "restore", intercepts: "ptrace", answers: "CRIU kills the container if a process ends before all threads are released" },
-  "calls": { during: "dump", intercepts: "ptrace write", answers: "timed waits end early, and a signal during the freeze ends no wait" },
+  "calls": { during: "dump", intercepts: "ptrace write", answers: "timed waits end early, a signal during the freeze ends no wait, and a connect that is answered in the freeze fails" },
   "sequences": { during: "dump", intercepts: "write", answers: "a restartable sequence goes on after its thread was asked for its attributes", proof: BY_MOMENTS },
   "due-timers": { during: "dump", intercepts: "write", answers: "a timer that fires during the dump is lost" },
   "thread-timers": { during: "dump", intercepts: "openat64", answers: "a timer that signals the main thread is saved with a random thread id" },

@@ -56,6 +56,56 @@ test("every client that connects while a container moves gets an answer, however
   expect(others).toEqual({});
 });
 
+const ANSWERER = `
+import socket
+listener = socket.create_server(("", 7000), backlog=1000)
+print("listening", flush=True)
+while True:
+    with listener.accept()[0] as end: end.send(b"x")
+`;
+/** With this, every other connection takes a second or more. */
+const LOSE_SYNS = `add table ip lossy; add chain ip lossy in { type filter hook input priority 0; };
+  add rule ip lossy in tcp flags == syn numgen random mod 2 == 0 drop`;
+/** Its threads spend most of their time in a blocking connect(2). It prints each answer, or the error. */
+const CALLER = `
+import os, random, socket, sys, threading, time
+def call():
+    while True:
+        time.sleep(random.random() / 5)
+        try:
+            with socket.create_connection((sys.argv[1], 7000)) as end: os.write(1, end.recv(1) + b"\\n")
+        except OSError as error: os.write(1, f"{error}\\n".encode())
+for _ in range(int(sys.argv[2])): threading.Thread(target=call).start()
+call()
+`;
+
+test.for([60, 300])(
+  "connect() succeeds in %i threads, also if its answer comes in the freeze",
+  async (threads) => {
+    for (const name of ["answerer", "caller"])
+      onTestFinished(async () => void (await cluster.cli(["rm", "-f", name])));
+    const run = (node: string, name: string, ...program: string[]) =>
+      cluster.must(
+        ...`run --node ${node} --stop-signal KILL ${name} python -- python3 -c`.split(" "),
+        ...program,
+      );
+    await run("n3", "answerer", ANSWERER);
+    await until("it to listen", async () => (await cluster.must("logs", "answerer")) !== "");
+    const { address, id } = await cluster.container("answerer");
+    const lossy = await cluster.dev.run("n3", ["ip", "netns", "exec", `gwc-${id}`, "nft", LOSE_SYNS]);
+    expect(lossy).toMatchObject({ code: 0, stderr: "" });
+    await run("n1", "caller", CALLER, address, String(threads));
+    const answers = async (): Promise<string[]> =>
+      (await cluster.must("logs", "caller")).split("\n").slice(0, -1);
+    for (const step of ["n2", "n1 --no-verify", "n2", "n1 --no-verify", ""]) {
+      const before = (await answers()).length;
+      await until("more answers", async () => (await answers()).length > before + 3 * threads);
+      if (step !== "") await cluster.must("move", "caller", ...step.split(" "));
+    }
+    expect(new Set(await answers())).toEqual(new Set(["x"]));
+  },
+);
+
 /** Connects to a closed port all the time, and deletes /asked once its last attempt has been refused. */
 const KNOCKER = `
 import os, socket

@@ -114,7 +114,7 @@ static void at_complete(int agent)
 	/* These change memory, or let the tasks' death change it, so they wait until the container belongs to this host. */
 	restore_robust_lists();
 	remove_segments();
-	resume_waits();
+	resume_waits(&made);
 	open_gate(&made);
 }
 

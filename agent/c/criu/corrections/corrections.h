@@ -112,7 +112,8 @@ void note_call(struct seized *task);
 void skip_signal_return(pid_t tid);
 void put_calls_back(void);
 void interrupt_calls(void);
-void resume_waits(void);
+/* `crowd` are the pids of tasks that CRIU does not know. */
+void resume_waits(const struct bytes *crowd);
 
 /* timers.c */
 int without_main_thread(int folder, int timers);

@@ -86,9 +86,26 @@ void interrupt_calls(void)
 	}
 }
 
-void resume_waits(void)
+/* A connection may have come about while its thread was stopped in connect(2). On a restored socket, the repeated call gets EISCONN. */
+static void finish_connect(pid_t tid)
 {
+	struct user_regs_struct registers;
+	if (ptrace(PTRACE_GETREGS, tid, NULL, &registers) != 0 || registers.orig_rax != SYS_connect || restart_code(&registers) == 0)
+		return;
+	const int process = syscall(SYS_pidfd_open, status_of_task(tid).pid, 0), end = syscall(SYS_pidfd_getfd, process, registers.rdi, 0);
+	if (getpeername(end, &(struct sockaddr){ 0 }, &(socklen_t){ sizeof(struct sockaddr) }) == 0)
+		ptrace(PTRACE_POKEUSER, tid, offsetof(struct user_regs_struct, rax), 0L);
+	close(end);
+	close(process);
+}
+
+void resume_waits(const struct bytes *crowd)
+{
+	EACH(const pid_t, tid, *crowd)
+		finish_connect(*tid);
 	EACH_ENTRY(call, call) {
+		if (call->number == SYS_connect)
+			finish_connect(restored_id(call->task));
 		if (call->code != RESTART_BLOCK)
 			continue;
 		struct tracee task = restored(call->task);
