@@ -169,33 +169,30 @@ export async function* readSealedFile(
   { base, key, path }: SealedFile,
   named: (salt: Uint8Array) => void = () => undefined,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const descriptor = openSync(path, "r");
-  try {
-    const take = (length: number): Buffer => {
-      const bytes = Buffer.allocUnsafe(length);
-      if (!readFully(descriptor, bytes)) throw corrupt(path);
-      return bytes;
-    };
-    if (!take(MAGIC.byteLength).equals(MAGIC)) throw corrupt(path);
-    const salt = take(SALT_BYTES);
-    named(salt);
-    const own = fileKey(key, salt, base);
-    for (let number = 0; ; number += 1) {
-      const length = take(4).readUInt32LE();
-      if (length <= AES_GCM_TAG_BYTES || length > MAX_FRAME_BYTES) throw corrupt(path);
-      const sealed = take(length);
-      const middle = open(own, number, false, sealed);
-      const opened = middle ?? open(own, number, true, sealed);
-      if (opened === undefined) throw corrupt(path);
-      yield opened;
-      if (middle === undefined) break;
-      // Let other work run between frames: reading a large file takes a while.
-      await new Promise(setImmediate);
-    }
-    if (readFully(descriptor, Buffer.alloc(1))) throw corrupt(path);
-  } finally {
-    closeSync(descriptor);
+  using files = new DisposableStack();
+  const descriptor = files.adopt(openSync(path, "r"), closeSync);
+  const take = (length: number): Buffer => {
+    const bytes = Buffer.allocUnsafe(length);
+    if (!readFully(descriptor, bytes)) throw corrupt(path);
+    return bytes;
+  };
+  if (!take(MAGIC.byteLength).equals(MAGIC)) throw corrupt(path);
+  const salt = take(SALT_BYTES);
+  named(salt);
+  const own = fileKey(key, salt, base);
+  for (let number = 0; ; number += 1) {
+    const length = take(4).readUInt32LE();
+    if (length <= AES_GCM_TAG_BYTES || length > MAX_FRAME_BYTES) throw corrupt(path);
+    const sealed = take(length);
+    const middle = open(own, number, false, sealed);
+    const opened = middle ?? open(own, number, true, sealed);
+    if (opened === undefined) throw corrupt(path);
+    yield opened;
+    if (middle === undefined) break;
+    // Let other work run between frames: reading a large file takes a while.
+    await new Promise(setImmediate);
   }
+  if (readFully(descriptor, Buffer.alloc(1))) throw corrupt(path);
 }
 
 /** Returns undefined if these bytes are not the frame with this number. */

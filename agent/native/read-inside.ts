@@ -56,12 +56,9 @@ export function openAtOnce(path: PathLike, flags = constants.O_RDONLY): number {
 
 /** Opens an entry of an open folder only if it is a regular file, because merely opening a device can have an effect. */
 export function openRegular(entry: Buffer, flags?: number): number | undefined {
-  const found = openSync(entry, O_PATH | constants.O_NOFOLLOW);
-  try {
-    return fstatSync(found).isFile() ? openAtOnce(pathOf(found), flags) : undefined;
-  } finally {
-    closeSync(found);
-  }
+  using opened = new DisposableStack();
+  const found = opened.adopt(openSync(entry, O_PATH | constants.O_NOFOLLOW), closeSync);
+  return fstatSync(found).isFile() ? openAtOnce(pathOf(found), flags) : undefined;
 }
 
 /**
@@ -229,12 +226,9 @@ function held(folder: number | undefined, isWanted: (folder: number) => boolean)
  * is none.
  */
 function locate(root: string, path: string, resolve: bigint): number | undefined {
-  const folder = openSync(root, O_PATH | constants.O_DIRECTORY);
-  try {
-    return openBelow(folder, path, O_PATH, resolve);
-  } finally {
-    closeSync(folder);
-  }
+  using opened = new DisposableStack();
+  const folder = opened.adopt(openSync(root, O_PATH | constants.O_DIRECTORY), closeSync);
+  return openBelow(folder, path, O_PATH, resolve);
 }
 
 function openBelow(folder: number, path: string, flags: number, resolve: bigint): number | undefined {

@@ -60,10 +60,7 @@ export async function syncFolder(path: string): Promise<void> {
 }
 
 export function syncFolderSync(path: string): void {
-  const folder = openSync(path, "r");
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
-  }
+  using opened = new DisposableStack();
+  const folder = opened.adopt(openSync(path, "r"), closeSync);
+  fsyncSync(folder);
 }

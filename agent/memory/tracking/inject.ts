@@ -185,13 +185,10 @@ function findSyscallInstruction(pid: number): bigint {
   if (range === undefined) throw new GodwitError("refused", `process ${pid} has no vDSO`);
   const { end, start } = range;
   const bytes = Buffer.alloc(Math.min(end - start, VDSO_BYTES));
-  const memory = openSync(`/proc/${pid}/mem`, "r");
-  try {
-    const read = readSync(memory, bytes, 0, bytes.byteLength, start);
-    const at = bytes.subarray(0, read).indexOf(SYSCALL_INSTRUCTION);
-    if (at < 0) throw new GodwitError("refused", `process ${pid} has no syscall instruction in its vDSO`);
-    return BigInt(start + at);
-  } finally {
-    closeSync(memory);
-  }
+  using opened = new DisposableStack();
+  const memory = opened.adopt(openSync(`/proc/${pid}/mem`, "r"), closeSync);
+  const read = readSync(memory, bytes, 0, bytes.byteLength, start);
+  const at = bytes.subarray(0, read).indexOf(SYSCALL_INSTRUCTION);
+  if (at < 0) throw new GodwitError("refused", `process ${pid} has no syscall instruction in its vDSO`);
+  return BigInt(start + at);
 }

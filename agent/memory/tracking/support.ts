@@ -61,14 +61,11 @@ function withPages<T>(body: (pages: AddressRange) => T): T {
 }
 
 function whyNoSoftDirty(): string | undefined {
-  const pagemap = openSync("/proc/self/pagemap", "r");
-  try {
-    return withPages(({ start }) =>
-      isSoftDirty(pagemap, start) ? undefined : "the kernel has no soft-dirty bits",
-    );
-  } finally {
-    closeSync(pagemap);
-  }
+  using opened = new DisposableStack();
+  const pagemap = opened.adopt(openSync("/proc/self/pagemap", "r"), closeSync);
+  return withPages(({ start }) =>
+    isSoftDirty(pagemap, start) ? undefined : "the kernel has no soft-dirty bits",
+  );
 }
 
 /** Returns why write protection cannot be used, or undefined when it can. Tries it on this very process. */
