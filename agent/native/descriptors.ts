@@ -19,13 +19,11 @@ const SYS_PIDFD_GETFD = 438;
 export function takeDescriptor(pid: number, descriptor: number): number {
   const process = Number(syscall(SYS_PIDFD_OPEN, "int", pid, "uint", 0));
   if (process < 0) throw new Error(`pidfd_open(${pid}): errno ${koffi.errno()}`);
-  try {
-    const taken = Number(syscall(SYS_PIDFD_GETFD, "int", process, "int", descriptor, "uint", 0));
-    if (taken < 0) throw new Error(`pidfd_getfd(${pid}, ${descriptor}): errno ${koffi.errno()}`);
-    return taken;
-  } finally {
-    closeSync(process);
-  }
+  const taken = Number(syscall(SYS_PIDFD_GETFD, "int", process, "int", descriptor, "uint", 0));
+  const errno = koffi.errno();
+  closeSync(process);
+  if (taken < 0) throw new Error(`pidfd_getfd(${pid}, ${descriptor}): errno ${errno}`);
+  return taken;
 }
 
 /**

@@ -26,14 +26,11 @@ const TARGET_AT = 16;
 export function sendPacketsFrom(path: string, packets: readonly Buffer[]): void {
   const descriptor = withinNetwork(path, () => Number(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW)));
   if (descriptor < 0) throw failed("socket(SOCK_RAW)");
-  try {
-    for (const packet of packets) {
-      const to = Buffer.alloc(ADDRESS_BYTES);
-      to.writeUInt16LE(AF_INET, 0);
-      packet.copy(to, 4, TARGET_AT, TARGET_AT + 4);
-      sendto(descriptor, packet, packet.byteLength, 0, to, ADDRESS_BYTES);
-    }
-  } finally {
-    closeSync(descriptor);
+  using _open = { [Symbol.dispose]: () => closeSync(descriptor) };
+  for (const packet of packets) {
+    const to = Buffer.alloc(ADDRESS_BYTES);
+    to.writeUInt16LE(AF_INET, 0);
+    packet.copy(to, 4, TARGET_AT, TARGET_AT + 4);
+    sendto(descriptor, packet, packet.byteLength, 0, to, ADDRESS_BYTES);
   }
 }

@@ -125,12 +125,9 @@ export function fillInside(
 ): void {
   const found = locate(root, `${parent}/${name}`, ON_ITS_DISK);
   if (found !== undefined) {
-    try {
-      const status = fstatSync(found);
-      if (status.isFile() && (replaces || status.size === 0)) writeFileSync(pathOf(found), content);
-    } finally {
-      closeSync(found);
-    }
+    using opened = new DisposableStack();
+    const status = fstatSync(opened.adopt(found, closeSync));
+    if (status.isFile() && (replaces || status.size === 0)) writeFileSync(pathOf(found), content);
     return;
   }
   unlessThere(() => {
@@ -141,14 +138,11 @@ export function fillInside(
   if (folder === undefined) return;
   unlessThere(() => {
     // "wx" neither follows a link nor opens anything that exists.
-    const file = openSync(`${folder.path}/${name}`, "wx");
-    try {
-      writeFileSync(file, content);
-      fchmodSync(file, 0o644);
-      fchownSync(file, owner, owner);
-    } finally {
-      closeSync(file);
-    }
+    using opened = new DisposableStack();
+    const file = opened.adopt(openSync(`${folder.path}/${name}`, "wx"), closeSync);
+    writeFileSync(file, content);
+    fchmodSync(file, 0o644);
+    fchownSync(file, owner, owner);
   });
 }
 
