@@ -146,9 +146,9 @@ export class FrozenCopy implements AsyncDisposable {
 
   /** Reads the kernel state for a verification. This must come before CRIU touches the tasks, which changes some of it. */
   async #portray(): Promise<void> {
-    const { record, running, runtime, signal } = this.#copy;
+    const { record, running, signal } = this.#copy;
     const beganAt = performance.now();
-    this.#state = await takePortrait({ spec: record.spec, paths: runtime.paths, signal }, running.init.pid);
+    this.#state = await takePortrait({ spec: record.spec, signal }, running.init.pid);
     this.#portraitMs = performance.now() - beganAt;
   }
 
@@ -196,10 +196,10 @@ export class FrozenCopy implements AsyncDisposable {
   }
 
   async sendDigests(): Promise<void> {
-    const { purpose, record, runtime, signal, writer } = this.#copy;
+    const { host, purpose, record, runtime, signal, writer } = this.#copy;
     const beganAt = performance.now();
     const changing = purpose.kind === "sleep" ? purpose.changing : [];
-    const container = { spec: record.spec, paths: runtime.paths, signal, changing };
+    const container = { spec: record.spec, paths: runtime.paths, signal, logger: host.logger, changing };
     const digests = await takeDigests(container, runtime.cgroup.processes(), this.#droppedPages);
     await writer.writePieces(RecordKind.DIGESTS, [
       Digests.encode({ ...digests, state: this.#state }).finish(),

@@ -20,14 +20,14 @@ export class ArrivalCheck {
   readonly #container: Verified;
 
   constructor(job: RestoreJob, digests: Digests) {
-    const { origin, record, runtime, signal } = job;
+    const { host, origin, record, runtime, signal } = job;
     const tolerance = origin.kind === "sleep" ? origin.sleep.tolerance : undefined;
     const changing = Object.entries(tolerance ?? {}).flatMap(([name, who]) =>
       who === "writers" ? name : [],
     );
     this.#job = job;
     this.#digests = digests;
-    this.#container = { spec: record.spec, paths: runtime.paths, signal, changing };
+    this.#container = { spec: record.spec, paths: runtime.paths, signal, logger: host.logger, changing };
   }
 
   async files(): Promise<void> {

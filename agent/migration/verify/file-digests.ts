@@ -28,6 +28,7 @@ const bytesOf = (path: string): Buffer => Buffer.from(path, "latin1");
 export async function digestFiles(
   trees: readonly TreeToDigest[],
   signal: AbortSignal,
+  onFailedSync: (error: unknown) => void = () => undefined,
 ): Promise<FileDigest[]> {
   const digests: FileDigest[] = [];
   const [summer, turn] = [new PageSummer(signal), fairTurns(signal)];
@@ -35,7 +36,7 @@ export async function digestFiles(
     const [folder, place] = [tree.folder, tree.place].map((path) => Buffer.from(path).toString("latin1"));
     const btrfs = tree.hasOwnDisk && isBtrfs(tree.folder) ? lstatSync(tree.folder).dev : undefined;
     // Without this, a stored time may be one that the container has replaced. A failure must not cost a sleeper's memory.
-    if (btrfs !== undefined) await syncFileSystemAt(tree.folder).catch(() => undefined);
+    if (btrfs !== undefined) await syncFileSystemAt(tree.folder).catch(onFailedSync);
     const firstNames = new Map<bigint, string>();
     const pending = [""];
     for (let path = pending.pop(); path !== undefined; path = pending.pop()) {

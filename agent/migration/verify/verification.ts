@@ -5,6 +5,8 @@
 
 import { readFileSync, statSync } from "node:fs";
 
+import type { Logger } from "pino";
+
 import { GodwitError } from "../../../shared/error.ts";
 import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
 import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
@@ -30,6 +32,7 @@ export interface Verified {
   readonly spec: ContainerSpec;
   readonly paths: ContainerPaths;
   readonly signal: AbortSignal;
+  readonly logger: Logger;
   /** Others may write to the volumes of these names while the container sleeps, so they are left out. */
   readonly changing?: readonly string[];
 }
@@ -58,7 +61,7 @@ export async function takeDigests(
 
 /** The tasks must be stopped. */
 export const takePortrait = (
-  { signal, spec }: Verified,
+  { signal, spec }: Pick<Verified, "signal" | "spec">,
   initPid: number,
   skipsConnections = false,
 ): Promise<Portrait> =>
@@ -87,7 +90,7 @@ function refuse(difference: string | undefined): void {
 }
 
 /** Shared storage is left out: it is not copied, and others may write to it. */
-function filesOf({ changing = [], paths, signal, spec }: Verified): Promise<FileDigest[]> {
+function filesOf({ changing = [], logger, paths, signal, spec }: Verified): Promise<FileDigest[]> {
   const inMemory = memoryTreesOf(spec, paths).map(({ destination, folder }) => ({
     folder,
     place: destination,
@@ -99,7 +102,12 @@ function filesOf({ changing = [], paths, signal, spec }: Verified): Promise<File
   );
   const { upper } = layerInVolume(spec, paths) ?? paths;
   const hasOwnDisk = statSync(upper).dev !== statSync(paths.data).dev;
-  return digestFiles([{ folder: upper, place: "", hasOwnDisk }, ...inMemory, ...volumes], signal);
+  return digestFiles([{ folder: upper, place: "", hasOwnDisk }, ...inMemory, ...volumes], signal, (err) =>
+    logger.warn(
+      { err, name: spec.name },
+      "a sync has failed, so the verification may accept a file's old time",
+    ),
+  );
 }
 
 async function memoryOf(

@@ -93,7 +93,9 @@ static void finish_connect(pid_t tid)
 	if (ptrace(PTRACE_GETREGS, tid, NULL, &registers) != 0 || registers.orig_rax != SYS_connect || restart_code(&registers) == 0)
 		return;
 	const int process = syscall(SYS_pidfd_open, status_of_task(tid).pid, 0), end = syscall(SYS_pidfd_getfd, process, registers.rdi, 0);
-	if (getpeername(end, &(struct sockaddr){ 0 }, &(socklen_t){ sizeof(struct sockaddr) }) == 0)
+	if (end < 0)
+		does_not_apply(CALLS, "the socket of a connect() cannot be reached, so that call may fail with EISCONN");
+	else if (getpeername(end, &(struct sockaddr){ 0 }, &(socklen_t){ sizeof(struct sockaddr) }) == 0)
 		ptrace(PTRACE_POKEUSER, tid, offsetof(struct user_regs_struct, rax), 0L);
 	close(end);
 	close(process);
