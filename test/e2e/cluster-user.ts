@@ -141,9 +141,9 @@ export class ClusterUser {
   }
 
   /** `run` returns when the program has started, and a redis listens a moment later. */
-  async untilRedisAnswers(name: string): Promise<void> {
+  async untilRedisAnswers(name: string, patienceMs?: number): Promise<void> {
     const ping = () => this.cli(["exec", name, "--", "redis-cli", "ping"]);
-    await until(`the redis in ${name} to answer`, async () => (await ping()).stdout === "PONG\n");
+    await until(`the redis in ${name} to answer`, async () => (await ping()).stdout === "PONG\n", patienceMs);
   }
 
   /** Starts a move and returns at once. */

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { connect, ContainerSpec } from "../../services/client/mod.ts";
 import { mainPathOf } from "../ci/main-path.ts";
-import { type ContainerRow, REDIS_COMMAND, TestCluster, until } from "./cluster.ts";
+import { type ContainerRow, REDIS_COMMAND, TestCluster } from "./cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -104,7 +104,7 @@ test(
     };
     await call("Run", { spec: { name: "web", image: "redis", command: REDIS_COMMAND } });
     await expect.poll(() => call("ListContainers", {})).toMatchObject({ containers: [{ state: "running" }] });
-    expect(await until("redis to answer", () => cluster.sh("web.lab", "redis-cli ping"))).toBe("PONG\n");
+    await cluster.untilRedisAnswers("web.lab");
     expect(await call("CreateToken", { name: "more" })).toMatchObject({ code: "permission_denied" });
     await expect.poll(() => cluster.must("audit", "--who", "token:robot")).toMatch(/run .*image=redis/);
   },

@@ -2,7 +2,7 @@
 
 import { expect } from "vitest";
 
-import { HIGH_ID, IS_ISOLATED, until } from "./cluster.ts";
+import { HIGH_ID, IS_ISOLATED } from "./cluster.ts";
 import type { ClusterUser } from "./cluster-user.ts";
 
 const linesOf = (text: string): string[] =>
@@ -39,7 +39,7 @@ export async function expectSandboxMoves(cluster: ClusterUser, patienceMs?: numb
     ...["--sysctl", "net.core.somaxconn=77", "--sysctl", "kernel.msgmax=9000"],
     ...["boxed", "redis", "--", "redis-server", "--save", ""],
   );
-  await until("redis to answer", () => cluster.sh("boxed", "redis-cli ping"), patienceMs);
+  await cluster.untilRedisAnswers("boxed", patienceMs);
   await cluster.sh("boxed", "echo kept >/var/scratch/file");
   await expectEverywhere(cluster, "boxed", {
     "cd /sys/fs/cgroup; cat memory.max 2>/dev/null || cat memory/memory.limit_in_bytes": String(
@@ -87,7 +87,7 @@ export async function expectSystemContainerMoves(cluster: ClusterUser, patienceM
     "-c",
     BOOT,
   );
-  await until("redis to answer", () => cluster.sh("server", "redis-cli ping"), patienceMs);
+  await cluster.untilRedisAnswers("server", patienceMs);
   await cluster.sh(
     "server",
     `yes | head -c 70000000 | redis-cli -x set large; touch /owned /run/owned; chown 33:${HIGH_ID} /owned /run/owned`,

@@ -194,9 +194,6 @@ test("a tmpfs behind a symbolic link is refused", async () => {
 describe("a system container that has moved there and back", () => {
   beforeAll(() => expectSystemContainerMoves(cluster));
 
-  const answers = (): Promise<string> =>
-    until("redis to answer", () => cluster.sh("server", "redis-cli ping"));
-
   test("runs as nobody that the host knows", async () => {
     const { id, node } = await cluster.container("server");
     const users = cluster
@@ -249,12 +246,12 @@ describe("a system container that has moved there and back", () => {
     const { id } = await cluster.json<{ id: string }>("checkpoint", "create", "server");
     const bootId = await bootIdIn(cluster, "server");
     await cluster.must("restart", "server");
-    await answers();
+    await cluster.untilRedisAnswers("server");
     expect([bootId, readBootId()]).not.toContain(await bootIdIn(cluster, "server"));
     expect(await cluster.sh("server", "ls /shut-down; ls /run")).toBe("/shut-down\nlock\n");
     await cluster.must("stop", "server");
     await cluster.must("checkpoint", "restore", id);
-    await answers();
+    await cluster.untilRedisAnswers("server");
     expect(await cluster.sh("server", "redis-cli get moment")).toBe("then\n");
     expect(await bootIdIn(cluster, "server")).toBe(bootId);
   });
@@ -264,7 +261,7 @@ describe("a system container that has moved there and back", () => {
     // Its cgroups must be removed whatever their names are.
     await cluster.sh("server", String.raw`mkdir -p "$(printf '/sys/fs/cgroup/\377/\376')"`);
     await cluster.must("move", "server", "--mode", "cold");
-    await answers();
+    await cluster.untilRedisAnswers("server");
     expect(await cluster.sh("server", "stat -c %u:%g /owned /")).toBe(`33:${HIGH_ID}\n0:0\n`);
     const agent = await cluster.dev.node(node).agentPid();
     expect(readFileSync(`/proc/${agent}/mountinfo`, "utf8")).not.toContain(id);
@@ -274,12 +271,12 @@ describe("a system container that has moved there and back", () => {
     const { restarts } = await cluster.container("server");
     await cluster.cli(["exec", "server", "--", "reboot"]);
     await until("the reboot", async () => (await cluster.container("server")).restarts === restarts + 1);
-    await answers();
+    await cluster.untilRedisAnswers("server");
     await cluster.cli(["exec", "server", "--", "poweroff"]);
     await until("the poweroff", async () => (await cluster.container("server")).state === "exited");
     expect(await cluster.info("server")).toMatchObject({ state: "exited", restartInMs: 0 });
     await cluster.must("start", "server");
-    await answers();
+    await cluster.untilRedisAnswers("server");
   });
 });
 
