@@ -33,19 +33,16 @@ export class PagerConnection implements Disposable {
 
   static async open(imagesDir: string, signal: AbortSignal): Promise<PagerConnection> {
     // The path of the folder may be too long for the address of a socket, so it is reached through its descriptor.
-    const folder = openSync(imagesDir, "r");
+    using opened = new DisposableStack();
+    const folder = opened.adopt(openSync(imagesDir, "r"), closeSync);
+    const socket = connect(`/proc/self/fd/${folder}/${PAGES_SOCKET}`);
     try {
-      const socket = connect(`/proc/self/fd/${folder}/${PAGES_SOCKET}`);
-      try {
-        await once(socket, "connect", { signal });
-      } catch (error) {
-        socket.destroy();
-        throw error;
-      }
-      return new PagerConnection(socket);
-    } finally {
-      closeSync(folder);
+      await once(socket, "connect", { signal });
+    } catch (error) {
+      socket.destroy();
+      throw error;
     }
+    return new PagerConnection(socket);
   }
 
   /** The pages that the pager lacked when this connection was opened. */

@@ -28,15 +28,15 @@ const bytesOf = (path: string): Buffer => Buffer.from(path, "latin1");
 export async function digestFiles(
   trees: readonly TreeToDigest[],
   signal: AbortSignal,
-  onFailedSync: (error: unknown) => void = () => undefined,
+  sync = syncFileSystemAt,
 ): Promise<FileDigest[]> {
   const digests: FileDigest[] = [];
   const [summer, turn] = [new PageSummer(signal), fairTurns(signal)];
   for (const tree of trees) {
     const [folder, place] = [tree.folder, tree.place].map((path) => Buffer.from(path).toString("latin1"));
     const btrfs = tree.hasOwnDisk && isBtrfs(tree.folder) ? lstatSync(tree.folder).dev : undefined;
-    // Without this, a stored time may be one that the container has replaced. A failure must not cost a sleeper's memory.
-    if (btrfs !== undefined) await syncFileSystemAt(tree.folder).catch(onFailedSync);
+    // Without this, a stored time may be one that the container has replaced.
+    if (btrfs !== undefined) await sync(tree.folder);
     const firstNames = new Map<bigint, string>();
     const pending = [""];
     for (let path = pending.pop(); path !== undefined; path = pending.pop()) {

@@ -8,6 +8,7 @@ import { readFileSync, statSync } from "node:fs";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { isFull } from "../../../shared/files/disk-room.ts";
 import { VERIFICATION_FAILED } from "../../../proto/contract/verification.ts";
 import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -16,6 +17,7 @@ import { dumpReader } from "../../criu/dump-files/archive.ts";
 import { CORE_MAGIC, fieldsOf, imageEntries } from "../../criu/dump-files/image-entries.ts";
 import { kernelRanges } from "../../criu/dump-files/pagemap-image.ts";
 import { innerId, readText } from "../../../shared/linux/proc.ts";
+import { syncFileSystemAt } from "../../native/files.ts";
 import { memoryTreesOf } from "../../runtime/container/memory-mounts.ts";
 import { type ContainerPaths, volumeFolder } from "../../runtime/container/paths.ts";
 import { layerInVolume } from "../../runtime/mounts/root-volume.ts";
@@ -27,6 +29,8 @@ import type { ByteRange } from "./page-sums.ts";
 import type { Portrait } from "./state/facts.ts";
 import { portray } from "./state/portrait.ts";
 import { isOnStorage } from "../../volumes/shared-storage.ts";
+
+const NOT_SYNCED = "could not sync a btrfs, so the verification may accept a file's earlier time";
 
 export interface Verified {
   readonly spec: ContainerSpec;
@@ -102,12 +106,11 @@ function filesOf({ changing = [], logger, paths, signal, spec }: Verified): Prom
   );
   const { upper } = layerInVolume(spec, paths) ?? paths;
   const hasOwnDisk = statSync(upper).dev !== statSync(paths.data).dev;
-  return digestFiles([{ folder: upper, place: "", hasOwnDisk }, ...inMemory, ...volumes], signal, (err) =>
-    logger.warn(
-      { err, name: spec.name },
-      "a sync has failed, so the verification may accept a file's old time",
-    ),
-  );
+  const warn = (err: unknown): void => logger.warn({ err, name: spec.name }, NOT_SYNCED);
+  // A commit to a full disk would stop the file system. A failed one must not cost a sleeper's memory.
+  const sync = async (folder: string): Promise<void> =>
+    isFull(paths.data) ? warn("the host's disk is full") : await syncFileSystemAt(folder).catch(warn);
+  return digestFiles([{ folder: upper, place: "", hasOwnDisk }, ...inMemory, ...volumes], signal, sync);
 }
 
 async function memoryOf(
