@@ -20,14 +20,11 @@ export function mountDetachedOverlay(folder: string): number {
     if (Number(syscall(SYS_FSCONFIG, "int", context, "int", kind, "str", key, "str", value, "int", 0)) !== 0)
       throw failed(`fsconfig ${key ?? "overlay"}`);
   };
-  try {
-    for (const layer of ["lower", "upper", "work"]) set(Setting.text, `${layer}dir`, `${folder}/${layer}`);
-    set(Setting.flag, "volatile", null);
-    set(Setting.create, null, null);
-    const root = Number(syscall(SYS_FSMOUNT, "int", context, "int", CLOSE_ON_EXEC, "int", 0));
-    if (root < 0) throw failed("fsmount overlay");
-    return root;
-  } finally {
-    closeSync(context);
-  }
+  using _open = { [Symbol.dispose]: () => closeSync(context) };
+  for (const layer of ["lower", "upper", "work"]) set(Setting.text, `${layer}dir`, `${folder}/${layer}`);
+  set(Setting.flag, "volatile", null);
+  set(Setting.create, null, null);
+  const root = Number(syscall(SYS_FSMOUNT, "int", context, "int", CLOSE_ON_EXEC, "int", 0));
+  if (root < 0) throw failed("fsmount overlay");
+  return root;
 }

@@ -69,20 +69,17 @@ export class SocketLook {
     this.#seen.add(link);
     const socket = orUndefined(() => takeDescriptor(pid, descriptor));
     if (socket === undefined) return undefined; // it was closed, or the process has ended
-    try {
-      if (protocol === "NETLINK") return this.#netlink(who, socket, link);
-      if (protocol.startsWith("UNIX")) this.#unix(who, socket, link);
-      else if (isSet(optionOf(socket, IPPROTO_UDP, UDP_CORK)))
-        this.#note(
-          link,
-          "corked",
-          `${who} has a corked UDP socket (UDP_CORK)`,
-          "it can be moved once that is off",
-        );
-      return undefined;
-    } finally {
-      closeSync(socket);
-    }
+    using _open = { [Symbol.dispose]: () => closeSync(socket) };
+    if (protocol === "NETLINK") return this.#netlink(who, socket, link);
+    if (protocol.startsWith("UNIX")) this.#unix(who, socket, link);
+    else if (isSet(optionOf(socket, IPPROTO_UDP, UDP_CORK)))
+      this.#note(
+        link,
+        "corked",
+        `${who} has a corked UDP socket (UDP_CORK)`,
+        "it can be moved once that is off",
+      );
+    return undefined;
   }
 
   #netlink(who: string, socket: number, link: string): Blocker | undefined {

@@ -46,12 +46,9 @@ function readTable(path: string): string {
     openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK),
   );
   if (descriptor === undefined) return "";
-  try {
-    const stats = fstatSync(descriptor);
-    if (!stats.isFile()) return "";
-    const bytes = Buffer.alloc(Math.min(stats.size, MAX_TABLE_BYTES));
-    return bytes.toString("latin1", 0, readSync(descriptor, bytes));
-  } finally {
-    closeSync(descriptor);
-  }
+  using opened = new DisposableStack();
+  const stats = fstatSync(opened.adopt(descriptor, closeSync));
+  if (!stats.isFile()) return "";
+  const bytes = Buffer.alloc(Math.min(stats.size, MAX_TABLE_BYTES));
+  return bytes.toString("latin1", 0, readSync(descriptor, bytes));
 }
