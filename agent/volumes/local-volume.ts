@@ -4,6 +4,7 @@ import type { Logger } from "pino";
 
 import { attemptAll } from "../../shared/attempt-all.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
+import { DURING_BACKUP } from "../../proto/contract/snapshots.ts";
 import { type FileSystem, fileSystemOf } from "../../proto/contract/volumes.ts";
 import { type VolumeMoveReport, type VolumeOrder, VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { ConcurrencyLimit } from "../../shared/async/concurrency-limit.ts";
@@ -14,7 +15,7 @@ import { QuotaDisk } from "../disks/quota-disk.ts";
 import { convertCopy } from "./conversion.ts";
 import { ExtraRoom } from "./extra-room.ts";
 import { ReplicaLink } from "./replica-link.ts";
-import { commonMoment, snapshotAt } from "./snapshot-names.ts";
+import { commonMoment, describe, snapshotAt } from "./snapshot-names.ts";
 import { type Lane, type Transfer, Transfers } from "./transfers.ts";
 import { VolumeFiles } from "./volume-files.ts";
 import { makeFolder, readNotes, renameFolder, writeNotes } from "./volume-folders.ts";
@@ -204,10 +205,15 @@ export class LocalVolume {
     if (!this.disk.exists && !mayMake) throw this.#missing();
     makeFolder(this.folder);
     if (this.notes === undefined) this.note({ isUnused: !this.disk.exists });
+    const isNewMount = this.#mountedBytes === undefined;
     await this.#mount();
     const isBehind = (this.notes?.generation ?? generation) < generation;
     // A kept copy may be a replica, which has only snapshots.
     if (isBehind || (keptCopy !== "" && !this.files.hasLive)) await this.#takeOver();
+    // A backup cannot drop its snapshot if the agent or the file system fails. Without live files, it may be the last copy.
+    else if (isNewMount && this.files.hasLive)
+      for (const name of this.files.snapshots().filter((one) => describe(one).label === DURING_BACKUP))
+        await this.files.drop(name).catch((err: unknown) => this.logger.warn({ err }, `cannot drop ${name}`));
     if (this.files.hasLive) return;
     if (!mayMake) throw this.#missing();
     await this.files.makeEmpty();
