@@ -197,9 +197,6 @@ longTest("open, locked, mapped and watched files in a volume move", async () => 
       ]);
     await read("ready");
     await move(`${group} n2`);
-    // Its last check needs more than twenty pieces of work.
-    if (group === "memory")
-      await until("enough work", () => cluster.sh(group, "test $(cat /count/mapped_file_shared) -gt 25"));
     await cluster.sh(group, "touch /finish");
     expect(await read("result")).toEqual(["ok".repeat(kinds.length)]);
   }

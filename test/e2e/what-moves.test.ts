@@ -46,18 +46,6 @@ const ROUTES: Record<(typeof GROUPS)[number], readonly string[]> = {
  */
 const CHECKPOINTS = 4;
 
-/** These kinds fail unless they have done so many pieces of work, for which two fast moves leave too little time. */
-const MIN_PIECES: Record<string, number> = {
-  forks: 25,
-  vforks: 25,
-  shared_anonymous: 25,
-  shared_and_watched: 25,
-  posix_shm: 25,
-  posix_shm_unlinked: 25,
-  memfd: 25,
-  mapped_file_shared: 25,
-};
-
 const MIN_IN_CROWD: Record<string, number> = { threads: 120, siblings: 20, connections: 400 };
 
 /** The moves of these two take a minute each. In CI, test:hosts moves the first. */
@@ -127,8 +115,7 @@ describe("what a container may hold while it moves", () => {
             const now = counts(cluster, home);
             const failed = writtenBy(cluster, home, "result");
             const stuck = kinds.filter(
-              (kind) =>
-                !(kind in failed) && (now[kind] ?? 0) <= Math.max(before[kind] ?? 0, MIN_PIECES[kind] ?? 0),
+              (kind) => !(kind in failed) && (now[kind] ?? 0) <= (before[kind] ?? 0),
             );
             if (stuck.length > 0) throw new Error(`stuck: ${stuck.join(", ")}`);
             return true;

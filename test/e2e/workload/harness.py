@@ -1,7 +1,8 @@
 """Runs each kind of work named on the command line in a process of its own until /finish exists.
 
 A kind is a generator: its first `yield` says that it is set up, each later one that it has done one more piece of
-work; after a `yield` that answers False it makes its last checks and returns. What came of it is in /result/KIND:
+work; after a `yield` that answers False it makes its last checks and returns. If those need a certain amount of work,
+it does that first: on a fast machine /finish can come within half a second. What came of it is in /result/KIND:
 "ok", or the traceback.
 """
 import os, signal, sys, time, traceback

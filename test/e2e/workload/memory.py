@@ -177,7 +177,7 @@ def counting(area, at=0):
             time.sleep(0.002)
         os._exit(0)
     mine = 0
-    while (yield):
+    while (yield) or mine <= 25:
         mine += 1
         (n,) = struct.unpack_from("q", area, at)
         assert n == mine - 1, (n, mine)

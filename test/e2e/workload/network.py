@@ -93,9 +93,9 @@ def udp():
     server.bind(("0.0.0.0", 7002))
     client.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
     client.connect(("127.0.0.1", 7002))
-    name, n, lost = client.getsockname(), 0, 0
+    name, n, answered, lost = client.getsockname(), 0, 0, 0
     server.settimeout(1), client.settimeout(1)
-    while (yield):
+    while (yield) or n <= 20 or answered < n:
         n += 1
         try:
             client.send(b"%d" % n)
@@ -103,13 +103,14 @@ def udp():
             assert address == name and data == b"%d" % n
             server.sendto(data, address)
             assert client.recv(100) == data
+            answered = n
         except TimeoutError:
             lost += 1
+            assert lost <= 4, (lost, n)
             while select.select([server], [], [], 0)[0]:
                 server.recv(100)
             while select.select([client], [], [], 0)[0]:
                 client.recv(100)
-    assert lost <= 4 and n > 20, (lost, n)
     assert client.getsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST) == 1 and client.getsockname() == name
 
 

@@ -218,7 +218,7 @@ def forks():
         assert pid not in living
         living[pid] = seed
 
-    while (yield):
+    while (yield) or made <= 20:
         while len(living) < 8:
             make()
             made += 1
@@ -229,7 +229,6 @@ def forks():
     for pid, seed in living.items():
         status = os.waitpid(pid, 0)[1]
         assert os.waitstatus_to_exitcode(status) == seed, (pid, seed, status)
-    assert made > 20, made
 
 
 @kind
@@ -249,7 +248,7 @@ def vforks():
     """Spends half of its time in vfork, waiting for a child to exec or exit."""
     clone = ctypes.CDLL(None).syscall
     ended = 0
-    while (yield):
+    while (yield) or ended <= 20:
         pid = clone(56, 0x4000 | signal.SIGCHLD, 0, 0, 0, 0)  # CLONE_VFORK
         if pid == 0:
             time.sleep(0.005)
@@ -257,7 +256,6 @@ def vforks():
         assert os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]) == 200
         ended += 1
         time.sleep(0.005)
-    assert ended > 20, ended
 
 
 @kind

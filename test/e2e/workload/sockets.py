@@ -135,7 +135,7 @@ def multicast():
         socket.IPPROTO_IP, 39, socket.inet_aton(chosen) + socket.inet_aton(own) * 2  # IP_ADD_SOURCE_MEMBERSHIP
     )
     n, missed = 0, {group: 0, chosen: 0}
-    while (yield):
+    while (yield) or n <= 20:
         n += 1
         for name, one in hearers.items():
             sender.sendto(b"%d %s" % (n, name.encode()), (name, port))
@@ -148,7 +148,7 @@ def multicast():
                 missed[name] = 0
             except TimeoutError:
                 missed[name] += 1
-    assert n > 20 and missed == {group: 0, chosen: 0}, (n, missed)
+    assert missed == {group: 0, chosen: 0}, (n, missed)
 
 
 def own_address():

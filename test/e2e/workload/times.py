@@ -24,11 +24,10 @@ def timerfd():
     ticks = 0
     poll = select.poll()
     poll.register(descriptor, select.POLLIN)
-    while (yield):
+    while (yield) or ticks <= 20:
         assert poll.poll(2_000), "no tick in 2 s"
         (n,) = struct.unpack("Q", os.read(descriptor, 8))
         ticks += n
-    assert ticks > 20, ticks
     before = ticks
     until = time.monotonic() + 0.5
     while time.monotonic() < until:
