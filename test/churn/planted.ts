@@ -15,7 +15,8 @@ import { PLANTED } from "./planted-bugs.ts";
 import { runChurn, type RunOptions, type SeedResult } from "./run.ts";
 import { seedWords } from "./summary.ts";
 
-const MAX_MOVES = 40;
+/** A search ends at the first difference. Some bugs show only if a rare call falls between two rounds. */
+const MAX_MOVES = 200;
 const ORACLES = ["verification", "model"] as const;
 
 const { values } = parseArgs({
