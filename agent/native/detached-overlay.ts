@@ -20,7 +20,8 @@ export function mountDetachedOverlay(folder: string): number {
     if (Number(syscall(SYS_FSCONFIG, "int", context, "int", kind, "str", key, "str", value, "int", 0)) !== 0)
       throw failed(`fsconfig ${key ?? "overlay"}`);
   };
-  using _open = { [Symbol.dispose]: () => closeSync(context) };
+  using opened = new DisposableStack();
+  opened.adopt(context, closeSync);
   for (const layer of ["lower", "upper", "work"]) set(Setting.text, `${layer}dir`, `${folder}/${layer}`);
   set(Setting.flag, "volatile", null);
   set(Setting.create, null, null);

@@ -26,7 +26,8 @@ const TARGET_AT = 16;
 export function sendPacketsFrom(path: string, packets: readonly Buffer[]): void {
   const descriptor = withinNetwork(path, () => Number(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW)));
   if (descriptor < 0) throw failed("socket(SOCK_RAW)");
-  using _open = { [Symbol.dispose]: () => closeSync(descriptor) };
+  using opened = new DisposableStack();
+  opened.adopt(descriptor, closeSync);
   for (const packet of packets) {
     const to = Buffer.alloc(ADDRESS_BYTES);
     to.writeUInt16LE(AF_INET, 0);

@@ -69,7 +69,8 @@ export class SocketLook {
     this.#seen.add(link);
     const socket = orUndefined(() => takeDescriptor(pid, descriptor));
     if (socket === undefined) return undefined; // it was closed, or the process has ended
-    using _open = { [Symbol.dispose]: () => closeSync(socket) };
+    using opened = new DisposableStack();
+    opened.adopt(socket, closeSync);
     if (protocol === "NETLINK") return this.#netlink(who, socket, link);
     if (protocol.startsWith("UNIX")) this.#unix(who, socket, link);
     else if (isSet(optionOf(socket, IPPROTO_UDP, UDP_CORK)))
