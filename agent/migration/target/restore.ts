@@ -32,7 +32,8 @@ export async function restoreDump(job: RestoreJob): Promise<InitProcess> {
     await step("wait for the switch in the log", () => dump.awaitSwitch());
     await step("CRIU resumes", () => dump.resume());
   } catch (error) {
-    received.pager?.died.throwIfAborted();
+    // The pager also ends when CRIU has failed, and must not hide CRIU's reason.
+    if (!(error instanceof RestoreFailed)) received.pager?.died.throwIfAborted();
     dump.throwIfCriuDied(error);
     const mayBeCrowd = error instanceof RestoreFailed && hasCrowd(runtime.paths.images);
     throw mayBeCrowd
