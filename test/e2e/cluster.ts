@@ -236,9 +236,23 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
     try {
       return await super.cli(args, input);
     } catch (cause) {
-      const logs = keepLogs(this, basename(this.dev.dataDir));
-      throw new Error(`${messageOf(cause)}; the cluster's logs are in ${logs}`, { cause });
+      throw this.#withLogs(cause);
     }
+  }
+
+  /** Keeps the logs too if a command fails and leaves its reason to them. */
+  override async must(...args: string[]): Promise<string> {
+    try {
+      return await super.must(...args);
+    } catch (cause) {
+      if (!messageOf(cause).includes("log has the details")) throw cause;
+      throw this.#withLogs(cause);
+    }
+  }
+
+  #withLogs(cause: unknown): Error {
+    const logs = keepLogs(this, basename(this.dev.dataDir));
+    return new Error(`${messageOf(cause)}; the cluster's logs are in ${logs}`, { cause });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
