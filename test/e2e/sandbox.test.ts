@@ -177,6 +177,19 @@ test("a system container moves with its own mounts and mount namespaces, and nam
   await cluster.must("rm", "-f", "units");
 });
 
+test("a system container moves with a mount of a cgroup's file, as systemd makes for a sandboxed unit", async () => {
+  // CRIU reaches this mount long before the target has made so many cgroups, unless it has to wait for them.
+  const file = "/sys/fs/cgroup/units/last/cgroup.procs";
+  const cgroups = "cd /sys/fs/cgroup; mkdir units; cd units; mkdir $(seq 250) last $(seq 251 500)";
+  const script = `${cgroups}; cd /; mount --bind ${file} ${file}; touch /ready; exec sleep 9999`;
+  const flags = "--node n1 --system --cap-add SYS_ADMIN".split(" ");
+  await cluster.must("run", ...flags, "bound", "redis", "--", "sh", "-ec", script);
+  await until("its mount", () => cluster.sh("bound", "ls /ready"));
+  await cluster.must("move", "bound", "n2");
+  expect(await cluster.sh("bound", "cat /proc/1/mountinfo")).toContain(` /units/last/cgroup.procs ${file} `);
+  await cluster.must("rm", "-f", "bound");
+});
+
 test("a tmpfs behind a symbolic link is refused", async () => {
   const { code, stderr } = await cluster.cli([
     "run",

@@ -228,7 +228,7 @@ class Trial {
           onRestored: nothing,
           onFinishing: () => undefined,
         },
-        onInit: (pid) => (it.initPid = pid),
+        onInit: async (pid) => void (it.initPid = pid),
         onMounted: () => pause("mounted"),
         onReady: () => pause("ready"),
         onResuming: () => pause("resuming"),

@@ -172,7 +172,7 @@ export class Restoration implements AsyncDisposable {
           origin.kind === "sleep" || runtime.cgroup.isFrozen()
             ? undefined
             : runtime.cgroup.cpuUsageUsec() || undefined,
-        onInit: (pid) => {
+        onInit: async (pid) => {
           if (hasUserNamespace(record.spec)) checkInside(runtime.paths.userNamespace, pid);
           this.#init = runtime.initProcess(pid);
           this.#attached = runtime.attachOutput(record, pipes, this.#init, {
@@ -180,21 +180,21 @@ export class Restoration implements AsyncDisposable {
             e: partialStderr,
           });
           this.#attached.catch(() => undefined); // awaited with the settings, unless CRIU fails first
+          this.#enterCgroups = await cgroupsMade;
         },
-        onMounted: async () => void (this.#enterCgroups = await cgroupsMade),
         onRestored: () => pause("restored"),
         onFinishing: this.#finishing.resolve,
         onReady: () => pause("ready"),
         onResuming: () => pause("resuming"),
       }),
     );
-    // CRIU reads the dump meanwhile. It waits for this process before it starts the container's first task.
+    // CRIU reads the dump meanwhile. It waits in `onInit` before it restores any namespace.
     if (hasUserNamespace(record.spec)) {
       const [{ cgroup, paths }, ids] = [runtime, idRangeOf(record.spec)];
       cgroupsMade = shareDump(paths.images, ids.root).then(() =>
         isGuest(record.spec) ? restoreCgroups(cgroup.v2Folder, paths.images, ids) : undefined,
       );
-      cgroupsMade.catch(() => undefined); // `onMounted` reports it, unless CRIU fails first
+      cgroupsMade.catch(() => undefined); // `onInit` reports it, unless CRIU fails first
     }
     try {
       await this.#criu.until("restored");

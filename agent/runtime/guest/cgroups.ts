@@ -67,8 +67,8 @@ function isCgroup(value: unknown, { count, root }: IdRange): value is GuestCgrou
 export type EnterCgroups = (pids: readonly number[]) => Promise<void>;
 
 /**
- * Makes the cgroups that a dump from another host lists. That must be done before CRIU opens files, because processes
- * have those of their cgroups open. CRIU gets its answers meanwhile.
+ * Makes the cgroups that a dump from another host lists. That must be done before CRIU restores mounts, because
+ * systemd mounts files of its units' cgroups. CRIU gets its answers meanwhile.
  *
  * @throws GodwitError `refused` when the list names anything that is not the container's own
  */
