@@ -2,8 +2,7 @@
 
 import { closeSync } from "node:fs";
 
-import koffi from "koffi";
-
+import { failed } from "../../shared/linux/errno.ts";
 import { listFolder, readLink } from "../../shared/linux/proc.ts";
 import { syscall } from "../../shared/linux/system-call.ts";
 import { orUndefined } from "../../shared/or-undefined.ts";
@@ -18,11 +17,11 @@ const SYS_PIDFD_GETFD = 438;
  */
 export function takeDescriptor(pid: number, descriptor: number): number {
   const process = Number(syscall(SYS_PIDFD_OPEN, "int", pid, "uint", 0));
-  if (process < 0) throw new Error(`pidfd_open(${pid}): errno ${koffi.errno()}`);
+  if (process < 0) throw failed(`pidfd_open(${pid})`);
+  using opened = new DisposableStack();
+  opened.adopt(process, closeSync);
   const taken = Number(syscall(SYS_PIDFD_GETFD, "int", process, "int", descriptor, "uint", 0));
-  const errno = koffi.errno();
-  closeSync(process);
-  if (taken < 0) throw new Error(`pidfd_getfd(${pid}, ${descriptor}): errno ${errno}`);
+  if (taken < 0) throw failed(`pidfd_getfd(${pid}, ${descriptor})`);
   return taken;
 }
 
