@@ -74,8 +74,6 @@ export interface RestoreInputs {
   readonly closesConnections: boolean;
   /** Called when the container's first process exists, and before it gets its mounts. CRIU waits. */
   readonly onInit: (initPid: number) => Promise<void>;
-  /** Called when that process has its mounts, and before any process opens a file. CRIU waits. */
-  readonly onMounted?: () => Promise<void>;
   /**
    * Called when everything is restored and nothing runs yet. CRIU waits; if the promise rejects, it destroys
    * what it restored.
@@ -183,7 +181,6 @@ export async function restore(inputs: RestoreInputs): Promise<void> {
   const running = session.run(RequestType.RESTORE, options, async (script, pid) => {
     watch.isCriusTurn = false;
     if (script === "setup-namespaces") await inputs.onInit(pid);
-    if (script === "post-setup-namespaces") await inputs.onMounted?.();
     if (script === "post-restore") {
       demandProof(inputs.imagesDir, "restored");
       await inputs.onRestored();

@@ -211,7 +211,7 @@ class Trial {
     await using session = await this.#startRestore();
     completePlan(this.#images, settingsIn(this.#images), this.#notes, { memfds: this.#memfds });
     if (it.rootId !== 0) await shareDump(this.#images, it.rootId);
-    await using criu = new Paused<"mounted" | "ready" | "resuming">((pause) =>
+    await using criu = new Paused<"forked" | "ready" | "resuming">((pause) =>
       restore({
         ...{
           rootfs: it.root,
@@ -228,13 +228,12 @@ class Trial {
           onRestored: nothing,
           onFinishing: () => undefined,
         },
-        onInit: async (pid) => void (it.initPid = pid),
-        onMounted: () => pause("mounted"),
+        onInit: (pid) => ((it.initPid = pid), pause("forked")),
         onReady: () => pause("ready"),
         onResuming: () => pause("resuming"),
       }),
     );
-    await criu.until("mounted");
+    await criu.until("forked");
     demand(
       !/^THP_enabled:\t1/m.test(readText(`/proc/${it.initPid}/status`)),
       "memory would be restored in huge pages",
