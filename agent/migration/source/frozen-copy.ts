@@ -1,5 +1,7 @@
 /** The steps of a copy during which the container is frozen. copy.ts has their order. */
 
+import { addAbortListener } from "node:events";
+
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { type MigrationFigures, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -78,13 +80,16 @@ export class FrozenCopy implements AsyncDisposable {
 
   /** CRIU takes milliseconds to set itself up, and 60 more for a host's first dump. The container runs meanwhile. */
   async begin(): Promise<void> {
+    const { order, signal, waitingDump } = this.#copy;
+    // CRIU has not touched the container yet, so an abort may end one that hangs.
+    using _ = addAbortListener(signal, () => void waitingDump.session[Symbol.asyncDispose]());
     this.#chooseArchive();
     await this.#criu.until("begun");
     await this.#parts.volumes.meet("settled");
     // From here on this host changes things that a thaw reverts.
     recordFrozen(this.#copy, "no");
     await this.#parts.sockets.hold();
-    if (this.#copy.order.verify) this.#droppedPages = droppedPages();
+    if (order.verify) this.#droppedPages = droppedPages();
   }
 
   #chooseArchive(): void {
