@@ -81,10 +81,10 @@ export class FrozenCopy implements AsyncDisposable {
   /** CRIU takes milliseconds to set itself up, and 60 more for a host's first dump. The container runs meanwhile. */
   async begin(): Promise<void> {
     const { order, signal, waitingDump } = this.#copy;
-    // CRIU has not touched the container yet, so an abort may end one that hangs.
-    using _ = addAbortListener(signal, () => void waitingDump.session[Symbol.asyncDispose]());
     this.#chooseArchive();
-    await this.#criu.until("begun");
+    // Until its first answer CRIU has not touched the container, so an abort may end one that hangs.
+    const ending = addAbortListener(signal, () => void waitingDump.session[Symbol.asyncDispose]());
+    await this.#criu.until("begun").finally(() => ending[Symbol.dispose]());
     await this.#parts.volumes.meet("settled");
     // From here on this host changes things that a thaw reverts.
     recordFrozen(this.#copy, "no");
