@@ -61,7 +61,10 @@ export class Visitor {
       get({ path, headers: { host, ...headers }, createConnection }),
       "response",
       soon(),
-    );
+    ).catch((cause: unknown) => {
+      // The stack of a socket's error does not tell which request it was.
+      throw new Error(`${url}: ${String(cause)}`, { cause });
+    });
     return answer as IncomingMessage;
   }
 
