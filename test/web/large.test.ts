@@ -42,7 +42,8 @@ test("a person logs in with the company's account, pages through the hosts and f
   await expect.poll(() => page.locator(".tile").allTextContents()).toContain(spec?.name);
   await page.getByRole("link", { name: "Applications" }).click();
   await page.getByText("100 of 100 services steady").waitFor();
-  await page.getByLabel("Search").fill("app99");
+  // The screen that is being left has the same figures, and a search of its own.
+  await page.getByPlaceholder("Application, service").fill("app99");
   await expect.poll(() => page.getByRole("row").count()).toBe(2);
   await page.getByRole("link", { name: "app99" }).click();
   await page.getByText("and 450 more").waitFor();
