@@ -188,7 +188,7 @@ export class Restoration implements AsyncDisposable {
         onResuming: () => pause("resuming"),
       }),
     );
-    // CRIU reads the dump meanwhile. It waits in `onInit` before it restores any namespace.
+    // CRIU reads the dump meanwhile. It waits in `onInit` before it restores the mounts.
     if (hasUserNamespace(record.spec)) {
       const [{ cgroup, paths }, ids] = [runtime, idRangeOf(record.spec)];
       cgroupsMade = shareDump(paths.images, ids.root).then(() =>
