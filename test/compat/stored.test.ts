@@ -36,9 +36,7 @@ const REWORDED = [
   /^events -o json\.\d+\.message was "/,
   /^balance status -o json\.idleBecause\.\d+ was "/,
 ];
-/** A scheduler begins this periodic checkpoint by itself, some time after it has read the log. */
-const NOT_STORED = /^checkpoint ls -o json\.2 was an object, is missing$/;
-/** Leases are not stored either. On a busy machine they begin to run down before the question is asked. */
+/** Leases are not stored. On a busy machine they begin to run down before the question is asked. */
 const RUNS_DOWN = /^node ls -o json\.\d+\.lease was 3600000, is 3\d{6}$/;
 /** Intended changes, where a release was wrong. */
 const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
@@ -90,6 +88,7 @@ async function changedAnswers(release: Release, store: string): Promise<string[]
     // The others need a token or files, and `usesOf` asks them.
     questions: Object.keys(before).filter((line) => /^(?!whoami).* -o json$/.test(line)),
     clockMs: lastEventMs(before),
+    checkpoints: (before["checkpoint ls -o json"] as unknown[]).length,
     ...(outside !== undefined && {
       settings: await settingsOf(outside),
       more: (address) =>
@@ -101,7 +100,7 @@ async function changedAnswers(release: Release, store: string): Promise<string[]
         ),
     }),
   });
-  const intended = [...REWORDED, NOT_STORED, RUNS_DOWN, ...(CORRECTED[release.name] ?? [])];
+  const intended = [...REWORDED, RUNS_DOWN, ...(CORRECTED[release.name] ?? [])];
   return missing(before, answers).filter((change) => !intended.some((one) => one.test(change)));
 }
 

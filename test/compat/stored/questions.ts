@@ -67,6 +67,11 @@ interface Interview {
   readonly settings?: object;
   /** Time of the scheduler's clock when it starts. */
   readonly clockMs?: number;
+  /**
+   * Number of checkpoints to wait for. A scheduler begins a periodic one by itself, some time after it has read
+   * the log.
+   */
+  readonly checkpoints?: number;
   /** Asks the API at this address further questions. */
   readonly more?: (address: string) => Promise<Answers>;
 }
@@ -89,7 +94,7 @@ async function ask(
   scratch: string,
   nats: NatsServer,
   store: string,
-  { clockMs = Date.now(), more, questions, settings }: Interview,
+  { checkpoints = 0, clockMs = Date.now(), more, questions, settings }: Interview,
 ): Promise<Answers> {
   const socket = join(scratch, "api.sock");
   await mkdir(join(scratch, "data"));
@@ -112,7 +117,7 @@ async function ask(
   });
   const ended = once(api, "exit");
   try {
-    await ready(tree, `unix:${socket}`);
+    await ready(tree, `unix:${socket}`, checkpoints);
     const answers: { [question: string]: JsonValue } = {};
     for await (const { exitCode, line, stdout } of speak(tree, `unix:${socket}`, questions)) {
       if (exitCode !== 0) throw new Error(`'godwit ${line}' ended with exit code ${exitCode}`);
@@ -130,13 +135,18 @@ async function ask(
   }
 }
 
-async function ready(tree: string, address: string): Promise<void> {
-  const tries = Array.from({ length: ATTEMPTS }, () => "status -o json");
-  for await (const { exitCode } of speak(tree, address, tries)) {
-    if (exitCode === 0) return;
+async function ready(tree: string, address: string, checkpoints: number): Promise<void> {
+  const tries = Array.from({ length: ATTEMPTS }, () => "checkpoint ls -o json");
+  let fault = "does not answer";
+  for await (const { exitCode, stdout } of speak(tree, address, tries)) {
+    if (exitCode === 0) {
+      const { length } = JSON.parse(stdout) as unknown[];
+      if (length >= checkpoints) return;
+      fault = `lists ${length} of ${checkpoints} checkpoints`;
+    }
     await delay(ATTEMPT_MS);
   }
-  throw new Error("the scheduler does not answer");
+  throw new Error(`the scheduler ${fault}`);
 }
 
 const isObject = (value: JsonValue | undefined): value is { [key: string]: JsonValue } =>
