@@ -11,7 +11,12 @@ const SHARED = {
   // Node runs the TypeScript itself, as in production. That is faster than what Vite makes of it.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   tags: [{ name: "main", description: "the main path of a page of the manual; see test/ci/main-path.ts" }],
-  setupFiles: ["test/ci/compile-cache.ts", "test/ci/equal-buffers.ts", "test/ci/property-seed.ts"],
+  setupFiles: [
+    "test/ci/compile-cache.ts",
+    "test/ci/equal-buffers.ts",
+    "test/ci/property-seed.ts",
+    "test/ci/whole-messages.ts",
+  ],
 };
 /** Settings for tests of whole clusters on the real kernel. */
 export const CLUSTER = {
