@@ -27,6 +27,8 @@ const LONGEST_MS = LEASE_MS * 1.5;
 /** On a busy machine, the first round of a container with many processes may take minutes. */
 const SETTLE_MS = 300_000;
 const MAX_AGENT_MEGABYTES = 300;
+/** An agent returns a move's buffers when it has been idle for a second. */
+const RETURN_MS = 10_000;
 /** On a busy machine, an agent may be silent for a whole lease without a fault. That must be rare. */
 const MISSED = /^node \w+ was lost \(no report/;
 const MAX_MISSED = 0.02;
@@ -160,6 +162,17 @@ async function agentMegabytes(cluster: TestCluster): Promise<number> {
   );
 }
 
+/** Throws unless the agents come back below their limit by themselves. */
+async function memoryIsReturned(cluster: TestCluster, before: number): Promise<void> {
+  let megabytes = before;
+  await until(
+    () => `an agent to return memory; it holds ${megabytes} MB`,
+    async () => (megabytes = await agentMegabytes(cluster)) <= MAX_AGENT_MEGABYTES,
+    RETURN_MS,
+  );
+  say(`an agent had ${before} MB right after the move, and then ${megabytes} MB`);
+}
+
 let stopping = false;
 for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => (stopping = true));
 say(`seed ${seed}: ${moves} moves`);
@@ -189,7 +202,7 @@ try {
     const outcome = await move(cluster, plan);
     const megabytes = await until("the agents' memory", () => agentMegabytes(cluster));
     largest = Math.max(largest, megabytes);
-    if (megabytes > MAX_AGENT_MEGABYTES) throw new Error(`an agent holds ${megabytes} MB`);
+    if (megabytes > MAX_AGENT_MEGABYTES) await memoryIsReturned(cluster, megabytes);
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
     say(
       `${done + 1}/${moves} ${plan.tenant.name} ${outcome}; ${plan.trouble} after ${plan.afterMs} ms; ${seconds} s, ${megabytes} MB`,
