@@ -18,6 +18,7 @@ import { readBootId } from "../../shared/linux/proc.ts";
 import { mainPathOf } from "../ci/main-path.ts";
 import { HIGH_ID, IS_ISOLATED, REDIS_COMMAND, REDIS_IMAGE, TestCluster, until } from "./cluster.ts";
 import { bootIdIn, expectSandboxMoves, expectSystemContainerMoves } from "./sandbox-moves.ts";
+import { TWO_ROOTS } from "./workload-program.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -188,6 +189,16 @@ test("a system container moves with a mount of a cgroup's file, as systemd makes
   await cluster.must("move", "bound", "n2");
   expect(await cluster.sh("bound", "cat /proc/1/mountinfo")).toContain(` /units/last/cgroup.procs ${file} `);
   await cluster.must("rm", "-f", "bound");
+});
+
+test.for(["sockets", "owners"])("mount namespaces move while a user's %s are restored", async (kind) => {
+  await cluster.importImages("python");
+  const flags = "--node n1 --system --cap-add SYS_ADMIN".split(" ");
+  await cluster.must("run", ...flags, kind, "python", "--", "python3", "-c", TWO_ROOTS, kind);
+  await until("its files", () => cluster.sh(kind, "ls /tmp/mapped /tmp/opened"));
+  for (const to of ["n2", "n1"]) await cluster.must("move", kind, to);
+  expect(await cluster.sh(kind, "cat /proc/[0-9]*/maps | grep -cE '/tmp/(inner|outer)$'")).toBe("800\n");
+  await cluster.must("rm", "-f", kind);
 });
 
 test("a tmpfs behind a symbolic link is refused", async () => {

@@ -67,3 +67,6 @@ export const SHARER = readFileSync(new URL("workload/sharer.py", import.meta.url
 
 /** The text of a Python program that tries what can be done with shared memory. */
 export const LATE_SEGMENT = sourceOf("late-segment");
+
+/** The text of a Python program whose processes get in each other's way during a restore. */
+export const TWO_ROOTS = sourceOf("two-roots");

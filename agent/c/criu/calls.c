@@ -73,12 +73,10 @@ static int open_in_restore(int folder, const char *path, int flags, int mode)
 		note_terminal();
 		return open_master(folder, path, flags, mode);
 	}
-	int opened = NEXT(openat64)(folder, without_id_maps(path), is_on(SIGNALLING_FILES) ? flags & ~O_ASYNC : flags, mode);
-	/* In a user namespace, other processes cannot open a process's /proc files while it is not root. */
-	if (opened < 0 && (errno == EACCES || errno == EPERM) && hold_users()) {
-		opened = NEXT(openat64)(folder, path, flags, mode);
-		release_users();
-	}
+	int opened, tries = 0;
+	do
+		opened = NEXT(openat64)(folder, without_id_maps(path), is_on(SIGNALLING_FILES) ? flags & ~O_ASYNC : flags, mode);
+	while (opened < 0 && wait_for_access(folder, path, &tries));
 	if (opened < 0)
 		return opened;
 	/* The kernel notes this flag in open(2), but acts on it only when it is set later. */
@@ -144,6 +142,15 @@ REPLACED ssize_t readlink(const char *path, char *link, size_t room)
 	if (length <= 0 || ENTRY(dump) == NULL || sscanf(path, "/proc/self/fd/%d", &descriptor) != 1)
 		return length;
 	return other_name(descriptor, link, name_own_terminal(descriptor, link, length, room), room);
+}
+
+REPLACED ssize_t readlinkat(int folder, const char *path, char *link, size_t room)
+{
+	for (int tries = 0;;) {
+		const ssize_t length = NEXT(readlinkat)(folder, path, link, room);
+		if (length >= 0 || !wait_for_access(folder, path, &tries))
+			return length;
+	}
 }
 
 REPLACED struct dirent64 *readdir64(DIR *folder)

@@ -43,6 +43,8 @@ void pass_namespace_check(const char *path);
 int is_in_user_namespace(void);
 long userfaultfd_by_device(long flags);
 long open_tree_without_links(long folder, long path, long flags);
+/* Call this after a lookup has failed. Waits a moment and returns 1 if it should be repeated. `tries` starts at 0. */
+int wait_for_access(int folder, const char *path, int *tries);
 const char *without_id_maps(const char *path);
 const char *without_cgroups(const char *path);
 int with_pressure_trigger(const char *path, int flags, int opened);
@@ -91,9 +93,6 @@ void prepare_peer_users(void);
 int open_socket(int domain, int type, int protocol);
 int open_socket_pair(int domain, int type, int protocol, int ends[2]);
 int call_as_its_user(long call, int descriptor, long first, long second);
-/* Waits until every process of the restore is root, and keeps it so. Returns 0 if none ever changes its user. */
-int hold_users(void);
-void release_users(void);
 ssize_t peek_past_empty(int descriptor, struct msghdr *message, int flags);
 
 /* processes.c */

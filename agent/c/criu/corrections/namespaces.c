@@ -9,6 +9,9 @@
  * could not be entered. If the plan names the file of a user namespace, the first process starts in that one
  * instead. The maps of ids in the dump are then ignored, so no other host has a say in them.
  *
+ * The /proc folders of other processes. Restored processes look up each other's roots and shared memory there. In a user
+ * namespace the kernel refuses that while the other is not root: while CRIU sets a file's owner, or unix-sockets.c makes a socket.
+ *
  * Lazy pages. Processes in a user namespace may not call userfaultfd(2). They get such a descriptor from
  * /dev/userfaultfd instead (Linux 6.1). The container's cgroup forbids opening that, so CRIU inherits it,
  * and its privileged helper lends it to them.
@@ -25,6 +28,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <linux/magic.h>
 #include <linux/openat2.h>
 #include <linux/sched.h>
 #include <sched.h>
@@ -32,6 +36,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -120,6 +125,21 @@ long open_tree_without_links(long folder, long path, long flags)
 int is_in_user_namespace(void)
 {
 	return is_inside;
+}
+
+/* These come to ten seconds or more. */
+#define MAX_TRIES 100000
+#define TRY_MICROSECONDS 100
+
+int wait_for_access(int folder, const char *path, int *tries)
+{
+	struct statfs found;
+	if (!is_inside || (errno != EACCES && errno != EPERM) || (strcmp(path, "root") != 0 && strncmp(path, "fd/", 3) != 0))
+		return 0;
+	if (fstatfs(folder, &found) != 0 || found.f_type != PROC_SUPER_MAGIC || ++*tries > MAX_TRIES)
+		return 0;
+	usleep(TRY_MICROSECONDS);
+	return 1;
 }
 
 int is_first_process(const struct clone_args *child)

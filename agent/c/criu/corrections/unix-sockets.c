@@ -14,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/fsuid.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -36,9 +35,7 @@ struct account {
 static struct users {
 	struct account shown, seen;
 } marks[MAX_MARKS];
-
-/* All processes of a restore share this lock. It exists only if the plan has users. */
-static int *changing;
+static int has_users;
 
 /* A socket that this process has created with a marked type, and that may still have to listen or connect. */
 static struct made {
@@ -49,23 +46,9 @@ static struct made {
 
 void prepare_peer_users(void)
 {
-	if (ENTRY(users) != NULL && is_on(PEER_USERS))
-		changing = shared_zeros(sizeof(*changing));
+	has_users = ENTRY(users) != NULL && is_on(PEER_USERS);
 	EACH_ENTRY(users, one)
 		marks[(uint64_t)one->mark % MAX_MARKS] = (struct users){ { one->shown_uid, one->shown_gid }, { one->seen_uid, one->seen_gid } };
-}
-
-int hold_users(void)
-{
-	if (changing != NULL)
-		lock(changing);
-	return changing != NULL;
-}
-
-void release_users(void)
-{
-	if (changing != NULL)
-		unlock(changing);
 }
 
 /* The kernel resets these two settings whenever a process changes its user. */
@@ -78,14 +61,12 @@ static void become_root(void)
 		abort();
 	prctl(PR_SET_DUMPABLE, was_dumpable);
 	prctl(PR_SET_PDEATHSIG, death_signal);
-	release_users();
 	errno = error;
 }
 
 /* Changes the effective user and group, but keeps root's access to files. become_root() must follow in any case. */
 static int become(struct account user)
 {
-	hold_users();
 	was_dumpable = prctl(PR_GET_DUMPABLE);
 	prctl(PR_GET_PDEATHSIG, &death_signal);
 	if (syscall(SYS_setresgid, -1, user.gid, -1) != 0 || syscall(SYS_setresuid, -1, user.uid, -1) != 0)
@@ -96,7 +77,7 @@ static int become(struct account user)
 
 static const struct users *users_of(int domain, int type)
 {
-	return domain == AF_UNIX && changing != NULL && type >> MARK_SHIFT > 0 ? &marks[type >> MARK_SHIFT] : NULL;
+	return domain == AF_UNIX && has_users && type >> MARK_SHIFT > 0 ? &marks[type >> MARK_SHIFT] : NULL;
 }
 
 static int unmarked(int type)
