@@ -4,7 +4,6 @@
  */
 #define _GNU_SOURCE
 #include <cpuid.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 
 #include "corrections.h"

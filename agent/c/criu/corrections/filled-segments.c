@@ -8,14 +8,9 @@
  * container gets that one. In the dump, such a segment has its id for a key, and huge pages of a size that no CPU has.
  */
 #define _GNU_SOURCE
-#include <errno.h>
 #include <sched.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/shm.h>
-#include <sys/syscall.h>
-#include <unistd.h>
 
 #include "corrections.h"
 
