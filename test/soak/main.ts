@@ -164,10 +164,13 @@ async function agentMegabytes(cluster: TestCluster): Promise<number> {
 
 /** Throws unless the agents come back below their limit by themselves. */
 async function memoryIsReturned(cluster: TestCluster, before: number): Promise<void> {
-  let megabytes = before;
-  await until(
-    () => `an agent to return memory; it holds ${megabytes} MB`,
-    async () => (megabytes = await agentMegabytes(cluster)) <= MAX_AGENT_MEGABYTES,
+  const megabytes = await until(
+    "the agents to return memory",
+    async () => {
+      const now = await agentMegabytes(cluster);
+      if (now > MAX_AGENT_MEGABYTES) throw new Error(`an agent holds ${now} MB`);
+      return now;
+    },
     RETURN_MS,
   );
   say(`an agent had ${before} MB right after the move, and then ${megabytes} MB`);
