@@ -170,7 +170,9 @@ export function hasDied(pidFile: string, imagesDir: string): boolean {
   const [pager] = recorded(pidFile);
   if (pager === undefined) return false;
   const { pid, startTicks } = pager;
-  const isGone = isEnding(fieldsOfStat(readText(`/proc/${pid}/stat`))) || !isAlive(pid, startTicks);
+  // Its main thread is a zombie while the others are still ending, and `isAlive` is true until they have.
+  const fields = fieldsOfStat(readText(`/proc/${pid}/stat`));
+  const isGone = fields[0] === "Z" || isEnding(fields) || !isAlive(pid, startTicks);
   return isGone && isUnfinished(imagesDir);
 }
 
