@@ -3,6 +3,7 @@ import { once } from "node:events";
 import {
   existsSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -13,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 
 import { longTest } from "../../test/ci/test-if.ts";
 import { isAlive, processStat, signalExactly } from "../../shared/linux/process.ts";
@@ -202,6 +203,18 @@ describe("an up that fails or is interrupted", () => {
         .processes()
         .every(({ lives }) => lives),
     ).toBe(true);
+  });
+
+  test("one that is slow to list namespaces does not take those of another for remains", async () => {
+    using slow = mkdtempDisposableSync(join(tmpdir(), "gwslow-"));
+    const script = `#!/bin/sh\nuntil [ -e ${slow.path}/go ]; do sleep 0.05; done\nPATH=\${PATH#*:} exec ip "$@"\n`;
+    writeFileSync(`${slow.path}/ip`, script, { mode: 0o755 });
+    vi.stubEnv("PATH", `${slow.path}:${process.env["PATH"]}`);
+    const late = up().catch(String);
+    vi.unstubAllEnvs();
+    const cluster = await up().finally(() => writeFileSync(`${slow.path}/go`, ""));
+    expect(await late).toContain("a cluster is up");
+    expect(cluster.processes().every(({ lives }) => lives)).toBe(true);
   });
 
   test("with an API that exits at once: shows the end of its log, and leaves nothing behind", async () => {

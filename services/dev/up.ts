@@ -122,6 +122,8 @@ export async function devUp(options: DevUpOptions = {}): Promise<DevCluster> {
 /** Refuses a folder with a living cluster or with somebody else's files. Cleans up after a cluster that is dead. */
 async function makeRoom(plan: ClusterPlan, onProgress: (step: string) => void): Promise<void> {
   const { dataDir, key, markerPath } = plan;
+  // Another `up` makes its record before its namespaces, so they must be looked at in the opposite order.
+  const namespaces = await listNetns(key);
   const record = readRecord(dataDir);
   if (record !== undefined) {
     refuseLiving(record);
@@ -129,7 +131,7 @@ async function makeRoom(plan: ClusterPlan, onProgress: (step: string) => void): 
       `removing the remains of a cluster that ${record.state === "up" ? "has died" : "was never completed"}`,
     );
     await devDown(dataDir);
-  } else if ((await listNetns(key)).length > 0) {
+  } else if (namespaces.length > 0) {
     onProgress("removing the remains of a cluster whose folder is gone");
     await devDown(dataDir);
   }
