@@ -50,7 +50,8 @@ describe("a host that changes the dumps of its containers", () => {
       expect(stderr).toContain(found);
       expect(await cluster.must("events")).toContain(found);
       expect(await cluster.container("cache")).toMatchObject({ state: "running", node: "n1", restarts: 0 });
-      expect(cluster.runningOn(id)).toEqual(["n1"]);
+      // The target ends the processes that waited for the dump only after it has refused it.
+      await expect.poll(() => cluster.runningOn(id)).toEqual(["n1"]);
       expect(await cluster.must("exec", "cache", "--", "redis-cli", "ping")).toBe("PONG\n");
     },
   );
