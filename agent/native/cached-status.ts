@@ -20,6 +20,7 @@ const status = Buffer.allocUnsafeSlow(At.end);
 const KINDS = {
   [constants.S_IFREG]: "file",
   [constants.S_IFIFO]: "fifo",
+  [constants.S_IFSOCK]: "socket",
   [constants.S_IFDIR]: "folder",
   [constants.S_IFCHR]: "character-device",
   [constants.S_IFBLK]: "block-device",

@@ -67,6 +67,8 @@ export interface LocalSocket {
   readonly peer: number;
   /** Clients of a listener that no process has accepted yet. */
   readonly waiting: readonly number[];
+  /** Size of its next datagram, or of all that it has not read yet. For a listener, the waiting clients. */
+  readonly unreadBytes: number;
   /** Size of what it has sent and nobody has read yet, as the kernel counts it. For a listener, its backlog. */
   readonly sentBytes: number;
 }
@@ -172,6 +174,7 @@ function localSocketIn(answer: Buffer): LocalSocket {
       { length: (waiting?.byteLength ?? 0) / 4 },
       (_, at) => waiting?.readUInt32LE(at * 4) ?? 0,
     ),
+    unreadBytes: parts[Unix.queues]?.readUInt32LE(0) ?? 0,
     sentBytes: parts[Unix.queues]?.readUInt32LE(4) ?? 0,
   };
 }

@@ -5,6 +5,7 @@ import { closeSync } from "node:fs";
 import type { Blocker } from "../../../proto/gen/godwit/v1/spec.ts";
 import { orUndefined } from "../../../shared/or-undefined.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
+import { openFilesOf } from "../../native/open-files.ts";
 import { IPPROTO_UDP, SOL_SOCKET } from "../../../shared/linux/kernel-constants.ts";
 import { hasUnread, localAddressOf, optionOf, readsEmptyMessage } from "../../native/socket-state.ts";
 import { type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
@@ -15,6 +16,8 @@ const SOL_NETLINK = 270;
 const NETLINK_LIST_MEMBERSHIPS = 9;
 /** SO_PASSCRED, SO_PASSSEC and SO_PASSPIDFD each attach something about the sender to every message. */
 const ABOUT_SENDERS = [16, 34, 76];
+/** SO_TIMESTAMP and SO_TIMESTAMPNS, in their old and new forms. */
+const TIME_STAMPS = [29, 35, 63, 64];
 const SO_MEMINFO = 55;
 
 export const LOST_SENDERS =
@@ -30,6 +33,27 @@ export function lostSenders(sockets: readonly LocalSocket[]): LocalSocket[] {
   const byPeer = Map.groupBy(sockets, ({ peer }) => peer);
   return senders.filter(({ peer }) => peer === 0 || byPeer.get(peer)?.length !== 1);
 }
+
+/**
+ * Tells whether unread messages carry credentials or a time stamp, as those for systemd's journal do. CRIU refuses them.
+ * The processes must be frozen, for the reason that `SocketLook.look` gives.
+ */
+export function hasUnreadAncillary(sockets: readonly LocalSocket[], pids: () => readonly number[]): boolean {
+  const unread = new Set(sockets.filter((one) => one.unreadBytes > 0).map((one) => one.inode));
+  if (unread.size === 0) return false;
+  using taken = new DisposableStack();
+  for (const pid of pids())
+    for (const [descriptor, inode] of openFilesOf(pid, "socket")) {
+      const socket = unread.delete(inode) ? orUndefined(() => takeDescriptor(pid, descriptor)) : undefined;
+      if (socket === undefined) continue;
+      taken.adopt(socket, closeSync);
+      if (hasUnreadWith(socket, [...ABOUT_SENDERS, ...TIME_STAMPS])) return true;
+    }
+  return false;
+}
+
+const hasUnreadWith = (socket: number, options: readonly number[]): boolean =>
+  hasUnread(socket) && options.some((name) => isSet(optionOf(socket, SOL_SOCKET, name)));
 
 export interface HeldSocket {
   readonly who: string;
@@ -98,7 +122,7 @@ export class SocketLook {
   #unix(who: string, socket: number, link: string): void {
     if (readsEmptyMessage(socket))
       this.#unread(link, `${who} does not read an empty datagram in a unix socket`);
-    else if (hasUnread(socket) && ABOUT_SENDERS.some((name) => isSet(optionOf(socket, SOL_SOCKET, name))))
+    else if (hasUnreadWith(socket, ABOUT_SENDERS))
       this.#unread(link, `${who} does not read messages that carry their sender's credentials (SO_PASSCRED)`);
   }
 

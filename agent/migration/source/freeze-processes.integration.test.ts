@@ -1,9 +1,45 @@
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 
 import { expect, onTestFinished, test } from "vitest";
 
+import type { NetworkPlug } from "../../runtime/network/plug.ts";
+import { listLocal } from "../preflight/sockets.ts";
 import { freezeAtRest } from "./freeze-processes.ts";
+
+const PYTHON = ["--pid", "--kill-child", "--mount-proc", "python3", "-c"];
+
+/** Runs the freeze on a program that takes its next step at each attempt in `stepsAt`. Returns the number of attempts. */
+async function countFreezes(
+  child: ChildProcessWithoutNullStreams,
+  stepsAt: readonly number[],
+  pids: readonly number[],
+  network: Partial<NetworkPlug>,
+): Promise<number> {
+  let freezes = 0;
+  const freeze = async (): Promise<void> => {
+    freezes += 1;
+    if (!stepsAt.includes(freezes)) return;
+    child.stdin.write("\n");
+    await once(child.stdout, "data");
+  };
+  const plug = {
+    waitingConnections: () => 0,
+    unreadDatagramBytes: () => 0,
+    localSockets: () => [],
+    unfinishedConnections: () => [],
+    ...network,
+  };
+  await freezeAtRest(
+    { cgroup: { freeze, thaw: () => {}, processes: () => pids } } as never,
+    child.pid ?? 0,
+    { plug, stragglers: { containerFrozen: () => {}, containerThawed: () => {} } } as never,
+    undefined,
+    new AbortController().signal,
+  );
+  return freezes;
+}
 
 /** The first process of a pid namespace cannot finish its exit until all others in there have been reaped. */
 const SLOW_EXIT = `
@@ -18,28 +54,33 @@ os.wait(), os.wait()
 input("gone")`;
 
 test("the freeze waits for a process that is exiting, also when other reasons have used up its attempts", async () => {
-  const child = spawn("unshare", ["--pid", "--kill-child", "--mount-proc", "python3", "-c", SLOW_EXIT]);
+  const child = spawn("unshare", [...PYTHON, SLOW_EXIT]);
   onTestFinished(() => void child.kill("SIGKILL"));
   await once(child.stdout, "data");
-  let freezes = 0;
-  const freeze = async (): Promise<void> => {
-    freezes += 1;
-    if (freezes !== 39 && freezes !== 42) return;
-    child.stdin.write("\n");
-    await once(child.stdout, "data");
-  };
-  const plug = {
-    waitingConnections: () => 1,
-    unreadDatagramBytes: () => 0,
-    localSockets: () => [],
-    unfinishedConnections: () => [],
-  };
-  await freezeAtRest(
-    { cgroup: { freeze, thaw: () => {}, processes: () => [] } } as never,
-    child.pid ?? 0,
-    { plug, stragglers: { containerFrozen: () => {}, containerThawed: () => {} } } as never,
-    undefined,
-    new AbortController().signal,
-  );
+  const freezes = await countFreezes(child, [39, 42], [], { waitingConnections: () => 1 });
   expect(freezes).toBe(42);
+});
+
+const UNREAD = `
+import socket, sys
+sender, reader = socket.socketpair(type=getattr(socket, sys.argv[1]))
+reader.setsockopt(socket.SOL_SOCKET, int(sys.argv[2]), 1)
+sender.send(b"message")
+input("sent")
+reader.recv(10)
+input("read")`;
+
+test.each([
+  ["waits for messages with credentials in a stream", "SOCK_STREAM", 16, 3],
+  ["waits for datagrams with credentials", "SOCK_DGRAM", 16, 3],
+  ["waits for datagrams with a time stamp", "SOCK_DGRAM", 29, 3],
+  ["does not wait for other messages in a unix socket", "SOCK_STREAM", 9, 1],
+])("the freeze %s", async (_, type, option, expected) => {
+  const child = spawn("unshare", ["--net", ...PYTHON, UNREAD, type, String(option)]);
+  onTestFinished(() => void child.kill("SIGKILL"));
+  await once(child.stdout, "data");
+  const { pid = 0 } = child;
+  const reader = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, "latin1"));
+  const freezes = await countFreezes(child, [3], [reader], { localSockets: () => listLocal(pid) });
+  expect(freezes).toBe(expected);
 });

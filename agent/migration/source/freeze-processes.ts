@@ -9,7 +9,7 @@ import type { ConnectionEnds } from "../../native/socket-queues.ts";
 import { hasUnreadNetlink } from "../../native/netlink-backlog.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
-import { LOST_SENDERS, lostSenders } from "../preflight/sockets.ts";
+import { hasUnreadAncillary, LOST_SENDERS, lostSenders } from "../preflight/sockets.ts";
 import { finishAsyncIo } from "./finish-io.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { halfReadFolder } from "../preflight/folders.ts";
@@ -120,6 +120,7 @@ export async function freezeAtRest(
     const arriving =
       losesSenders ||
       plug.waitingConnections() > 0 ||
+      hasUnreadAncillary(local, pids) ||
       (tries <= LOCAL_CONNECTION_LOOKS && local.some(({ waiting }) => waiting.length > 0)) ||
       (tries <= NETLINK_LOOKS && hasUnreadNetlink(initPid));
     const { vfork, ending, exitCodes } = await settled(initPid, signal);
