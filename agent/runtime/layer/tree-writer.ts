@@ -282,13 +282,11 @@ export class TreeWriter {
       throw new GodwitError("corrupt", `cannot change '${shown}': it is not a file on this host`);
     }
     const descriptor = openSync(full, constants.O_WRONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    try {
-      ftruncateSync(descriptor, entry.sizeBytes);
-      for (const { offset, length } of entry.cleared) await clear(descriptor, offset, length);
-      await this.#writeContent(descriptor, entry, body);
-    } finally {
-      closeSync(descriptor);
-    }
+    using opened = new DisposableStack();
+    opened.adopt(descriptor, closeSync);
+    ftruncateSync(descriptor, entry.sizeBytes);
+    for (const { offset, length } of entry.cleared) await clear(descriptor, offset, length);
+    await this.#writeContent(descriptor, entry, body);
   }
 
   async #writeFile(
@@ -297,12 +295,8 @@ export class TreeWriter {
     body: AsyncIterable<Uint8Array>,
   ): Promise<void> {
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-    const descriptor = openSync(full, flags, 0o600);
-    try {
-      await this.#writeContent(descriptor, entry, body);
-    } finally {
-      closeSync(descriptor);
-    }
+    using opened = new DisposableStack();
+    await this.#writeContent(opened.adopt(openSync(full, flags, 0o600), closeSync), entry, body);
   }
 
   async #writeContent(
