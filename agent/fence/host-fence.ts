@@ -168,15 +168,11 @@ export class HostFence implements Disposable {
     const asked = Promise.withResolvers<FenceAnswer | undefined>();
     this.#waiting.push(asked);
     socket.write(encodeOrder(what, untilNs));
-    const timer = setTimeout(() => {
+    using _timer = setTimeout(() => {
       this.#fault = "the fence of this host does not answer";
       socket.destroy();
     }, ANSWER_WITHIN_MS);
-    try {
-      return await asked.promise;
-    } finally {
-      clearTimeout(timer);
-    }
+    return await asked.promise;
   }
 
   #confirm(answer: FenceAnswer | undefined): void {

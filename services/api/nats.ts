@@ -1,6 +1,7 @@
 /** Connects to NATS. The connection is never given up, and each change of its state makes one line in the log. */
 
 import { readFile } from "node:fs/promises";
+import { setTimeout as delay } from "node:timers/promises";
 import { connect, type NatsConnection, type NodeConnectionOptions } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 import { GodwitError, messageOf } from "../../shared/error.ts";
@@ -105,14 +106,7 @@ async function readPassword(path: string): Promise<string> {
 /** Waits. Rejects with the signal's reason when the signal aborts. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
-  const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, ms);
-  const onAbort = (): void => reject(GodwitError.from(signal.reason, "cancelled"));
-  signal.addEventListener("abort", onAbort, { once: true });
-  try {
-    await promise;
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener("abort", onAbort);
-  }
+  await delay(ms, undefined, { signal }).catch(() => {
+    throw GodwitError.from(signal.reason, "cancelled");
+  });
 }

@@ -1,5 +1,7 @@
 /** Follows a stream of the API across restarts of the API. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import { messagesOf } from "../client/api-client.ts";
 import { isUnreachable } from "../client/call-failure.ts";
@@ -30,11 +32,6 @@ export async function* followStream<R>(
       silentSinceMs ??= nowMs;
       if (signal.aborted || !isUnreachable(error) || nowMs - silentSinceMs > PATIENCE_MS) throw error;
     }
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = setTimeout(resolve, RETRY_MS);
-    signal.addEventListener("abort", () => resolve(), { once: true });
-    await promise;
-    clearTimeout(timer);
-    signal.throwIfAborted();
+    await delay(RETRY_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
   }
 }

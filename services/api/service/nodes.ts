@@ -13,6 +13,7 @@ import {
 } from "../../../proto/gen/godwit/v1/api.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { NodePowerSet } from "../../../proto/gen/godwit/v1/power.ts";
+import { withDeadline } from "../../../shared/async/deadline.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
@@ -125,15 +126,8 @@ export class NodeService {
    * must be available even then.
    */
   async #servers(): Promise<readonly LogServer[]> {
-    const { promise: timeout, resolve } = Promise.withResolvers<readonly LogServer[]>();
-    const timer = setTimeout(() => resolve([]), SERVERS_MS);
-    try {
-      return await Promise.race([this.#scheduler.servers(), timeout]);
-    } catch {
-      return []; // the warnings say that the log cannot be asked
-    } finally {
-      clearTimeout(timer);
-    }
+    // If the log cannot be asked, the warnings say so.
+    return (await withDeadline(this.#scheduler.servers(), SERVERS_MS).catch(() => undefined)) ?? [];
   }
 
   async list(): Promise<ListNodesResponse> {

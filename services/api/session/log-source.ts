@@ -9,6 +9,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { logsSubject } from "../../../proto/contract/subjects.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { waitFor } from "../follow.ts";
+import { pause } from "../nats.ts";
 import { askAgent } from "./agent-request.ts";
 import { Inbox } from "./inbox.ts";
 import { isMigrating, placeOf, type Place } from "./whereabouts.ts";
@@ -217,11 +218,7 @@ export class LogSource {
     this.#absentSinceMs ??= nowMs;
     const moved = placeOf(this.#scheduler, id)?.node !== place.node || isMigrating(this.#scheduler, id);
     if (nowMs - this.#absentSinceMs > (waits || moved ? AGENT_ABSENCE_MS : AGENT_PAUSE_MS)) throw error;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = setTimeout(resolve, RETRY_MS);
-    signal.addEventListener("abort", () => resolve(), { once: true });
-    await promise;
-    clearTimeout(timer);
+    await pause(RETRY_MS, signal).catch(() => undefined); // an abort only ends it early
   }
 
   #exists(): boolean {

@@ -132,7 +132,7 @@ async function untilSettled(
   // States from before the action, which the container may still show until its node has acted.
   const stale = ["running", "paused", "asleep"].includes(before.state) ? RUNNING : ENDED;
   const graceMs = stale === RUNNING ? (before.spec?.stopGraceSeconds || DEFAULT_GRACE_SECONDS) * 1000 : 0;
-  const timer = action === "stop" ? undefined : setTimeout(() => patience.abort(), graceMs + UNSEEN_MS);
+  using _timer = action === "stop" ? undefined : setTimeout(() => patience.abort(), graceMs + UNSEEN_MS);
   let last = before;
   let acted = action === "start" && !ENDED.has(before.state);
   try {
@@ -163,8 +163,6 @@ async function untilSettled(
     if (!patience.signal.aborted || interrupted.aborted) throw error;
     if (isUpOrOver(last, name)) return last;
     return await untilSettled(api, "start", last, interrupted, see);
-  } finally {
-    clearTimeout(timer);
   }
   throw new ExitWith(EXIT.failed, `${name} was removed in the meantime`);
 }
