@@ -95,7 +95,7 @@ export async function findWriters(given: Iterable<number>, known?: KnownWriters)
       const status = statOf(link);
       note(link, status, false);
       // Several processes may have the same socket, and one look at it is enough.
-      if (status?.kind === "other" && unixSockets.delete(status.ino))
+      if (status?.kind === "socket" && unixSockets.delete(status.ino))
         isComplete &&= !/^scm_fds: [1-9]/m.test(readText(`/proc/${pid}/fdinfo/${descriptor}`));
     }
   return { lookedAtMs, files: [...files.values()], isComplete };
