@@ -142,7 +142,9 @@ export class Rack implements AsyncDisposable {
 
   /** Returns the last log lines of Godwit's units on each machine that is on. */
   async journals(): Promise<string> {
-    const script = "journalctl -n 25 -o cat -u 'godwit*' -u nats-server";
+    // Each unit gets its own lines, or one that repeats itself would crowd out the others.
+    const script = `for unit in $(journalctl -F _SYSTEMD_UNIT | grep -E '^(godwit|nats-server)'); do
+      journalctl -n 25 -o cat -u "$unit"; done`;
     const said = this.#running
       .values()
       .map(async (one) => `--- ${one.name}\n${(await one.try(script)).stdout}`);
