@@ -2,12 +2,16 @@
 
 import { randomBytes } from "node:crypto";
 
+import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { Objm } from "@nats-io/obj";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 
-import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
+import { IMAGE_STREAM } from "../../../proto/contract/image-pieces.ts";
+import { EVENT_STREAM, IMAGE_STORE, LOG_STREAM, SNAPSHOT_STORE } from "../../../proto/contract/subjects.ts";
 import { rewriteState, startScheduler } from "../../../scheduler/mod.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
+import { until } from "../../../test/support/until.ts";
+import { NatsCluster } from "../../../scheduler/testing/nats-cluster.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { tarOf } from "../../api/image/testing/archives.ts";
@@ -57,3 +61,32 @@ test("the copy has the state and the images, and keeps a rewritten state through
     });
   }
 });
+
+test(
+  "the copy goes on when the log's leader dies just before it is asked",
+  { timeout: 120_000 },
+  async () => {
+    await using nats = await NatsCluster.start();
+    await using server = await NatsServer.start();
+    await using first = await nats.connect();
+    const { streams } = await jetstreamManager(first);
+    for (const name of [EVENT_STREAM, `OBJ_${SNAPSHOT_STORE}`, LOG_STREAM, IMAGE_STREAM])
+      await until(`the stream ${name}`, () => streams.add({ name, num_replicas: 3 }).catch(() => false));
+    await jetstream(first).publish(LOG_STREAM, "kept");
+    const { cluster } = await streams.info(LOG_STREAM);
+    const leader = nats.servers.find((_, at) => `nats${at + 1}` === cluster?.leader);
+    await using connection = await (nats.servers.find((one) => one !== leader) ?? expect.fail()).connect();
+    const request = connection.request.bind(connection);
+    vi.spyOn(connection, "request").mockImplementation(async (subject, ...rest) => {
+      if (subject === `$JS.API.STREAM.SNAPSHOT.${LOG_STREAM}`) await (leader ?? expect.fail()).kill();
+      return await request(subject, ...rest);
+    });
+
+    await saveStreams(connection, server.folder);
+
+    await using target = await server.connect();
+    await loadStreams(target, server.folder, 1);
+    const copied = await (await jetstreamManager(target)).streams.getMessage(LOG_STREAM, { seq: 1 });
+    expect(copied?.string()).toBe("kept");
+  },
+);

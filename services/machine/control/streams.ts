@@ -38,6 +38,8 @@ const WINDOW_BYTES = 256 * 1024;
 const NO_FLOW_RESPONSE = 408;
 /** An election takes seconds, and much longer on an emulated processor. */
 const PATIENCE_MS = 300_000;
+/** nats-server drops a request while nobody leads, so one that changes nothing is sent again after this long. */
+const ANSWER_MS = 15_000;
 /** Slowest expected throughput, in bytes per millisecond. The timeout for a stream is derived from it. */
 const SLOWEST_BYTES = 2_000;
 
@@ -113,7 +115,8 @@ async function save(connection: NatsConnection, name: string, folder: string): P
       chunk_size: WINDOW_BYTES / 4,
       window_size: WINDOW_BYTES,
     });
-    const { config, state } = await ask<Described>(connection, `$JS.API.STREAM.SNAPSHOT.${name}`, request);
+    const subject = `$JS.API.STREAM.SNAPSHOT.${name}`;
+    const { config, state } = await ask<Described>(connection, subject, request, ANSWER_MS).catch(passing);
     await using file = await open(`${folder}/${name}.data`, "w", 0o600);
     for await (const chunk of chunks) {
       silence.refresh();
@@ -146,7 +149,9 @@ async function save(connection: NatsConnection, name: string, folder: string): P
 export async function saveStreams(connection: NatsConnection, folder: string): Promise<void> {
   await holdingAudit(connection, async () => {
     await saveLog(connection, folder);
-    const { streams } = await ask<{ streams: string[] | null }>(connection, "$JS.API.STREAM.NAMES", "");
+    const { streams } = await patiently("nats-server does not list its streams", PATIENCE_MS, () =>
+      ask<{ streams: string[] | null }>(connection, "$JS.API.STREAM.NAMES", "", ANSWER_MS).catch(passing),
+    );
     for (const [name, what] of Object.entries(LATER_STREAMS))
       if (streams?.includes(name))
         await patiently(`this machine is too busy to copy ${what}`, PATIENCE_MS, () =>
