@@ -2,6 +2,7 @@
 
 import { mkdir, readFile } from "node:fs/promises";
 import { flushCompileCache } from "node:module";
+import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { pino, type Logger } from "pino";
 import type { NatsConnection } from "@nats-io/transport-node";
@@ -20,7 +21,7 @@ import { disksOf } from "./disks.ts";
 import { HostService } from "./membership/host-service.ts";
 import { serveJoins } from "./membership/join-server.ts";
 import { serveNatsGate } from "./membership/nats-gate.ts";
-import { connectNats, natsSettings, pause, watchNats } from "./nats.ts";
+import { connectNats, natsSettings, watchNats } from "./nats.ts";
 import { PowerCommands } from "./power-commands.ts";
 import { startApi } from "./server.ts";
 import { oneLine } from "./status.ts";
@@ -156,7 +157,7 @@ async function untilAvailable<T>(
       if (!failure.retryable || stop.aborted) throw failure;
       logger.error(`${what} cannot start yet (${oneLine(failure.message)}); retrying`);
     }
-    await pause(RETRY_MS, stop);
+    await delay(RETRY_MS, undefined, { signal: stop });
   }
 }
 

@@ -63,7 +63,7 @@ export async function connectNats(
         logger.error(`cannot reach NATS at ${config.natsUrl} (${reason}); retrying every second`);
       }
     }
-    await pause(RETRY_MS, signal);
+    await delay(RETRY_MS, undefined, { signal });
   }
 }
 
@@ -101,12 +101,4 @@ async function readPassword(path: string): Promise<string> {
   } catch (error) {
     throw new GodwitError("invalid", `cannot read natsPasswordFile: ${messageOf(error)}`, { cause: error });
   }
-}
-
-/** Waits. Rejects with the signal's reason when the signal aborts. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  signal.throwIfAborted();
-  await delay(ms, undefined, { signal }).catch(() => {
-    throw GodwitError.from(signal.reason, "cancelled");
-  });
 }

@@ -4,6 +4,7 @@
  */
 
 import { execFile } from "node:child_process";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 
 import type { Logger } from "pino";
@@ -16,7 +17,6 @@ import type { Event } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { HookConfig } from "../config-outside.ts";
 import { follow } from "../follow.ts";
-import { pause } from "../nats.ts";
 import { hookBody, hookHeaders } from "./hook-message.ts";
 
 const ATTEMPT_MS = 10_000;
@@ -78,7 +78,7 @@ async function deliver(
       parts.onDelivery(hook.name, isDropped ? "dropped" : "failed");
       if (isDropped) return;
     }
-    await pause(waitMs, signal);
+    await delay(waitMs, undefined, { signal });
   }
 }
 
@@ -110,7 +110,7 @@ export async function runHook(parts: Parts, hook: HookConfig, stopping: AbortSig
       await serve(parts, hook, term).catch((error: unknown) => {
         if (!term.aborted) logger.warn({ hook: hook.name, reason: messageOf(error) }, "a hook has to wait");
       });
-      await pause(ATTEMPT_MS, term).catch(() => undefined); // only the end of the term ends it early
+      await delay(ATTEMPT_MS, undefined, { signal: term }).catch(() => undefined);
     }
   };
   let term = new AbortController();

@@ -3,6 +3,7 @@
 import type { Logger } from "pino";
 import type { Registry } from "prom-client";
 
+import { withDeadline } from "../../../shared/async/deadline.ts";
 import { messageOf } from "../../../shared/error.ts";
 import { diskGauges, gauge } from "../../../shared/daemon/gauges.ts";
 import type { Disk } from "../../../proto/gen/godwit/v1/scheduler.ts";
@@ -62,9 +63,8 @@ export function measured(
     return [];
   };
   return async () => {
-    const late = new Promise<[]>((resolve) => setTimeout(resolve, SERVERS_MS, []).unref());
-    const servers = scheduler.leads ? await Promise.race([scheduler.servers().catch(unknown), late]) : [];
-    for (const server of servers) current.set({ server: server.name }, Number(server.current));
+    const servers = scheduler.leads ? await withDeadline(scheduler.servers().catch(unknown), SERVERS_MS) : [];
+    for (const server of servers ?? []) current.set({ server: server.name }, Number(server.current));
     const status = scheduler.status();
     leader.set(Number(scheduler.leads));
     sequence.set(status.logSequence);

@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import {
   newestNamed,
   newestOfEachIdentity,
@@ -37,7 +38,6 @@ import { RepositoryTurns } from "../backup/turns.ts";
 import { Upkeep } from "../backup/upkeep.ts";
 import { removeScratch } from "../backup/verify.ts";
 import { findContainer, findNode } from "../find.ts";
-import { pause } from "../nats.ts";
 import { ticksUntil } from "../ticks.ts";
 import { DefinitionService } from "./definitions.ts";
 import type { Copying } from "./snapshots.ts";
@@ -294,7 +294,7 @@ export class BackupService {
       } catch (error) {
         settings.logger.warn({ reason: messageOf(error) }, "a scheduled verification of backups failed");
       }
-      await pause(LOOK_EVERY_MS, stopping).catch(() => undefined); // only a stop ends it early
+      await delay(LOOK_EVERY_MS, undefined, { signal: stopping }).catch(() => undefined);
     }
   }
 
@@ -310,7 +310,7 @@ export class BackupService {
       } catch (error) {
         settings.logger.warn({ container: id, reason: messageOf(error) }, "a scheduled backup failed");
       }
-      await pause(LOOK_EVERY_MS, stopping).catch(() => undefined); // only a stop ends it early
+      await delay(LOOK_EVERY_MS, undefined, { signal: stopping }).catch(() => undefined);
     }
   }
 }

@@ -3,13 +3,13 @@
  * reading continues at the new node from the byte where it stopped: nothing is lost and nothing comes twice.
  */
 
+import { setTimeout as delay } from "node:timers/promises";
 import type { NatsConnection } from "@nats-io/transport-node";
 import { LogChunk, LogsOpen, LogsOpened } from "../../../proto/gen/godwit/v1/agent.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { logsSubject } from "../../../proto/contract/subjects.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import { waitFor } from "../follow.ts";
-import { pause } from "../nats.ts";
 import { askAgent } from "./agent-request.ts";
 import { Inbox } from "./inbox.ts";
 import { isMigrating, placeOf, type Place } from "./whereabouts.ts";
@@ -218,7 +218,7 @@ export class LogSource {
     this.#absentSinceMs ??= nowMs;
     const moved = placeOf(this.#scheduler, id)?.node !== place.node || isMigrating(this.#scheduler, id);
     if (nowMs - this.#absentSinceMs > (waits || moved ? AGENT_ABSENCE_MS : AGENT_PAUSE_MS)) throw error;
-    await pause(RETRY_MS, signal).catch(() => undefined); // an abort only ends it early
+    await delay(RETRY_MS, undefined, { signal }).catch(() => undefined);
   }
 
   #exists(): boolean {
