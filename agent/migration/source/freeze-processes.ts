@@ -91,8 +91,8 @@ export interface AtRest {
 
 /**
  * Freezes the container when no connection waits to be accepted, no process is between a vfork and its exec, and no
- * exit code or datagram would be lost. Each of these clears when the processes run a little longer, so the container is
- * thawed between attempts ("looks"). New connections must have been held off before (settleConnections).
+ * exit code, datagram or sender's credentials would be lost. Each clears when the processes run a little longer, so the
+ * container is thawed between attempts ("looks"). New connections must have been held off before (settleConnections).
  *
  * @param folders With these, it also waits until no folder is half read. A dump that is never restored need not.
  */
