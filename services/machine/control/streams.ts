@@ -147,7 +147,11 @@ async function save(connection: NatsConnection, name: string, folder: string): P
 
 /** Writes two files for each stream. The files are consistent with each other even while the cluster runs. */
 export async function saveStreams(connection: NatsConnection, folder: string): Promise<void> {
-  await holdingAudit(connection, async () => {
+  // Answering here keeps the leader from deleting segments of the audit trail, which the copy of the log may still name.
+  const hold = connection.subscribe(AUDIT_HOLD_SUBJECT, {
+    callback: (_, question) => void question.respond(),
+  });
+  try {
     await saveLog(connection, folder);
     const { streams } = await patiently("nats-server does not list its streams", PATIENCE_MS, () =>
       ask<{ streams: string[] | null }>(connection, "$JS.API.STREAM.NAMES", "", ANSWER_MS).catch(passing),
@@ -157,22 +161,12 @@ export async function saveStreams(connection: NatsConnection, folder: string): P
         await patiently(`this machine is too busy to copy ${what}`, PATIENCE_MS, () =>
           save(connection, name, folder),
         );
-  });
-  await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
-    save(connection, IMAGE_STREAM, folder),
-  );
-}
-
-/** Keeps the leader from deleting segments of the audit trail, which the copy of the log may still name. */
-async function holdingAudit(connection: NatsConnection, work: () => Promise<void>): Promise<void> {
-  const hold = connection.subscribe(AUDIT_HOLD_SUBJECT, {
-    callback: (_, question) => void question.respond(),
-  });
-  try {
-    await work();
   } finally {
     hold.unsubscribe();
   }
+  await patiently("this machine is too busy to copy the images", PATIENCE_MS, () =>
+    save(connection, IMAGE_STREAM, folder),
+  );
 }
 
 async function saveLog(connection: NatsConnection, folder: string): Promise<void> {
