@@ -10,6 +10,7 @@ import { hostFiles } from "./host-files.ts";
 /** The units start the programs in this folder. */
 const APP = "/opt/godwit/app";
 const MAX_RESTARTS = 3;
+const NATS_STOP_MS = 20_000;
 const PATIENCE = { timeoutMs: 300_000 };
 
 export const CONTROL_UNITS = ["nats-server", "godwit-api"];
@@ -59,8 +60,12 @@ export async function startUnits(units: readonly string[]): Promise<void> {
 /** Sends SIGINT: the usual stop hands clients to other servers one by one, which is slow and pointless here. */
 export async function stopNats(): Promise<void> {
   await installUnits();
-  await runCommand("systemctl", ["kill", "--signal=INT", "nats-server"]);
-  await systemctl("disable", "--now", "nats-server");
+  const send = (signal: string): Promise<unknown> =>
+    runCommand("systemctl", ["kill", "-s", signal, "nats-server"]);
+  await send("INT");
+  // It can hang at the end of its shutdown, while no scheduler runs. A kill is safe, because it syncs every write.
+  const timer = setTimeout(() => void send("KILL").catch(() => undefined), NATS_STOP_MS);
+  await systemctl("disable", "--now", "nats-server").finally(() => clearTimeout(timer));
 }
 
 /** Throws with the unit's last log line if it keeps crashing, because waiting for it would be pointless. */

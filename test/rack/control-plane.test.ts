@@ -224,9 +224,14 @@ test("a control plane grows, is upgraded, is damaged, burns down and is restored
     await m3.sh(disasters.line(line));
   await expectControl(m1, m2, m3);
 
+  // A nats-server that hangs while it stops must not hold the next change up until systemd gives up on it.
+  const hang = "/run/systemd/system/nats-server.service.d/hang.conf";
+  await m3.sh(`printf '[Service]\\nExecStop=sleep 999\\n' | install -D -m 644 /dev/stdin ${hang}
+    systemctl daemon-reload`);
   // The first machine is lost for good, in the middle of a change that it has begun.
   const changing = m1.try("godwit control-plane replace m3 m4");
   await until("m4 to be told", () => isChanging(m4));
+  await m3.sh(`rm ${hang}; systemctl daemon-reload`);
   await rack.switchOff(1, { losesDisk: true });
   await changing;
   expect((await m2.try("godwit control-plane finish")).stderr).toContain("m1 has not ended its change");
