@@ -294,7 +294,8 @@ test("the leader's machine restores the cluster when both other control machines
 
   const gone = [1, 2, 3].filter((number) => `m${number}` !== leader);
   const restore = `godwit cluster restore /cluster.age --key /backup.key --gone m${gone.join(" --gone m")}`;
-  for (const number of gone) await rack.switchOff(number, { losesDisk: true });
+  // Their disks stay, because deleting one can take longer than the 30 s for which the leader still counts.
+  await Promise.all(gone.map((number) => rack.switchOff(number)));
   // So far, the nats-servers may only be holding an election.
   expect((await survivor.try(restore)).stderr).toMatch(/the control machine at .* works/);
   await delay(30_000);
