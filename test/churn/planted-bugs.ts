@@ -12,7 +12,9 @@ export const PLANTED: readonly (Rewritten & { readonly tracking: Tracking })[] =
       {
         file: "agent/migration/pages/last-round.ts",
         line: "({ executable }) => !executable",
-        instead: "({ executable, written }) => !executable && written !== undefined",
+        // The program's own variables, below its arena, are spared: without them it hangs or exits before it can report.
+        instead:
+          "({ executable, start, written }) => !executable && (written !== undefined || start < 0x200000000000)",
       },
     ],
   },
