@@ -78,6 +78,9 @@ test("a tab refreshes its login, also after a reload, and a copy of the tab gets
   const { page } = tab;
   await page.getByRole("link", { name: "Log in with your company's account" }).click();
   await expect.poll(() => provider.refreshes).toBeGreaterThanOrEqual(2);
+  // A reload while the answer is under way would lose the new refresh token, and with it the login.
+  const msToRefresh = "JSON.parse(sessionStorage['godwit-renewal']).dueAtMs - Date.now()";
+  await expect.poll(() => page.evaluate<number>(msToRefresh)).toBeGreaterThan(3_000);
   await page.reload();
   const [copy] = await Promise.all([page.waitForEvent("popup"), page.evaluate("void window.open('/')")]);
   // The provider would end the login if both tabs used the same refresh token.
