@@ -119,8 +119,8 @@ export function leftovers(
 export function switches(cluster: TestCluster, node: string, containerId: string): number {
   let sum = 0;
   for (const pid of cluster.processesOn(node, containerId)) {
-    // A target's placeholder is no part of the container, and may be removed at any moment.
-    if (readText(`/proc/${pid}/comm`).startsWith("runc:")) continue;
+    // A target's placeholder and its waiting CRIU are no part of the container, and may be removed at any moment.
+    if (/^(runc:|criu)/.test(readText(`/proc/${pid}/comm`))) continue;
     for (const task of list(`/proc/${pid}/task`)) {
       const status = readText(`/proc/${pid}/task/${task}/status`);
       for (const match of status.matchAll(/ctxt_switches:\s+(\d+)/g)) sum += Number(match[1]);
