@@ -20,6 +20,8 @@ export class LoadClient implements AsyncDisposable {
     const [program = "", ...args] = argv;
     this.#child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
     if (this.#child.stdout === null) throw new Error("no pipe to the client");
+    // A write to a client that has died fails. `ask` reports that death, by the end of the client's output.
+    this.#child.stdin?.on("error", () => undefined);
     this.#reader = createInterface({ input: this.#child.stdout });
     this.#lines = this.#reader[Symbol.asyncIterator]();
   }
