@@ -155,10 +155,12 @@ export async function pythonTenant(
     () => Object.keys(all(first, "ready")).length === kinds.length,
     120_000,
   );
+  let moves = 0;
   return {
     name: group,
     id,
     check: async (home) => {
+      moves += 1;
       const before = all(home, "count");
       await until(
         `every kind of ${group} to work on`,
@@ -176,7 +178,7 @@ export async function pythonTenant(
       mustBeWell(home);
     },
     finish: async (home) => {
-      await cluster.sh(group, "touch /finish");
+      await cluster.sh(group, `echo ${moves} >/moves; touch /finish`);
       await until(
         `${group} to check all that it has`,
         () => Object.keys(all(home, "result")).length === kinds.length,

@@ -491,7 +491,7 @@ def inotify():
         # Events that were not read before the freeze are lost, at most once a move.
         assert seen <= want, (seen, want)
         lost += seen != want
-    assert lost <= 2, lost
+    assert lost <= moves(), lost
 
 
 @kind
@@ -521,7 +521,7 @@ def many_watches():
             lost += 1
             event = event_of_write()
         assert event == (watches[n], 0x2)
-    assert lost <= 2, lost
+    assert lost <= moves(), lost
 
 
 @kind

@@ -31,6 +31,15 @@ def write(path, text):
     os.rename(path + ".new", path)
 
 
+def moves():
+    """Returns how many moves were tried at most. A test that tries more than two says so in /moves before /finish."""
+    try:
+        with open("/moves") as file:
+            return int(file.read())
+    except FileNotFoundError:
+        return 2
+
+
 def work(name):
     try:
         generator = KINDS[name]()
