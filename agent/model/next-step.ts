@@ -3,9 +3,8 @@
  */
 
 import { type DesiredAllocation, Role } from "../../proto/gen/godwit/v1/agent.ts";
-import { HealthState, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { HealthState, MigrationMode, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { DesiredState } from "../../proto/gen/godwit/v1/log.ts";
-import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { type ContainerRecord, lacksMemory, mayResumeAlone } from "./record.ts";
 import { isAmended } from "./amendment.ts";
 import { isRestarted, leftDelayMs } from "./restart-policy.ts";

@@ -1,7 +1,6 @@
 /** Translates a container's I/O rates and weights into the files of either version of cgroups. Pure. */
 
-import { cpuWeightOf, USUAL_CPU_WEIGHT } from "../../../proto/contract/rates.ts";
-import type { Rates } from "../../../proto/contract/rates.ts";
+import { cpuWeightOf, type Rates, USUAL_CPU_WEIGHT } from "../../../proto/contract/rates.ts";
 
 export interface CgroupSetting {
   /** The controller's name in cgroup v1. */
