@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { mkdirSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
@@ -114,4 +115,15 @@ test("a paused container runs no instruction through a new agent, a fence and a 
   await until("more output", async () => (await cluster.must("logs", "still")) !== log);
   expect(await cluster.container("still")).toMatchObject({ restarts: 0, node: "n1" });
   await cluster.must("rm", "-f", "still", "witness");
+});
+
+test("a new agent removes the probe during which the last one was killed, and nothing else", async () => {
+  await cluster.must(..."run --node n1 --stop-signal KILL probed redis -- sleep 1d".split(" "));
+  await cluster.sh("probed", "echo kept >/journal-probe-mine");
+  const data = `${cluster.dev.node("n1").dataDir}/containers/${(await cluster.container("probed")).id}`;
+  mkdirSync(`${data}/journal-probe-left/upper`, { recursive: true });
+  await cluster.restartAgent("n1");
+  await expect.poll(() => readdirSync(data).toSorted(), { timeout: 30_000 }).toEqual(["upper", "work"]);
+  expect(await cluster.sh("probed", "cat /journal-probe-mine")).toBe("kept\n");
+  await cluster.must("rm", "-f", "probed");
 });

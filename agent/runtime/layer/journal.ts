@@ -29,6 +29,8 @@ import { removeUnlessMounted } from "./remove.ts";
 const READ_EVERY_MS = 20;
 /** Beyond this many changes, a full scan is faster than looking at each. */
 const MAX_CHANGES = 500_000;
+/** Prefix of the folder that a probe makes beside a writable layer. It stays if the agent is killed meanwhile. */
+export const JOURNAL_PROBE = "journal-probe-";
 
 /** Collects the changes on the whole file system, also those outside of the tree. */
 export class Changes implements FileEvents {
@@ -136,7 +138,7 @@ export class Journal implements Disposable {
   }
 
   async #hearsOverlayIn(parent: string): Promise<boolean> {
-    const folder = mkdtempSync(`${parent}/journal-probe-`);
+    const folder = mkdtempSync(`${parent}/${JOURNAL_PROBE}`);
     await using undo = new AsyncDisposableStack();
     undo.defer(() => removeUnlessMounted(Buffer.from(folder)));
     for (const layer of ["lower", "upper", "work"]) mkdirSync(`${folder}/${layer}`);
