@@ -30,7 +30,8 @@ import { makeUserNamespaces } from "../guest/namespaces.ts";
 import { reachablePath } from "../guest/staging.ts";
 import { prepareSystemd } from "../guest/systemd.ts";
 import { enforceLimits } from "../limits/container-limits.ts";
-import { QuotaDisk } from "../../disks/quota-disk.ts";
+import { JOURNAL_PROBE } from "../layer/journal.ts";
+import { layerParentIn, QuotaDisk } from "../../disks/quota-disk.ts";
 import { mountVolumes, prepareVolumeFolders } from "../mounts/container-mounts.ts";
 import { ContainerStorage } from "../mounts/container-storage.ts";
 import { type LayerFolders, layerInVolume, mountRootVolume, placeholderOf } from "../mounts/root-volume.ts";
@@ -38,7 +39,7 @@ import { expectBootId, renewBootId } from "./boot-id.ts";
 import { type BoundFile, boundFilesOf } from "./bound-files.ts";
 import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { CacheWarming, warmTreesOf } from "./cache-warming.ts";
-import { throwAway } from "../trash.ts";
+import { removeLeftovers, throwAway } from "../trash.ts";
 import { spareMemoryBytes } from "./host-reserve.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
@@ -243,6 +244,10 @@ export class ContainerRuntime {
       () => this.removePlaceholder(),
       () => this.#host.runc.forget(this.id),
     ]);
+  }
+
+  removeProbes(): Promise<void> {
+    return removeLeftovers(layerParentIn(this.paths.data), JOURNAL_PROBE, this.#host.logger);
   }
 
   async removePlaceholder(): Promise<void> {

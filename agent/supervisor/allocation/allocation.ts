@@ -19,9 +19,6 @@ import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.t
 import { CONTAINER_GONE_SUBJECT } from "../../../proto/contract/subjects.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import { JOURNAL_PROBE } from "../../runtime/layer/journal.ts";
-import { removeLeftovers } from "../../runtime/trash.ts";
-import { layerParentIn } from "../../disks/quota-disk.ts";
 import { Amending } from "./amending.ts";
 import { Finishing } from "./finishing.ts";
 import { HealthMonitor } from "./health-monitor.ts";
@@ -629,7 +626,7 @@ export class Allocation {
         () => this.#arrival.follow(this.#desired),
         // The earlier agent may have died during a freeze, for which it had lifted the limits of I/O.
         () => record && hasProcesses && this.runtime.applyOwnLimits(record.spec),
-        () => removeLeftovers(layerParentIn(this.runtime.paths.data), JOURNAL_PROBE, this.#container.logger),
+        () => this.runtime.removeProbes(),
       ]);
     } catch (error) {
       this.#container.logger.error(

@@ -106,6 +106,7 @@ export class ContainerRuntime {
   warmCache(): void {}
   applyLimits(): void {}
   applyOwnLimits(): void {}
+  removeProbes(): void {}
 
   async makeFolders(): Promise<void> {
     await Promise.resolve();
