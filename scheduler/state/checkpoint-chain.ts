@@ -1,7 +1,6 @@
 /** Incremental checkpoints, which hold only what differs from the previous one. Pure functions. */
 
-import type { Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
-import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
+import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import type { Cluster } from "./cluster.ts";
 
 /**

@@ -1,7 +1,6 @@
 /** Tells which checkpoints can be restored on which host. Pure functions. */
 
-import type { Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
-import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
+import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "./cluster.ts";
 import { hostDifferences } from "./host-match.ts";

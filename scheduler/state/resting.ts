@@ -11,8 +11,7 @@ import type {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import type { NodeUse } from "./cluster.ts";
-import { endWaiting, limitsOf, nameOf, reindex, type Cluster } from "./cluster.ts";
+import { endWaiting, limitsOf, nameOf, reindex, type Cluster, type NodeUse } from "./cluster.ts";
 import { useOf } from "./capacity.ts";
 import { isResting } from "./failover.ts";
 import { demandOf } from "./fit/demand.ts";

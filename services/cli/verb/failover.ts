@@ -1,7 +1,6 @@
 /** `failover`: shows or sets whether containers of lost nodes are started elsewhere. */
 
-import type { OutputFormat } from "../output.ts";
-import { printJson } from "../output.ts";
+import { type OutputFormat, printJson } from "../output.ts";
 import { connectApi } from "../session.ts";
 import { say } from "../say.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
