@@ -34,7 +34,7 @@ export async function convertCopy(
       let parent: string | undefined;
       for (const snapshot of files.snapshots()) {
         await using stream = files.send(snapshot, parent, signal);
-        await others.receive(snapshot, whileRoom(stream, folder, NO_ROOM), signal);
+        await others.receive(snapshot, whileRoom(stream, folder, NO_ROOM, others), signal);
         parent = snapshot;
       }
       if (present === undefined) return;

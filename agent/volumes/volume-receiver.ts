@@ -125,7 +125,8 @@ export class VolumeReceiver implements Disposable {
     if (!isImage && !isSnapshotName(snapshot))
       throw new GodwitError("corrupt", `invalid name of a snapshot ('${header.name}')`);
     if (this.#kind === "replica" && volume.order.isSwitched) volume.note({ filledBy: volume.order.peerNode });
-    const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM);
+    const inner = isImage ? undefined : volume.files;
+    const stream = whileRoom(joinedBodies({ body, header }, rest), volume.folder, NO_ROOM, inner);
     if (!this.isFrozen) return await this.#receive(volume, snapshot, stream);
     const { isWhole, pieces } = await readAhead(stream);
     this.#later(() => this.#receive(volume, snapshot, pieces));

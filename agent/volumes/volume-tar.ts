@@ -104,7 +104,7 @@ export class TarImport {
     await volume.change(() => volume.makeRoom());
     // On failure, the input must be destroyed with the real error; the iterator would destroy it with its own.
     const input = this.#input.iterator({ destroyOnReturn: false });
-    const tar = whileRoom(input, volume.folder, "the host's disk has no room for the volume");
+    const tar = whileRoom(input, volume.folder, "the host's disk has no room for the volume", volume.files);
     await unpackTar(volume.files, tar, transfer.signal, () => this.#abandoned.refresh());
     volume.note({ isUnused: false });
   }

@@ -15,14 +15,23 @@ export function roomIn(folder: string): { readonly freeBytes: number; readonly s
 /** Whether the folder's disk is so full that even a small write may fail. */
 export const isFull = (folder: string): boolean => roomIn(folder).freeBytes < FULL_BYTES;
 
-/** Yields the pieces while the folder's disk has RESERVE_BYTES free; otherwise throws with the message `refusal`. */
+/**
+ * Yields the pieces while the folder's disk has RESERVE_BYTES free; otherwise throws with the message `refusal`.
+ * @param inner a file system in a file on that disk, if the pieces go there. They take room only once it has written them.
+ */
 export async function* whileRoom(
   pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   folder: string,
   refusal: string,
+  inner?: { sync(): Promise<void> },
 ): AsyncGenerator<Uint8Array> {
+  const spareBytes = (): number => roomIn(folder).freeBytes - RESERVE_BYTES;
+  let unsyncedBytes = 0;
   for await (const piece of pieces) {
-    if (roomIn(folder).freeBytes < RESERVE_BYTES) throw new GodwitError("exhausted", refusal);
+    if (unsyncedBytes > Math.max(FULL_BYTES, spareBytes()))
+      await inner?.sync().then(() => (unsyncedBytes = 0));
+    if (spareBytes() < 0) throw new GodwitError("exhausted", refusal);
+    unsyncedBytes += piece.length;
     yield piece;
   }
 }

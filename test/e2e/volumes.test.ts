@@ -232,14 +232,15 @@ longTest(
       if (code !== 0) throw new Error(stderr);
       return stdout;
     };
-    await run("large", `--node n1 --volume large:/data:size=200m${FS}`);
+    // A btrfs of this size keeps all of the file in its cache, where the host's disk does not count it.
+    await run("large", `--node n1 --volume large:/data:size=2g${FS || ",fs=btrfs"}`);
     const sum = await cluster.sh("large", "dd if=/dev/urandom of=/data/big bs=1M count=60; md5sum /data/big");
     await godwit(`volume export large ${scratch}/large.tar`);
     // This leaves 24 MiB beside the agent's reserve.
     await onHost("mount", "-t", "tmpfs", "-o", "size=280m", "small", folder);
     try {
       for (const line of [
-        `volume create copy --size 200m --node n2 --from ${scratch}/large.tar`,
+        `volume create copy --size 2g --fs btrfs --node n2 --from ${scratch}/large.tar`,
         "clone large twin --node n2",
         "move large n2",
       ]) {
