@@ -1,8 +1,7 @@
 /** Collects this host's reports to the leader about one migration. */
 
 import type { ErrorCode, GodwitError } from "../../shared/error.ts";
-import type { MigrationPhase, MigrationReport } from "../../proto/gen/godwit/v1/agent.ts";
-import { MigrationPhase as Phase, Role } from "../../proto/gen/godwit/v1/agent.ts";
+import { MigrationPhase, type MigrationReport, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import {
   type BlackoutStep,
   type CopyProgress,
@@ -38,7 +37,7 @@ export class MigrationProgress {
   }
 
   get failed(): boolean {
-    return this.#phase === Phase.FAILED;
+    return this.#phase === MigrationPhase.FAILED;
   }
 
   get phase(): MigrationPhase {
@@ -63,12 +62,12 @@ export class MigrationProgress {
   fail(error: GodwitError): void {
     this.#error = error.message;
     this.#errorCode = error.code;
-    this.enter(Phase.FAILED);
+    this.enter(MigrationPhase.FAILED);
   }
 
   giveUp(reason: string): void {
     this.#error = reason;
-    this.enter(Phase.GIVEN_UP);
+    this.enter(MigrationPhase.GIVEN_UP);
   }
 
   figures(known: Partial<MigrationFigures>): void {
@@ -127,7 +126,7 @@ export class MigrationProgress {
       bytesDone: this.#bytesDone,
       bytesTotal: this.#bytesTotal,
       forecast: this.#forecast,
-      copy: this.#phase === Phase.COPYING ? this.#copy : undefined,
+      copy: this.#phase === MigrationPhase.COPYING ? this.#copy : undefined,
       errorCode: this.#errorCode,
       pageSession: 0,
       // Reports within the blackout are kept small.

@@ -7,7 +7,6 @@ import {
   DiscardPolicy,
   jetstream,
   JetStreamApiCodes,
-  JetStreamApiError,
   jetstreamManager,
   RetentionPolicy,
   StorageType,
@@ -20,6 +19,7 @@ import { encoded } from "../../proto/encoded.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { gapEvent } from "./events.ts";
 import { endOf, isAfter, type Place, type Placed, START } from "./event-history.ts";
+import { hasCode } from "./jetstream-log.ts";
 import { keepReplicas } from "./replicas.ts";
 
 /** Only single events reach this limit, because a stream of batches is compacted long before. */
@@ -46,9 +46,6 @@ export interface StoredEvents {
   /** True if the stream ends with a single event, which does not say whether later entries of the log had any. */
   readonly endsOpen: boolean;
 }
-
-const hasCode = (error: unknown, code: number): boolean =>
-  error instanceof JetStreamApiError && error.code === code;
 
 /** Returns a gap event for an unknown number of events that are missing before this log entry. */
 export const gapBefore = ({ atMs, sequence }: Pick<Event, "atMs" | "sequence">, fromMs: number): Placed => ({

@@ -26,7 +26,7 @@ const isConflict = (error: unknown): boolean =>
   error instanceof JetStreamApiError &&
   (error.code === JetStreamApiCodes.StreamWrongLastSequence ||
     error.code === JetStreamApiCodes.StreamWrongLastSequenceUnknown);
-const isMissing = (error: unknown, code: number): boolean =>
+export const hasCode = (error: unknown, code: number): boolean =>
   error instanceof JetStreamApiError && error.code === code;
 
 const wantedConfig = (replicas: number): Partial<StreamConfig> & { name: string } => ({
@@ -52,7 +52,7 @@ const ensureStream = async (manager: JetStreamManager, replicas: number): Promis
   try {
     ({ config } = await manager.streams.info(LOG_STREAM));
   } catch (error) {
-    if (!isMissing(error, JetStreamApiCodes.StreamNotFound)) throw error;
+    if (!hasCode(error, JetStreamApiCodes.StreamNotFound)) throw error;
     ({ config } = await manager.streams.add(wanted));
   }
   const unfit =
@@ -121,7 +121,7 @@ export class JetStreamLog implements LogStore {
       const stored = await this.#manager.streams.getMessage(LOG_STREAM, { seq: sequence });
       return stored === null ? undefined : { sequence: stored.seq, bytes: stored.data };
     } catch (error) {
-      if (isMissing(error, JetStreamApiCodes.NoMessageFound)) return undefined;
+      if (hasCode(error, JetStreamApiCodes.NoMessageFound)) return undefined;
       throw error;
     }
   }

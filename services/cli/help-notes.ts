@@ -178,7 +178,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
 
 const WIDTH = 76;
 
-const pathOf = (command: Command): string[] =>
+export const pathOf = (command: Command): string[] =>
   command.parent === null ? [] : [...pathOf(command.parent), command.name()];
 
 export function notesOf(command: Command): string {

@@ -3,9 +3,7 @@
 import type { Command, CommanderError } from "commander";
 import { distance } from "../../shared/text/suggest.ts";
 import { COMMAND_HINTS, FLAG_HINTS, SPELLINGS } from "./docker/commands.ts";
-
-const pathOf = (command: Command): string[] =>
-  command.parent === null ? [] : [...pathOf(command.parent), command.name()];
+import { pathOf } from "./help-notes.ts";
 
 const entryOf = (table: Readonly<Record<string, string>>, words: readonly string[]): string | undefined =>
   Object.hasOwn(table, words.join(" ")) ? table[words.join(" ")] : undefined;

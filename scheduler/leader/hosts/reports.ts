@@ -3,8 +3,7 @@
 import type { LeaseKnown, Load, MigrationReport, Report } from "../../../proto/gen/godwit/v1/agent.ts";
 import { Load as LoadMessage } from "../../../proto/gen/godwit/v1/agent.ts";
 import { vouchMs } from "../../../proto/contract/vouching.ts";
-import type { VoterSets } from "../../../proto/gen/godwit/v1/log.ts";
-import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { NodeState, type VoterSets } from "../../../proto/gen/godwit/v1/log.ts";
 import { fenceMarginMs, wayBackMs, withholdAfterMs } from "../../model/lease.ts";
 import { Balancer } from "../../plan/balance/balancer.ts";
 import { LoadBook } from "../../plan/balance/load.ts";

@@ -4,6 +4,7 @@ import type { DrainItem, DrainPlanItem, DrainStatus } from "../../../proto/gen/g
 import type { Column } from "../output.ts";
 import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { howWord, modeWord, textOrNull } from "../../text/words.ts";
+import { known } from "./migration.ts";
 
 const drainItem = (item: DrainItem): Record<string, unknown> => ({
   container: item.container,
@@ -84,9 +85,6 @@ export const DRAIN_COLUMNS: readonly Column<DrainLine>[] = [
   },
   { title: "REASON", cell: (line) => line.item.reason },
 ];
-
-const known = (value: number | undefined, format: (value: number) => string): string =>
-  value === undefined || value === 0 ? "-" : format(value);
 
 const ACTIONS: { readonly [action: string]: string } = {
   live: "live move",

@@ -92,7 +92,7 @@ const copyDocument = (copy: CopyProgress): Record<string, unknown> => ({
 });
 
 const rounded = (ms: number | undefined): number => Number((ms ?? 0).toFixed(3));
-const known = (value: number | undefined, format: (value: number) => string): string =>
+export const known = (value: number | undefined, format: (value: number) => string): string =>
   value === undefined || value === 0 ? "-" : format(value);
 
 export function migrationColumns(nowMs: number): Column<MigrationInfo>[] {
