@@ -1,7 +1,6 @@
 /** Drives the state machine without a log: applies commands directly. */
 
-import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
-import { AllocationState } from "../../proto/gen/godwit/v1/log.ts";
+import { AllocationState, type Command, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
 import { apply } from "../resources/apply.ts";

@@ -1,10 +1,13 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { Feature } from "../../../proto/contract/sandbox.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
+import { command } from "../../plan/command.ts";
 import { anyCommand, fitting } from "../../testing/arbitrary-command.ts";
 import { DeltaWorld } from "../../testing/delta-world.ts";
 import { idOf } from "../../testing/drive.ts";
+import { sampleNode } from "../../testing/sample.ts";
 
 const node = fc.constantFrom("n1", "n2", "n3");
 const container = fc.integer({ min: 1, max: 7 }).map(idOf);
@@ -120,3 +123,15 @@ test("leader and agents get all of each other's data, even if messages are lost,
   for (const kind of ["full", "delta", "parts", "fullWanted"] as const)
     expect(counts[kind]).toBeGreaterThan(20);
 }, 120_000);
+
+test("a node that joins again with a new feature gets the orders that depend on it", async () => {
+  const world = new DeltaWorld();
+  world.drive.run(1, "web", "n1");
+  world.command(command("sleepSecretSet", { secret: Buffer.alloc(32, 1) }));
+  await world.quiesce();
+  const info = sampleNode("n1", { features: [Feature.sleep] });
+  world.command(command("nodeJoined", { info, incarnation: "i-n1" }));
+  await world.quiesce();
+  expect(world.agent("n1").orders.allocations.get(idOf(1))?.sleep).toBeDefined();
+  expect(world.faults).toEqual([]);
+});

@@ -1,6 +1,5 @@
 /** Commands of nodes: joining, trusted keys, state, cordon, and removal. */
 
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { STREAM_KEY_BYTES } from "../../../proto/contract/stream-key.ts";
 import {
   NodeState,
@@ -60,10 +59,11 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
   if (known !== undefined) {
     const refused = keyCheck(known, info);
     if (refused !== undefined) return refused;
-    const moved =
+    const differs =
       known.info?.underlayAddress !== info.underlayAddress ||
       known.info.leasePort !== info.leasePort ||
-      known.info.features.includes(Feature.bootId) !== info.features.includes(Feature.bootId) ||
+      known.info.features.join() !== info.features.join() ||
+      known.info.keepsCopies !== info.keepsCopies ||
       !sameKey(known.info.tunnelKey ?? NO_KEY, info.tunnelKey ?? NO_KEY) ||
       // The orders of moves that are under way carry this key.
       !sameKey(known.info.streamKey, info.streamKey);
@@ -72,7 +72,9 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
     if (known.incarnation !== incarnation) Object.assign(known, { fenceMs: 0, fenceFault: "" });
     Object.assign(known, { info, incarnation });
     indexFeatures(cluster, info.name);
-    if (moved) touchPeers(cluster, info.name);
+    if (differs) touchPeers(cluster, info.name);
+    for (const held of differs ? [cluster.index.onNode, cluster.index.leaving] : [])
+      for (const container of held.get(info.name) ?? []) touchNode(cluster, info.name, { container });
     touchNode(cluster, info.name, { volumes: true });
     cluster.news.freed.add(info.name);
     return undefined;
