@@ -1,10 +1,11 @@
 /** Runs the runc program, which creates and starts the containers of this host. */
 
-import { closeSync, constants, existsSync, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, constants, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
 import { readFile, rm, rmdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { isFull } from "../../../shared/files/disk-room.ts";
 import { mustRun, runCommand, inTime } from "../../../shared/programs/command.ts";
 import { isAlive, processStat } from "../../../shared/linux/process.ts";
 import type { InitProcess } from "../../model/record.ts";
@@ -76,23 +77,15 @@ export class Runc {
     const [inputDescriptor, writeEnd] = openPipe();
     closeSync(writeEnd);
     using input = new DisposableStack();
+    const loggedBytes = statSync(this.#logFile, { throwIfNoEntry: false })?.size ?? 0;
+    const command = ["create", "--bundle", bundle, "--pid-file", pidFile, id];
     const runc = new Program(
-      [
-        ...launcher,
-        this.path,
-        ...this.globalArguments,
-        "create",
-        "--bundle",
-        bundle,
-        "--pid-file",
-        pidFile,
-        id,
-      ],
+      [...launcher, this.path, ...this.globalArguments, ...command],
       [input.adopt(inputDescriptor, closeSync), ...descriptors],
       { ...process.env, ...SHORT_LIVED },
     );
     if ((await inTime("runc create", runc, runc.exited, { signal })) !== 0)
-      throw new GodwitError("internal", `runc create: ${await this.#lastError()}`);
+      throw new GodwitError("internal", `runc create: ${await this.#errorAfter(loggedBytes)}`);
     const pid = Number(await readFile(pidFile, "utf8"));
     // runc identifies the init by its start time, which it has read inside the time namespace; correct that.
     if (launcher.some((word) => word.startsWith("--time=")))
@@ -178,10 +171,12 @@ export class Runc {
     await replaceFile(file, JSON.stringify(state), "unsynced");
   }
 
-  async #lastError(): Promise<string> {
-    const text = await readFile(this.#logFile, "utf8").catch(() => "");
-    const line = text.trim().split("\n").at(-1) ?? "";
-    return /msg="((?:[^"\\]|\\.)*)"/.exec(line)?.[1]?.replace(/\\"/g, '"') ?? (line || "no reason given");
+  /** The log's earlier lines are those of other runs. On a full disk, runc adds nothing or only the start of a line. */
+  async #errorAfter(loggedBytes: number): Promise<string> {
+    const log = await readFile(this.#logFile).catch(() => Buffer.alloc(0));
+    const line = log.toString("utf8", loggedBytes).trim().split("\n").at(-1) ?? "";
+    const reason = /msg="((?:[^"\\]|\\.)*)"/.exec(line)?.[1]?.replace(/\\"/g, '"');
+    return reason ?? (isFull(this.root) ? "the host's disk is full" : line || "no reason given");
   }
 }
 
