@@ -52,6 +52,35 @@ describe("--format", () => {
     expect(() => compileTemplate(template)(inspectFields(web))).toThrow(why),
   );
 
+  it.each([
+    ["loops in loops", `${"{{range $}}".repeat(4)}${"{{end}}".repeat(4)}`],
+    ["a text that doubles in a pipe", `{{.Name${" | json".repeat(31)}}}`],
+    ["a text that doubles in a block", `${"{{with print . .}}".repeat(31)}${"{{end}}".repeat(31)}`],
+    [
+      "a text that separates its own letters",
+      `{{with .Name${" | json".repeat(15)}}}{{join (split . "") .}}{{end}}`,
+    ],
+  ])("refuses the endless work of %s", (_, template) =>
+    expect(() => compileTemplate(template)(inspectFields(web))).toThrow("repeats or prints too much"),
+  );
+
+  const withVariables = (count: number): unknown => {
+    const env = Object.fromEntries(Array.from({ length: count }, (_, at) => [`V${at}`, "1"]));
+    return inspectFields(ContainerInfo.fromPartial({ spec: { name: "web", env } }));
+  };
+
+  it("loops over as many variables as a container can have", () => {
+    const fill = compileTemplate('{{range .Config.Env}}{{println $.Name (index (split . "=") 1)}}{{end}}');
+    expect(fill(withVariables(30_000))).toBe("web 1\n".repeat(30_000));
+  });
+
+  it("compares each of hundreds of variables with each", () => {
+    const fill = compileTemplate(
+      "{{range $a := .Config.Env}}{{range $.Config.Env}}{{if eq . $a}}x{{end}}{{end}}{{end}}",
+    );
+    expect(fill(withVariables(200))).toBe("x".repeat(200));
+  });
+
   it("has the fields of Docker's ps", () => {
     const fill = compileTemplate('{{.Names}}:{{.Status}}:{{.Label "tier"}}');
     expect([web, once].map((info) => fill(listFields(info, 0)))).toEqual([

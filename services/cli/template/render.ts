@@ -3,8 +3,9 @@
 import { invalidFormat, type Node, parseTemplate, type Pipeline, type Term } from "./parse.ts";
 import { listOf } from "../../../shared/text/shorten.ts";
 
-/** The variables by their names, and the present value under ".". */
-type Scope = Readonly<Record<string, unknown>>;
+/** The variables by their names, the present value under ".", and how many characters the template may still handle. */
+type Scope = Readonly<Record<string, unknown>> & { readonly budget: { left: number } };
+const CHARACTERS_PER_STEP = 20;
 
 /** A Map may lack any key, like labels. An object has fixed fields, so asking for another is a mistake. */
 const entriesOf = (value: unknown): [string | number, unknown][] => {
@@ -30,7 +31,7 @@ const isTrue = (value: unknown): boolean =>
 function fieldOf(value: unknown, name: string): unknown {
   if (value instanceof Map) return value.get(name);
   const fields = typeof value === "object" && !Array.isArray(value) ? (value ?? {}) : {};
-  if (Object.hasOwn(fields, name)) return (fields as Scope)[name];
+  if (Object.hasOwn(fields, name)) return (fields as Record<string, unknown>)[name];
   const known = Object.keys(fields).filter((key) => /^[A-Z]/.test(key) === /^[A-Z]/.test(name));
   const there = known.length === 0 ? ` in ${textOf(value).slice(0, 40)}` : `; use ${listOf(known)}`;
   throw invalidFormat(`there is no field ${name}${there}`);
@@ -64,10 +65,7 @@ const FUNCTIONS: Readonly<Record<string, (...values: unknown[]) => unknown>> = {
   json,
   index: (value, ...keys) => keys.reduce(indexInto, value),
   len: (value) => (typeof value === "string" ? value : entriesOf(value)).length,
-  join: (list, between) =>
-    entriesOf(list)
-      .map(([, one]) => textOf(one))
-      .join(textOf(between)),
+  join: (list, between) => Array.from(entriesOf(list), ([, one]) => textOf(one)).join(textOf(between)),
   split: (text, at) => textOf(text).split(textOf(at)),
   slice: (value, from, ...to) =>
     (Array.isArray(value) ? value : textOf(value)).slice(Number(from), ...to.map(Number)),
@@ -82,15 +80,20 @@ const FUNCTIONS: Readonly<Record<string, (...values: unknown[]) => unknown>> = {
   and: (a, ...more) => more.reduce((result, one) => (isTrue(result) ? one : result), a),
   or: (a, ...more) => more.reduce((result, one) => (isTrue(result) ? result : one), a),
 };
+const ALTERNATIVES = `${listOf(Object.keys(FUNCTIONS))}, or -o json with jq`;
 
 function call(name: string, values: readonly unknown[]): unknown {
   const known = Object.hasOwn(FUNCTIONS, name) ? FUNCTIONS[name] : undefined;
-  if (known === undefined)
-    throw invalidFormat(
-      `there is no function ${name}; use ${listOf(Object.keys(FUNCTIONS))}, or -o json with jq`,
-    );
+  if (known === undefined) throw invalidFormat(`there is no function ${name}; use ${ALTERNATIVES}`);
   if (values.length < known.length) throw invalidFormat(`${name} lacks an argument`);
   return known(...values);
+}
+
+/** Takes a value from the budget, because loops in loops and pipes can make a short template fill the memory. */
+function counted<T>(value: T, { budget }: Scope, times = 1): T {
+  budget.left -= times * (CHARACTERS_PER_STEP + (typeof value === "string" ? value : json(value)).length);
+  if (budget.left < 0) throw invalidFormat("it repeats or prints too much; use -o json with jq");
+  return value;
 }
 
 function valueOf(term: Term, scope: Scope): unknown {
@@ -105,13 +108,17 @@ function valueOf(term: Term, scope: Scope): unknown {
 function evaluate(pipeline: Pipeline, scope: Scope): unknown {
   let piped: unknown[] = [];
   for (const [head, ...rest] of pipeline) {
-    const values = [...rest.map((term) => valueOf(term, scope)), ...piped];
+    const values = [...rest.map((term) => counted(valueOf(term, scope), scope)), ...piped];
+    // Only `join` can return far more than it gets: its separator, once for each entry.
+    if (head?.kind === "function" && head.name === "join" && values.length > 1)
+      counted(values[1], scope, entriesOf(values[0]).length);
     if (head?.kind === "function") piped = [call(head.name, values)];
     else if (head !== undefined && values.length === 0) piped = [valueOf(head, scope)];
     // This is how `ps` gives a label: {{.Label "name"}}.
     else if (head?.kind === "path" && head.fields.at(-1) === "Label")
       piped = [call("index", [valueOf(head, scope), ...values])];
     else throw invalidFormat("only a function takes arguments");
+    counted(piped[0], scope);
   }
   return piped[0];
 }
@@ -127,21 +134,20 @@ function fill(node: Node, scope: Scope): string {
     return fillAll(body, { ...scope, ...named, ...(kind !== "if" && { ".": one }) });
   };
   if (!isTrue(value)) return fillAll(otherwise, scope);
-  return kind === "range"
-    ? entriesOf(value)
-        .map(([key, one]) => within(key, one))
-        .join("")
-    : within(0, value);
+  const rounds = kind === "range" ? entriesOf(value) : [[0, value]];
+  return rounds.map(([key, one]) => within(key, one)).join("");
 }
 
 const fillAll = (nodes: readonly Node[], scope: Scope): string =>
-  nodes.map((node) => fill(node, scope)).join("");
+  counted(nodes.map((node) => fill(node, scope)).join(""), scope);
 
 /**
  * Returns a function that fills the template in. The word "json" stands for the whole value.
- * @throws GodwitError `invalid` for a syntax error. The returned function throws it for an unknown field or function.
+ * @throws GodwitError `invalid` for a syntax error. The returned function throws it for an unknown field or function,
+ * and for about a thousand times the work of printing the whole value.
  */
 export function compileTemplate(template: string): (value: unknown) => string {
   const nodes = parseTemplate(template === "json" ? "{{json .}}" : template);
-  return (value) => fillAll(nodes, { ".": value, $: value });
+  const budgetFor = (value: unknown): number => 1_000 * (1_000 + json(value).length);
+  return (value) => fillAll(nodes, { ".": value, $: value, budget: { left: budgetFor(value) } });
 }

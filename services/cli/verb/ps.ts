@@ -34,10 +34,8 @@ type Printer = (containers: readonly ContainerInfo[]) => Promise<void> | void;
 
 /** As in Docker, "\t" and "\n" stand for their characters, and "table" before the template aligns it at the tabs. */
 function formatPrinter(format: string): Printer {
-  const template = format.replaceAll(
-    /\{\{.*?\}\}|\\[tn]/gs,
-    (one) => ({ "\\t": "\t", "\\n": "\n" })[one] ?? one,
-  );
+  const escapes: Record<string, string> = { "\\t": "\t", "\\n": "\n" };
+  const template = format.replaceAll(/\{\{.*?\}\}|\\[tn]/gs, (one) => escapes[one] ?? one);
   const nowMs = Date.now();
   if (!/^table\s/.test(template)) {
     const fill = compileTemplate(template);
