@@ -57,7 +57,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "The leader imports the proxy's image from /opt/godwit/images/ingress.tar on its own machine, which set-up and the package bring.",
   ],
   inspect: [
-    "Templates have fields, 'range', 'if', 'with', pipes, and the functions 'json', 'index', 'len', 'join', 'split', 'slice', 'lower', 'upper', 'print', 'println', 'printf', 'eq', 'ne', 'not', 'and' and 'or', in up to 4,096 characters. One that does about a thousand times the work of '{{json .}}' is refused.",
+    "Templates have fields, 'range', 'if', 'with', pipes, and the functions 'json', 'index', 'len', 'join', 'split', 'slice', 'lower', 'upper', 'print', 'println', 'printf', 'eq', 'ne', 'not', 'and' and 'or', in up to 4,096 characters. One that repeats '{{json .}}' hundreds of times, or does as much work, can be refused.",
   ],
   move: [
     "Containers that share volumes move as a group. It needs --mode cold if two are connected through a unix socket, or have the same named pipe or removed file open, or removed hard links in one folder. Other unix sockets are kept.",

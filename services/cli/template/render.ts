@@ -144,7 +144,7 @@ const fillAll = (nodes: readonly Node[], scope: Scope): string =>
 /**
  * Returns a function that fills the template in. The word "json" stands for the whole value.
  * @throws GodwitError `invalid` for a syntax error. The returned function throws it for an unknown field or function,
- * and for about a thousand times the work of printing the whole value.
+ * and when it has handled a thousand times the characters of the value's JSON, and a million more.
  */
 export function compileTemplate(template: string): (value: unknown) => string {
   const nodes = parseTemplate(template === "json" ? "{{json .}}" : template);
