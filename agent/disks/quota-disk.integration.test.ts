@@ -1,12 +1,9 @@
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-
 import { pino } from "pino";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 
 import { FILE_SYSTEMS } from "../../proto/contract/volumes.ts";
-import { mustRun } from "../../shared/programs/command.ts";
-import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
+import { smallDisk } from "../../test/support/small-disk.ts";
+import { unmountBelow } from "../native/remove-tree.ts";
 import { QuotaDisk } from "./quota-disk.ts";
 
 const QUOTA = 100 * 2 ** 20;
@@ -18,11 +15,7 @@ async function smallHost(): Promise<{
   disk: QuotaDisk;
   sh: (script: string) => Promise<string>;
 }> {
-  const data = mkdtempSync(`${tmpdir()}/godwit-quota-`);
-  onTestFinished(() => unmountAndRemove(data));
-  const sh = async (script: string): Promise<string> =>
-    (await mustRun("sh", ["-ec", `cd "$0"; ${script}`, data])).stdout;
-  await mustRun("mount", ["-t", "tmpfs", "-o", "size=40m", "host", data]);
+  const { folder: data, sh } = await smallDisk();
   await sh("mkdir upper; echo kept >upper/file");
   return { data, disk: new QuotaDisk(data, pino({ enabled: false })), sh };
 }

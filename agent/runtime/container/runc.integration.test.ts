@@ -1,11 +1,9 @@
-import { closeSync, mkdtempSync, openSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, openSync } from "node:fs";
 
 import { expect, onTestFinished, test } from "vitest";
 
-import { mustRun } from "../../../shared/programs/command.ts";
 import { findProgram } from "../../../shared/programs/installed.ts";
-import { unmountAndRemove } from "../../native/remove-tree.ts";
+import { smallDisk } from "../../../test/support/small-disk.ts";
 import { Runc } from "./runc.ts";
 
 const { signal } = new AbortController();
@@ -15,15 +13,13 @@ async function smallHost(): Promise<{
   create: (launcher?: readonly string[]) => Promise<number>;
   sh: (script: string) => Promise<unknown>;
 }> {
-  const root = mkdtempSync(`${tmpdir()}/godwit-runc-`);
-  onTestFinished(() => unmountAndRemove(root));
-  await mustRun("mount", ["-t", "tmpfs", "-o", "size=40m", "host", root]);
+  const { folder: root, sh } = await smallDisk();
   const output = openSync("/dev/null", "w");
   onTestFinished(() => closeSync(output));
   const runc = new Runc(findProgram("runc"), root);
   return {
     create: (launcher) => runc.create("one", root, [output, output], signal, launcher),
-    sh: (script) => mustRun("sh", ["-ec", `cd "$0"; ${script}`, root]),
+    sh,
   };
 }
 
