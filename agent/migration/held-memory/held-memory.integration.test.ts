@@ -31,15 +31,21 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const open = (options: { limitBytes?: number; ageMs?: number } = {}): Promise<HeldMemory> =>
   HeldMemory.open({ folder: join(folder, "held"), logger: pino({ level: "silent" }), ...options });
 
-/** Records pages like a move does, and waits until they are held. */
+/** Records pages like a move does, and waits until all of them are held, however slow the disk is. */
 async function leave(
   store: HeldMemory,
   id: string,
   pieces: { address: number; bytes: Buffer }[],
 ): Promise<void> {
   const recording = store.record(id);
-  for (const { address, bytes } of pieces)
-    await recording.add("1-1", address, bytes, hashBlocks(bytes, PAGE));
+  // A recording leaves pages out once it has waited too long for the disk, so its clock stands still here.
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  try {
+    for (const { address, bytes } of pieces)
+      await recording.add("1-1", address, bytes, hashBlocks(bytes, PAGE));
+  } finally {
+    vi.useRealTimers();
+  }
   await recording.close();
   store.keep(recording);
   await vi.waitFor(async () => {
@@ -100,7 +106,8 @@ test("any runs that were recorded can be read in any order", async () => {
           (await contentOf(loan, first, pages)).compare(memory, first * PAGE, (first + pages) * PAGE),
         ).toBe(0);
     }),
-    { numRuns: 15 },
+    // The test's own timeout would hide the input, and whether it hangs or is being shrunk after a failure.
+    { numRuns: 15, interruptAfterTimeLimit: 120_000, markInterruptAsFailure: true },
   );
 });
 
