@@ -37,9 +37,9 @@ async function leave(
   id: string,
   pieces: { address: number; bytes: Buffer }[],
 ): Promise<void> {
-  const recording = store.record(id);
   // A recording leaves pages out once it has waited too long for the disk, so its clock stands still here.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  const recording = store.record(id);
   try {
     for (const { address, bytes } of pieces)
       await recording.add("1-1", address, bytes, hashBlocks(bytes, PAGE));
