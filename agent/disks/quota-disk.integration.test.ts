@@ -1,3 +1,5 @@
+import { statSync, truncateSync } from "node:fs";
+
 import { pino } from "pino";
 import { expect, test, vi } from "vitest";
 
@@ -93,4 +95,20 @@ test("a disk that keeps freed room gives it back when the host is short of it, a
   expect(await fileMib()).toBeLessThan(30);
   expect(await mounted()).not.toContain("discard");
   expect(await sh("cat disk/mounted/upper/file")).toBe("kept\n");
+});
+
+test("what XFS allocates ahead of a growing ballast does not count as used", async () => {
+  const { disk, sh } = await smallHost();
+  await sh("mount -o remount,size=800m .");
+  await disk.prepare(QUOTA, signal, "xfs");
+  await disk.enforce(QUOTA);
+  await sh("fallocate -l 90M disk/mounted/file");
+  // There is too little room for the ballast, so its end is written. By then the file has made room.
+  const enforcing = disk.enforce(QUOTA / 2);
+  truncateSync(`${disk.mountPoint}/file`);
+  await enforcing;
+  await sh("sync -f disk/mounted");
+  const { blocks, size } = statSync(`${disk.mountPoint}/ballast`);
+  expect(512 * blocks - size).toBeGreaterThan(2 ** 20);
+  expect(disk.usedBytes()).toBeLessThan(2 ** 20);
 });

@@ -106,8 +106,10 @@ export class QuotaDisk {
   usedBytes(): number | undefined {
     if (!this.isMounted || isShutDown(this.mountPoint)) return undefined;
     const { bfree, blocks, bsize } = statfsSync(this.mountPoint);
-    const reservedBytes = this.#format.reservedOf(blocks * bsize);
-    return Math.max(0, (blocks - bfree) * bsize - this.#ballastBytes - reservedBytes);
+    // The ballast's blocks count and not its size, because XFS allocates ahead of a file that grows.
+    const ballastBytes =
+      512 * (statSync(`${this.mountPoint}/ballast`, { throwIfNoEntry: false })?.blocks ?? 0);
+    return Math.max(0, (blocks - bfree) * bsize - ballastBytes - this.#format.reservedOf(blocks * bsize));
   }
 
   /** Changes when files take or free room, and when anything is written back. */
@@ -333,8 +335,7 @@ export class QuotaDisk {
     const resize = format.resize(wanted, this.mountPoint);
     if (wanted > present) {
       // The file never shrinks: the part beyond the end of the file system has been discarded, and takes no space.
-      const { image } = this;
-      await truncate(image, Math.max(wanted + format.hiddenBytes, statSync(image).size));
+      await truncate(this.image, Math.max(wanted + format.hiddenBytes, statSync(this.image).size));
       await mustRun("losetup", ["--set-capacity", await this.device()]);
       await mustRun(...resize, LONG);
       return;
