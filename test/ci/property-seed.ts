@@ -1,6 +1,7 @@
-/** Gives property tests the same inputs in every run, unless GODWIT_SEED names another seed or is "random". */
+/** Gives property tests the same inputs in every run, unless GODWIT_SEED names another seed. */
 
 import fc from "fast-check";
 
-const seed = process.env["GODWIT_SEED"] ?? "1";
-if (seed !== "random") fc.configureGlobal({ seed: Number(seed) });
+const seed = Number(process.env["GODWIT_SEED"] ?? 1);
+if (!Number.isInteger(seed)) throw new Error("GODWIT_SEED must be a whole number");
+fc.configureGlobal({ seed });

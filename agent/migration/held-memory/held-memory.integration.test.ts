@@ -26,7 +26,10 @@ let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "godwit-held-"));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(folder, { recursive: true });
+});
 
 const open = (options: { limitBytes?: number; ageMs?: number } = {}): Promise<HeldMemory> =>
   HeldMemory.open({ folder: join(folder, "held"), logger: pino({ level: "silent" }), ...options });
@@ -40,12 +43,9 @@ async function leave(
   // A recording leaves pages out once it has waited too long for the disk, so its clock stands still here.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   const recording = store.record(id);
-  try {
-    for (const { address, bytes } of pieces)
-      await recording.add("1-1", address, bytes, hashBlocks(bytes, PAGE));
-  } finally {
-    vi.useRealTimers();
-  }
+  for (const { address, bytes } of pieces)
+    await recording.add("1-1", address, bytes, hashBlocks(bytes, PAGE));
+  vi.useRealTimers();
   await recording.close();
   store.keep(recording);
   await vi.waitFor(async () => {
