@@ -80,7 +80,9 @@ test(
       cluster.dev.killNats(servers.find((server) => server.leads)?.name),
     ]);
 
-    expect((await running).map(({ code, stderr }) => [code, stderr])).toEqual(names.map(() => [0, ""]));
+    // A command that takes long says what it waits for.
+    const said = (await running).map(({ code, stderr }) => [code, stderr.replace(/^waiting: .*\n/gm, "")]);
+    expect(said).toEqual(names.map(() => [0, ""]));
     const moved = await moving;
     const row = JSON.parse(moved.stdout) as MoveRow;
     expect(["finished", "aborted"]).toContain(row.state);
