@@ -9,7 +9,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 
 import { AS_IN_PRODUCTION, type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
-import { cacheOnly } from "../../agent/runtime/container/testing/cached-pages.ts";
+import { dropCached } from "../support/cached-pages.ts";
 import { median } from "./statistics.ts";
 import { printTable } from "./table.ts";
 
@@ -56,7 +56,7 @@ async function dropFromCache(): Promise<void> {
   const { id, node } = await cluster.container("db");
   const [pid] = cluster.processesOn(node, id);
   for (const path of (await inDb(`find ${HOME} -type f -size +1024k`)).trim().split("\n"))
-    cacheOnly(`/proc/${pid}/root${path}`, []);
+    dropCached(`/proc/${pid}/root${path}`);
 }
 
 const before = median(await queriesInEach("5"));

@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from "no
 import fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 
+import { cachedPages, dropCached, pagesFrom, pinCached } from "../../../test/support/cached-pages.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { CacheWarming, WARM_PROGRAM, type WarmingJob } from "./cache-warming.ts";
 import { CgroupTree } from "./cgroup.ts";
-import { cachedPages, cacheOnly, pagesFrom } from "./testing/cached-pages.ts";
 
 const [MIB, PAGES] = [2 ** 20, 2048];
 // /tmp may be a tmpfs, whose pages are always cached.
@@ -19,7 +19,8 @@ const logger = { info: vi.fn<() => void>(), warn: vi.fn<() => void>() };
 const warming = new CacheWarming(cgroup, logger);
 const JOB: WarmingJob = { trees, initPid: 0, limitBytes: 0, hostBytes: 1024 * MIB };
 
-const evict = (): void => files.forEach((file) => cacheOnly(file, []));
+const evict = (): void => files.forEach(dropCached);
+const warmed = (file: string): number[] => cachedPages(file, { orEvicted: true });
 const ended = (): Promise<void> => vi.waitFor(() => expect(warming.list).toBeUndefined(), 30_000);
 
 beforeAll(() => {
@@ -55,14 +56,16 @@ test("exactly the pages that were cached are cached again", async () => {
   const runs = fc.array(fc.tuple(fc.nat(PAGES), fc.nat(300)), { maxLength: 3 });
   await fc.assert(
     fc.asyncProperty(fc.tuple(runs, runs, runs), async (chosen) => {
-      files.forEach((file, index) =>
-        cacheOnly(file, chosen[index]?.flatMap((run) => pagesFrom(...run)) ?? []),
-      );
-      const before = files.map(cachedPages);
+      evict();
+      using pinned = new DisposableStack();
+      for (const [index, file] of files.entries())
+        pinned.use(pinCached(file, chosen[index]?.flatMap((run) => pagesFrom(...run)) ?? []));
+      const before = files.map((file) => cachedPages(file));
       const list = execFileSync(WARM_PROGRAM, ["list", ...trees]);
+      pinned.dispose();
       evict();
       await warm(list);
-      expect(files.flatMap(cachedPages)).toEqual(before.flat());
+      expect(files.map(warmed)).toEqual(before);
     }),
     { numRuns: 8, examples: [[[[[0, PAGES]], [], [[PAGES - 1, 1]]]]] },
   );
@@ -70,7 +73,7 @@ test("exactly the pages that were cached are cached again", async () => {
 
 test("the pages count for the container, and stay within its limit and the host's memory", async () => {
   await warm(entry("a"), { hostBytes: 2 * MIB });
-  expect(cachedPages(at("one/a"))).toEqual(pagesFrom(0, MIB / PAGE_BYTES));
+  expect(warmed(at("one/a"))).toEqual(pagesFrom(0, MIB / PAGE_BYTES));
   await warm(entry("a"), { limitBytes: 7 * MIB });
   const bytes = cachedPages(at("one/a")).length * PAGE_BYTES;
   expect(bytes).toBeGreaterThan(2 * MIB);
@@ -86,7 +89,7 @@ test("a list reaches only regular files of its trees", async () => {
   expect(logger.warn).not.toHaveBeenCalled();
   for (const malformed of [entry("a", { tree: 2 }), entry("a".repeat(5000))]) await warm(malformed);
   expect(logger.warn).toHaveBeenCalledTimes(2);
-  expect(files.map(cachedPages)).toEqual([[0], [], []]);
+  expect(files.map(warmed)).toEqual([[0], [], []]);
 });
 
 test("the reader is gone during a pause, and goes on afterwards", async () => {
@@ -99,5 +102,5 @@ test("the reader is gone during a pause, and goes on afterwards", async () => {
     evict();
   }
   await ended();
-  expect(cachedPages(at("one/a"))).toHaveLength(PAGES);
+  expect(warmed(at("one/a"))).toHaveLength(PAGES);
 });
