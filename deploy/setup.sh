@@ -129,6 +129,7 @@ if [ ! -d /sys/module/wireguard ] && ! modprobe --dry-run wireguard 2>/dev/null;
   need wireguard-go wireguard-go "this kernel has no WireGuard"
 fi
 need slirp4netns slirp4netns "connects the cluster of 'godwit dev up' to this machine's network and localhost"
+need wirefilter vde-wirefilter "puts the client and the hosts of 'godwit dev up' at a distance"
 need runc runc "creates the containers"
 need mount mount "overlayfs for containers, bind mounts for hosts on one machine"
 need losetup mount "loop devices that a crash left behind are taken down with it"

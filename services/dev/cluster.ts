@@ -11,12 +11,13 @@ import { roomIn } from "../../shared/files/disk-room.ts";
 import { answers, listNodes, logStuckMs } from "./api.ts";
 import { devDown } from "./down.ts";
 import { lastWords } from "./launch.ts";
-import { type ClusterPlan, planCluster } from "./plan.ts";
+import { CLIENT, type ClusterPlan, planCluster } from "./plan.ts";
 import { recordedAgent } from "./namespaces.ts";
 import { launchApi, launchNats, relaunchShim, startUplink, UPLINK } from "./processes.ts";
 import { canonicalDataDir, clusterGroups, type DevRecord, processLives, readRecord } from "./record.ts";
 import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
 import { setPlugged } from "./ip.ts";
+import { startWire, wiresOf } from "./wires.ts";
 
 const DEATH_TIMEOUT_MS = 10_000;
 /** Time without a stored entry after which nats-server counts as stuck, longer than an election of JetStream. */
@@ -109,9 +110,12 @@ export class DevCluster implements AsyncDisposable {
     throw new GodwitError("not-found", `there is no host '${name}'; use ${names}`);
   }
 
-  /** Starts a command inside a host: in its namespaces and its cgroups. The child's pid is the command's. */
+  /**
+   * Starts a command inside a host, in its namespaces and its cgroups, or in the network of "client". The child's pid
+   * is the command's.
+   */
   exec(node: string, argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
-    const { name } = this.node(node);
+    const name = node === CLIENT ? node : this.node(node).name;
     return spawn(
       process.execPath,
       [join(import.meta.dirname, "enter.ts"), this.dataDir, name, ...argv],
@@ -261,7 +265,7 @@ export class DevCluster implements AsyncDisposable {
   }
 
   /**
-   * Starts everything that has died or no longer stores anything: nats-servers, APIs and hosts' shims, in this
+   * Starts everything that has died or no longer stores anything: wires, nats-servers, APIs and hosts' shims, in this
    * order. Containers keep running in the meantime.
    *
    * @returns the names of the processes that were started
@@ -271,6 +275,8 @@ export class DevCluster implements AsyncDisposable {
     const dead = this.processes()
       .filter(({ lives }) => !lives)
       .map(({ name }) => name);
+    for (const wire of wiresOf(this.#plan, this.#record()))
+      if (dead.includes(wire.name)) await startWire(this.#plan, this.#record(), wire, signal);
     for (const name of this.servers) if (dead.includes(name)) await this.startNats(signal, name);
     for (const { name } of this.schedulers) if (dead.includes(name)) await this.startApi(signal, name);
     for (const { name } of this.nodes) if (dead.includes(name)) await this.startShim(name, signal);

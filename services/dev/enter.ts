@@ -1,5 +1,5 @@
 /**
- * Becomes a command inside a host: `node services/dev/enter.ts DATA NODE CMD…`. The command replaces this
+ * Becomes a command inside a host or the client: `node services/dev/enter.ts DATA NODE CMD…`. The command replaces this
  * process, so the pid, the terminal and the exit code are the command's. Everything is synchronous, because
  * namespaces belong to a thread.
  */
@@ -10,7 +10,8 @@ import { replaceProcess } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { lookUp } from "../../shared/programs/installed.ts";
 import { joinGroup } from "./cgroups.ts";
-import { enterNamespacesOf, namespaceHolder, ownGroups } from "./namespaces.ts";
+import { enterClient, enterNamespacesOf, namespaceHolder, ownGroups } from "./namespaces.ts";
+import { CLIENT } from "./plan.ts";
 import { canonicalDataDir, readRecord } from "./record.ts";
 
 /** Exit code for a command that does not exist, as shells have it. */
@@ -26,15 +27,18 @@ function enterHost(path: string, node: string, argv: readonly string[]): never {
       `there is no cluster in ${dataDir}; start one with 'godwit dev up --data ${dataDir}'`,
     );
   }
-  const holder = namespaceHolder(record, node);
   const [program, ...args] = argv;
   if (program === undefined) throw new GodwitError("invalid", "no command given");
 
   // Node would write its compile cache at the exit, which a replaced process never reaches.
   flushCompileCache();
   const workingDir = process.cwd();
-  for (const group of ownGroups(record, node)) joinGroup(group);
-  enterNamespacesOf(holder);
+  if (node === CLIENT) enterClient(record);
+  else {
+    const holder = namespaceHolder(record, node);
+    for (const group of ownGroups(record, node)) joinGroup(group);
+    enterNamespacesOf(holder);
+  }
   try {
     process.chdir(workingDir);
   } catch {

@@ -3,13 +3,18 @@
  * the namespace that it runs in.
  */
 
+import type { Distances } from "./distance.ts";
 import {
+  CLIENT,
+  CLIENT_ADDRESS,
+  CLIENT_GATEWAY,
   type ClusterPlan,
   CONTROL_ADDRESS,
   ENTRY_ADDRESS,
   netnsPrefix,
   UNDERLAY_MTU,
   UNDERLAY_PREFIX_LENGTH,
+  WIRE_MTU,
 } from "./plan.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 
@@ -22,14 +27,18 @@ export async function listNetns(key: string, signal?: AbortSignal): Promise<stri
 }
 
 /**
- * Makes a control namespace with a bridge, and a namespace for each host. A veth connects each
- * host to the bridge.
+ * Makes a control namespace with a bridge, and a namespace for each host. A veth connects each host to the bridge,
+ * or a wire if the hosts are apart. Wires carry nothing until they are started (wires.ts).
  */
-export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Promise<void> {
+export async function createNetwork(
+  plan: ClusterPlan,
+  { clientDistance, hostDistance }: Distances,
+  signal: AbortSignal,
+): Promise<void> {
   for (const name of [plan.controlNetns, ...plan.nodes.map(({ netns }) => netns)]) {
     await mustRun("ip", ["netns", "add", name], { signal });
   }
-  const mtu = UNDERLAY_MTU;
+  const mtu = hostDistance === undefined ? UNDERLAY_MTU : WIRE_MTU;
   await batch(
     plan.controlNetns,
     [
@@ -37,7 +46,7 @@ export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Pro
       // A bridge without an address of its own takes that of a port, and changes it when the port goes.
       "link add underlay address 02:67:77:00:00:01 type bridge",
       ...plan.nodes.flatMap(({ name, netns }) => [
-        `link add to-${name} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${netns}`,
+        ...(hostDistance === undefined ? [veth(`to-${name}`, netns, mtu)] : wireDevices(name, netns)),
         `link set to-${name} master underlay up`,
       ]),
       `link set underlay mtu ${mtu} up`,
@@ -45,30 +54,68 @@ export async function createNetwork(plan: ClusterPlan, signal: AbortSignal): Pro
     ],
     signal,
   );
-  for (const { netns, underlayAddress } of plan.nodes) {
-    await batch(
-      netns,
-      [
-        "link set lo up",
-        `addr add ${underlayAddress}/${UNDERLAY_PREFIX_LENGTH} dev eth0`,
-        "link set eth0 up",
-        `route add default via ${CONTROL_ADDRESS}`,
-      ],
-      signal,
-    );
-  }
+  for (const { netns, underlayAddress } of plan.nodes)
+    await configure(netns, underlayAddress, CONTROL_ADDRESS, signal);
+  if (clientDistance !== undefined) await createClient(plan, signal);
+}
+
+async function createClient(plan: ClusterPlan, signal: AbortSignal): Promise<void> {
+  await mustRun("ip", ["netns", "add", plan.clientNetns], { signal });
+  await batch(
+    plan.controlNetns,
+    [
+      ...wireDevices(CLIENT, plan.clientNetns),
+      `addr add ${CLIENT_GATEWAY}/${UNDERLAY_PREFIX_LENGTH} dev to-${CLIENT}`,
+      `link set to-${CLIENT} up`,
+    ],
+    signal,
+  );
+  await configure(plan.clientNetns, CLIENT_ADDRESS, CLIENT_GATEWAY, signal);
+  await forward(plan);
+}
+
+const veth = (name: string, netns: string, mtu: number): string =>
+  `link add ${name} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${netns}`;
+
+/** wires.ts has a picture. The taps' queues hold a burst of a whole window. */
+const wireDevices = (name: string, netns: string): string[] => [
+  ...[`to-${name}`, `far-${name}`].flatMap((tap) => [
+    `tuntap add ${tap} mode tap`,
+    `link set ${tap} mtu ${WIRE_MTU} txqueuelen 20000`,
+  ]),
+  veth(`end-${name}`, netns, WIRE_MTU),
+  `link add link-${name} type bridge`,
+  `link set far-${name} master link-${name} up`,
+  `link set end-${name} master link-${name} up`,
+  `link set link-${name} arp off up`,
+];
+
+const configure = (netns: string, address: string, gateway: string, signal: AbortSignal): Promise<void> =>
+  batch(
+    netns,
+    [
+      "link set lo up",
+      `addr add ${address}/${UNDERLAY_PREFIX_LENGTH} dev eth0`,
+      "link set eth0 up",
+      `route add default via ${gateway}`,
+    ],
+    signal,
+  );
+
+async function forward({ controlNetns }: ClusterPlan): Promise<void> {
+  await mustRun("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
 }
 
 /** Makes the control namespace route the hosts' traffic out through tap0, and forward inbound traffic to the entry address. */
-export async function routeOutwards({ controlNetns }: ClusterPlan): Promise<void> {
+export async function routeOutwards(plan: ClusterPlan): Promise<void> {
   const rules = `table ip uplink
     delete table ip uplink
     table ip uplink {
       chain arriving { type nat hook prerouting priority dstnat; iifname "tap0" dnat to ${ENTRY_ADDRESS}; }
       chain leaving { type nat hook postrouting priority srcnat; oifname "tap0" masquerade; }
     }\n`;
-  await mustRun("ip", ["netns", "exec", controlNetns, "nft", "-f", "-"], { input: rules });
-  await mustRun("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
+  await mustRun("ip", ["netns", "exec", plan.controlNetns, "nft", "-f", "-"], { input: rules });
+  await forward(plan);
 }
 
 /** Takes a host off the bridge, or puts it back. Its link stays up, so its packets vanish without an error. */

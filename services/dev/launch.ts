@@ -71,20 +71,25 @@ export function daemonEnvironment(): { [name: string]: string } {
   };
 }
 
-/** Starts a process of the cluster, appends its output to `logPath`, and records it under `name`. */
-export function launch(name: string, logPath: string, order: LaunchOrder): Launched {
+/**
+ * Starts a process of the cluster, appends its output to `logPath`, and records it under `name`.
+ * @param inputPath its standard input, which is opened for reading and writing
+ */
+export function launch(name: string, logPath: string, order: LaunchOrder, inputPath = "/dev/null"): Launched {
+  const input = openSync(inputPath, "r+");
   const log = openSync(logPath, "a", 0o600);
   const logStart = fstatSync(log).size;
   let child;
   try {
     // The process gets a session of its own, because Ctrl-C at the terminal of `dev up` is not meant for it.
     child = spawn(process.execPath, [LAUNCHER, JSON.stringify(order)], {
-      stdio: ["ignore", log, log],
+      stdio: [input, log, log],
       detached: true,
       cwd: "/",
       env: { ...process.env, ...CODE_CACHE },
     });
   } finally {
+    closeSync(input);
     closeSync(log);
   }
   child.on("error", () => undefined); // there is no pid then, which is reported below

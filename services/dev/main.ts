@@ -1,11 +1,11 @@
 /**
  * The command `godwit dev`:
  *   up [--nodes N] [--schedulers N] [--data DIR] [--lease-ms N] [--snapshot-every N] [--log-level L] [--no-announce]
- *      [--cpus N] [--memory SIZE] [--disk-rate RATE]
+ *      [--cpus N] [--memory SIZE] [--disk-rate RATE] [--client-distance D] [--host-distance D]
  *   start [--data DIR]: starts again what has died
  *   cut|mend [--data DIR] NODE
  *   down [--data DIR]
- *   exec [--data DIR] NODE -- CMD…
+ *   exec [--data DIR] NODE|client -- CMD…
  *   status [--data DIR] [-o table|json]
  * Exit codes: 0 done, 1 failed, 2 wrong usage, 3 refused; for exec, the code of CMD.
  */
@@ -17,10 +17,11 @@ import { chosenContext } from "../client/contexts.ts";
 import { announced, createUiToken, listNodes } from "./api.ts";
 import { parseCapacity } from "./capacity.ts";
 import { DevCluster } from "./cluster.ts";
+import { parseDistance } from "./distance.ts";
 import { devDown } from "./down.ts";
 import { enterHostOrExit } from "./enter.ts";
 import { httpAddress, uiAddress } from "./web-relay.ts";
-import { DEFAULT_DATA_DIR } from "./plan.ts";
+import { CLIENT, CLIENT_ADDRESS, DEFAULT_DATA_DIR, ENTRY_ADDRESS } from "./plan.ts";
 import { canonicalDataDir, folderOfApi } from "./record.ts";
 import { devUp } from "./up.ts";
 
@@ -31,16 +32,20 @@ const HELP = `Runs a whole cluster on this machine. Each host has its own networ
       --schedulers 1|3|5                       number of schedulers, each with its own nats-server (default 1)
       --cpus N  --memory SIZE                  give each host a capacity of its own, such as 0.5 and 1g
       --disk-rate RATE                         let each host read and write this much a second, such as 20m
+      --client-distance DISTANCE               add a client outside the hosts' network, at ${CLIENT_ADDRESS}
+      --host-distance DISTANCE                 put the hosts this far from each other
       --uplink, --no-uplink                    whether containers reach what this machine reaches, and published
                                                ports answer on its localhost (default: unless --no-announce)
       --lease-ms N  --snapshot-every N  --log-level LEVEL  --no-announce
   godwit dev start [--data DIR]                restart parts that have died: nats-server, the API, a host's shim
   godwit dev down [--data DIR]                 stop the cluster and remove everything that belongs to it
-  godwit dev exec [--data DIR] NODE -- CMD…    run a command inside a host
+  godwit dev exec [--data DIR] NODE -- CMD…    run a command inside a host, or in 'client'
   godwit dev status [--data DIR] [-o json]     show its processes and whether the API answers
   godwit dev cut [--data DIR] NODE             make a machine fall silent, as in a power cut; with several
                                                schedulers, nN takes the Nth and its nats-server along
   godwit dev mend [--data DIR] NODE            connect it again
+
+A DISTANCE is a list such as rtt=150ms,jitter=10ms,loss=1%,rate=20mbit. Loss and rate apply to each direction.
 
 DIR defaults to $GODWIT_DEV_DATA, then to the folder of the cluster in $GODWIT_API (except for 'up'), then to
 ${DEFAULT_DATA_DIR}.
@@ -83,6 +88,8 @@ async function up(args: string[]): Promise<void> {
     cpus: { type: "string" },
     memory: { type: "string" },
     "disk-rate": { type: "string" },
+    "client-distance": { type: "string" },
+    "host-distance": { type: "string" },
     "lease-ms": { type: "string" },
     "snapshot-every": { type: "string" },
     "log-level": { type: "string" },
@@ -101,7 +108,12 @@ async function up(args: string[]): Promise<void> {
   const schedulers = count("schedulers", values.schedulers);
   const leaseMs = count("lease-ms", values["lease-ms"]);
   const snapshotEvery = count("snapshot-every", values["snapshot-every"]);
+  const [clientDistance, hostDistance] = [values["client-distance"], values["host-distance"]].map((text) =>
+    text === undefined ? undefined : parseDistance(text),
+  );
   const cluster = await devUp({
+    clientDistance,
+    hostDistance,
     dataDir: values.data,
     announce: !values["no-announce"],
     ...(values.uplink || values["no-uplink"] ? { uplink: !values["no-uplink"] } : {}),
@@ -127,6 +139,9 @@ async function up(args: string[]): Promise<void> {
       "Next steps:",
       `  godwit ${isFoundByItself(cluster) ? "" : `--api ${cluster.api} `}status`,
       `  godwit dev exec${where} ${first?.name ?? "n1"} -- ip address`,
+      ...(clientDistance === undefined
+        ? []
+        : [`  godwit dev exec${where} ${CLIENT} -- curl http://${ENTRY_ADDRESS}:PORT`]),
       `  godwit dev down${where}`,
       "",
     ].join("\n"),

@@ -1,4 +1,4 @@
-/** Finds and enters the namespaces of a cluster's hosts. */
+/** Finds and enters the namespaces of a cluster's hosts and of its client. */
 
 import { openSync } from "node:fs";
 import { join } from "node:path";
@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { enterNamespace, Namespace, recordedProcess, unshare } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { isPureV2 } from "./cgroups.ts";
+import { planCluster } from "./plan.ts";
 import { clusterGroups, type DevRecord, processLives, type ProcessRecord } from "./record.ts";
 
 /**
@@ -48,4 +49,15 @@ export function enterNamespacesOf(pid: number): void {
   }));
   unshare(Namespace.fileSystemState); // a thread that shares this state may not change its mount namespace
   for (const { kind, descriptor } of opened) enterNamespace(descriptor, kind);
+}
+
+/** Enters the client's network namespace. Everything else of the client is this machine's. */
+export function enterClient({ clientDistance, dataDir, nodeCount }: DevRecord): void {
+  if (clientDistance === undefined)
+    throw new GodwitError(
+      "not-found",
+      "this cluster has no client; 'godwit dev up --client-distance' adds one",
+    );
+  const { clientNetns } = planCluster(dataDir, nodeCount);
+  enterNamespace(openSync(`/run/netns/${clientNetns}`, "r"), Namespace.network);
 }

@@ -17,6 +17,8 @@ export interface ClusterPlan {
    */
   readonly key: string;
   readonly controlNetns: string;
+  /** It exists only in a cluster with a client. */
+  readonly clientNetns: string;
   readonly nodes: readonly NodePlan[];
   readonly markerPath: string;
   readonly logsDir: string;
@@ -63,7 +65,13 @@ export const DEFAULT_DATA_DIR = "/var/lib/godwit-dev";
 export const CONTROL_ADDRESS = "10.77.0.1";
 export const UNDERLAY_PREFIX_LENGTH = 24;
 export const UNDERLAY_MTU = 9000;
-/** Addresses of the hosts' network that a cluster with an uplink gives to containers. The first is its entry address. */
+/** The MTU of links with a distance. wirefilter carries no jumbo frames. */
+export const WIRE_MTU = 1500;
+/** The client is in a network of its own, and the control namespace is the router between that and the hosts. */
+export const CLIENT = "client";
+export const CLIENT_ADDRESS = "10.75.0.2";
+export const CLIENT_GATEWAY = "10.75.0.1";
+/** Addresses of the hosts' network that a cluster with an uplink or a client gives to containers. The first is its entry address. */
 export const LAN_RANGE = "10.77.0.100-10.77.0.199";
 export const ENTRY_ADDRESS = "10.77.0.100";
 /** The network between the control namespace and the machine, and the name server in it. */
@@ -113,6 +121,7 @@ export function planCluster(dataDir: string, nodeCount: number, schedulerCount =
     dataDir,
     key,
     controlNetns: `${netnsPrefix(key)}ctl`,
+    clientNetns: netnsPrefix(key) + CLIENT,
     nodes,
     markerPath: markerPath(dataDir),
     logsDir: join(dataDir, "logs"),

@@ -184,7 +184,8 @@ function launchShim(
   });
 }
 
-function control(plan: ClusterPlan, record: DevRecord): Omit<LaunchOrder, "argv"> {
+/** Returns the order for a process in the control namespace. */
+export function control(plan: ClusterPlan, record: DevRecord): Omit<LaunchOrder, "argv"> {
   return {
     dataDir: plan.dataDir,
     clusterId: record.clusterId,

@@ -7,6 +7,7 @@ import { readBootId } from "../../shared/linux/proc.ts";
 import { isAlive } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { type CgroupHierarchy, clusterGroup } from "./cgroups.ts";
+import type { Distances } from "./distance.ts";
 import { clusterKey, markerPath } from "./plan.ts";
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
@@ -20,7 +21,7 @@ export interface ProcessRecord {
  * Lists the parts of a cluster that exist. The record is written before anything is made, so that everything
  * that a crash leaves can be found. Only a folder that holds a record is ever removed.
  */
-export interface DevRecord {
+export interface DevRecord extends Distances {
   readonly version: 1;
   /**
    * A random id. By it, a process that was started for a former cluster in this folder notices

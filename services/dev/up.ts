@@ -11,6 +11,7 @@ import { announce, answers, createEntry, hasLease, listNodes } from "./api.ts";
 import { clusterGroup, createGroup, isPureV2, readHierarchies } from "./cgroups.ts";
 import { DevCluster } from "./cluster.ts";
 import { limitDisks } from "./capacity.ts";
+import type { Distances } from "./distance.ts";
 import { devDown } from "./down.ts";
 import { mountFileSystems } from "./file-systems.ts";
 import { createNetwork, listNetns } from "./ip.ts";
@@ -35,10 +36,11 @@ import {
   updateRecord,
 } from "./record.ts";
 import { START_TIMEOUT_MS, waitFor } from "./wait.ts";
+import { startWire, wiresOf } from "./wires.ts";
 
 const DEFAULT_NODES = 3;
 
-export interface DevUpOptions extends StartSettings {
+export interface DevUpOptions extends StartSettings, Distances {
   /** Folder for everything that the cluster stores. Default: /var/lib/godwit-dev. */
   readonly dataDir?: string;
   /** Number of hosts. Default: 3. */
@@ -89,6 +91,8 @@ export async function devUp(options: DevUpOptions = {}): Promise<DevCluster> {
     hierarchies,
     processes: {},
     lxcfs: options.lxcfs ?? options.announce !== false,
+    clientDistance: options.clientDistance,
+    hostDistance: options.hostDistance,
     ...(options.diskBytesPerSecond === undefined ? {} : { diskBytesPerSecond: options.diskBytesPerSecond }),
     ...(options.apiMain === undefined ? {} : { apiMain: options.apiMain }),
     ...(options.agentMain === undefined ? {} : { agentMain: options.agentMain }),
@@ -197,7 +201,7 @@ async function start(
   writeConfigs(plan, options);
 
   onProgress(`creating the network: ${plan.nodes.length} hosts and a control namespace`);
-  await createNetwork(plan, signal);
+  await createNetwork(plan, record, signal);
   const pureV2 = isPureV2(record.hierarchies);
   for (const hierarchy of record.hierarchies) {
     for (const name of [CONTROL_GROUP, ...plan.nodes.map((node) => node.name)]) {
@@ -205,6 +209,7 @@ async function start(
     }
   }
   await limitDisks(plan, record);
+  for (const wire of wiresOf(plan, record)) await startWire(plan, record, wire, signal);
 
   const several = plan.servers.length > 1;
   onProgress(several ? `starting ${plan.servers.length} nats-servers` : "starting nats-server");
@@ -265,9 +270,10 @@ async function start(
     },
     signal,
   );
-  if (options.uplink !== true) return;
-  onProgress("connecting the cluster to this machine");
-  await Promise.all([createEntry(plan.api), startUplink(plan, record, signal)]);
+  if (options.uplink === true) {
+    onProgress("connecting the cluster to this machine");
+    await Promise.all([createEntry(plan.api), startUplink(plan, record, signal)]);
+  } else if (options.clientDistance !== undefined) await createEntry(plan.api);
 }
 
 function failIfDead(what: string, launched: Launched): undefined {

@@ -67,6 +67,8 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       | "apiMain"
       | "apiSettings"
       | "agentSettings"
+      | "clientDistance"
+      | "hostDistance"
       | "cpuMillis"
       | "memoryBytes"
       | "diskBytesPerSecond"
@@ -138,7 +140,7 @@ export class TestCluster extends ClusterUser implements AsyncDisposable {
       await this.must("image", "import", name, imagePath(name));
   }
 
-  /** Returns the program and arguments that run a script of the tests inside a host. */
+  /** Returns the program and arguments that run a script of the tests inside a host, or in "client". */
   scriptArgv(node: string, script: string, ...args: string[]): string[] {
     const enter = [process.execPath, `${repo}services/dev/enter.ts`, this.dev.dataDir, node];
     return [...enter, process.execPath, script, ...args];
