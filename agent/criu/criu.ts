@@ -110,6 +110,8 @@ export async function dump(inputs: DumpInputs): Promise<void> {
     leaveRunning: true,
     freezeCgroup: inputs.freezerPath,
     tcpEstablished: true,
+    // Godwit carries the connections that wait to be accepted; see agent/migration/connections.
+    tcpSkipInFlight: true,
     extUnixSk: true,
     fileLocks: true,
     linkRemap: true,

@@ -28,6 +28,8 @@ const PATIENCE_MS = 60_000;
  */
 export const markResumption = (imagesDir: string): void => writeFileSync(`${imagesDir}/${MARK}`, "");
 
+export const isMarkedResumed = (imagesDir: string): boolean => existsSync(`${imagesDir}/${MARK}`);
+
 /**
  * Tells whether any task may have run in a restore that nobody has watched to its end. Waits while its CRIU
  * is running.
@@ -38,8 +40,7 @@ export async function mayHaveResumed(imagesDir: string, pids: () => readonly num
   for (;;) {
     // Look for CRIU before reading its log: if it ends in between, the log is complete.
     const isAtWork = pids().some(isCriu);
-    if (existsSync(`${imagesDir}/${MARK}`) || UNANSWERED.test(readText(`${imagesDir}/restore.log`)))
-      return true;
+    if (isMarkedResumed(imagesDir) || UNANSWERED.test(readText(`${imagesDir}/restore.log`))) return true;
     if (!isAtWork) return false;
     if (performance.now() > deadlineMs)
       throw new GodwitError("deadline", "CRIU has not finished a restore that an earlier agent began");

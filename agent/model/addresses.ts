@@ -9,6 +9,14 @@ export const addressBytes = (address: string): Buffer =>
 /** @param mac such as "02:57:0a:50:00:02" */
 export const macBytes = (mac: string): Buffer => Buffer.from(mac.replaceAll(":", ""), "hex");
 
+const IPV4_MAPPED = Buffer.from("00000000000000000000ffff", "hex");
+
+/** An IPv6 socket that speaks IPv4 reports its addresses in a mapped form. This returns their four bytes. */
+export const withoutMapping = (address: Buffer): Buffer =>
+  IPV4_MAPPED.equals(address.subarray(0, IPV4_MAPPED.byteLength))
+    ? address.subarray(IPV4_MAPPED.byteLength)
+    : address;
+
 const BROADCAST = Buffer.alloc(6, 0xff);
 /** The type of an ARP frame, then Ethernet, IPv4, the lengths of their addresses, and the code of a request. */
 const ARP_REQUEST = Buffer.from([0x08, 0x06, 0, 1, 0x08, 0, 6, 4, 0, 1]);
@@ -20,7 +28,7 @@ export function announcementOf(address: string, mac: string): Buffer {
 }
 
 /** @param address IPv6 in hexadecimal groups, with or without prefix length */
-function addressBytes6(address: string): Buffer {
+export function addressBytes6(address: string): Buffer {
   const [head = "", tail = ""] = withoutPrefix(address)
     .split("::")
     .map((half) =>

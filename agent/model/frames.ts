@@ -1,16 +1,14 @@
-/** Reads the headers of Ethernet frames, and writes TCP segments without data. No I/O. */
+/** Reads the headers of Ethernet frames. No I/O. */
 
-import { ETHERTYPE_IPV4, ETHERTYPE_IPV6, IPPROTO_TCP, TCP_ACK } from "../../shared/linux/kernel-constants.ts";
+import { ETHERTYPE_IPV4, ETHERTYPE_IPV6, IPPROTO_TCP } from "../../shared/linux/kernel-constants.ts";
 
-const MAC_BYTES = 6;
-const ETHERNET_BYTES = 14;
+export const MAC_BYTES = 6;
+export const ETHERNET_BYTES = 14;
 const IPV4_BYTES = 20;
 const IPV6_BYTES = 40;
-const TCP_BYTES = 20;
+export const TCP_BYTES = 20;
 const FRAGMENT_BITS = 0x3fff;
-const DONT_FRAGMENT = 0x4000;
-const HOPS = 64;
-const Option = { end: 0, nothing: 1, timestamps: 8 } as const;
+export const TcpOption = { end: 0, nothing: 1, segmentBytes: 2, scale: 3, sack: 4, timestamps: 8 } as const;
 const TIMESTAMPS_BYTES = 10;
 
 export interface IpPacket {
@@ -72,58 +70,10 @@ export function segmentOf({ body, protocol }: IpPacket): Segment | undefined {
 }
 
 function timestampsIn(options: Buffer): Segment["timestamps"] {
-  for (let at = 0; at + TIMESTAMPS_BYTES <= options.byteLength && options[at] !== Option.end;) {
-    if (options[at] === Option.timestamps)
+  for (let at = 0; at + TIMESTAMPS_BYTES <= options.byteLength && options[at] !== TcpOption.end;) {
+    if (options[at] === TcpOption.timestamps)
       return [options.readUInt32BE(at + 2), options.readUInt32BE(at + 6)];
-    at += options[at] === Option.nothing ? 1 : Math.max(2, options.readUInt8(at + 1));
+    at += options[at] === TcpOption.nothing ? 1 : Math.max(2, options.readUInt8(at + 1));
   }
   return undefined;
-}
-
-/**
- * Returns a frame that acknowledges a segment. It goes back to the MAC address that the segment came from, and so
- * through the same gateway. It repeats the timestamp that the peer has seen last, so the peer accepts later ones.
- */
-export function acknowledgementOf(
-  frame: Buffer,
-  { from, to }: IpPacket,
-  segment: Segment,
-  { nextSequence, window }: { readonly nextSequence: number; readonly window: number },
-): Buffer {
-  const tcp = Buffer.alloc(TCP_BYTES + (segment.timestamps === undefined ? 0 : 2 + TIMESTAMPS_BYTES));
-  tcp.writeUInt16BE(segment.toPort, 0);
-  tcp.writeUInt16BE(segment.fromPort, 2);
-  tcp.writeUInt32BE(segment.acknowledged, 4);
-  tcp.writeUInt32BE(nextSequence, 8);
-  tcp.set([(tcp.byteLength / 4) << 4, TCP_ACK], 12);
-  tcp.writeUInt16BE(window, 14);
-  if (segment.timestamps !== undefined) {
-    tcp.set([Option.nothing, Option.nothing, Option.timestamps, TIMESTAMPS_BYTES], TCP_BYTES);
-    tcp.writeUInt32BE(segment.timestamps[1], TCP_BYTES + 4);
-    tcp.writeUInt32BE(segment.timestamps[0], TCP_BYTES + 8);
-  }
-  tcp.writeUInt16BE(checksumOf(to, from, Buffer.from([0, IPPROTO_TCP, 0, tcp.byteLength]), tcp), 16);
-  return Buffer.concat([
-    frame.subarray(MAC_BYTES, 2 * MAC_BYTES),
-    frame.subarray(0, MAC_BYTES),
-    frame.subarray(2 * MAC_BYTES, ETHERNET_BYTES),
-    ipHeaderOf(to, from, tcp.byteLength),
-    tcp,
-  ]);
-}
-
-function ipHeaderOf(from: Buffer, to: Buffer, tcpBytes: number): Buffer {
-  if (from.byteLength > 4)
-    return Buffer.concat([Buffer.from([0x60, 0, 0, 0, 0, tcpBytes, IPPROTO_TCP, HOPS]), from, to]);
-  const start = [0x45, 0, 0, IPV4_BYTES + tcpBytes, 0, 0, DONT_FRAGMENT >> 8, 0, HOPS, IPPROTO_TCP, 0, 0];
-  const header = Buffer.concat([Buffer.from(start), from, to]);
-  header.writeUInt16BE(checksumOf(header), 10);
-  return header;
-}
-
-/** Returns the Internet checksum (RFC 1071) of parts whose lengths are even. */
-export function checksumOf(...parts: readonly Buffer[]): number {
-  let sum = 0;
-  for (const part of parts) for (let at = 0; at < part.byteLength; at += 2) sum += part.readUInt16BE(at);
-  return 0xffff - (sum % 0xffff || 0xffff);
 }

@@ -67,6 +67,10 @@ export interface Sleep {
   readonly tolerance?: Tolerance;
   /** Set if a restore was attempted and the container did not run. */
   readonly wasTried?: true;
+  /** Set if a client waited for the container when it was asked to sleep. */
+  readonly isAwaited?: true;
+  /** Set if its dump has connections that belong to no process, which a host of 0.4 would refuse at the wake. */
+  readonly hasOwnerless?: true;
 }
 
 /**

@@ -1,10 +1,9 @@
 /** Decides what a unicast frame means for a sleeping container. No I/O. */
 
-import { IPPROTO_TCP, TCP_ACK, TCP_SYN } from "../../shared/linux/kernel-constants.ts";
-import { acknowledgementOf, type IpPacket, ipPacketOf, segmentOf } from "./frames.ts";
+import { IPPROTO_TCP, TCP_ACK, TCP_FIN, TCP_RST, TCP_SYN } from "../../shared/linux/kernel-constants.ts";
+import { type IpPacket, ipPacketOf, segmentOf } from "./frames.ts";
+import { acknowledgementOf } from "./packets.ts";
 
-const TCP_FIN = 0x01;
-const TCP_RST = 0x04;
 /** The type of an echo request, by the protocol numbers of ICMP and ICMPv6. */
 const ECHO_REQUESTS = new Map([
   [1, 8],

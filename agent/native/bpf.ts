@@ -9,9 +9,9 @@ import { BPF_INSTRUCTION_BYTES } from "../../shared/linux/kernel-constants.ts";
 import { callOnThread } from "../../shared/linux/system-call.ts";
 import { addressOf } from "./sockets.ts";
 
-const syscall = koffi
-  .load("libc.so.6")
-  .func("long syscall(long number, long command, void *argument, long size)");
+const libc = koffi.load("libc.so.6");
+const syscall = libc.func("long syscall(long number, long command, void *argument, long size)");
+const mmap = libc.func("intptr_t mmap(void *at, size_t length, int access, int flags, int fd, long offset)");
 
 const SYS_BPF = 321;
 const ARGUMENT_BYTES = 128;
@@ -100,6 +100,17 @@ export function bpf(command: number, fields: Fields): { readonly result: number;
 
 export const makeMap = (type: number, valueBytes: number, keyBytes = 4, entries = 1): number =>
   bpf(Command.createMap, { 0: type, 4: keyBytes, 8: valueBytes, 12: entries }).result;
+
+const MAPPABLE = 1 << 10;
+const [READ, SHARED] = [1, 1];
+
+/** Makes a map with one value, which this process sees in `value` for as long as it lives. */
+export function makeSharedMap(valueBytes: number): { readonly map: number; readonly value: Buffer } {
+  const map = bpf(Command.createMap, { 0: MapType.array, 4: 4, 8: valueBytes, 12: 1, 16: MAPPABLE }).result;
+  const start = BigInt(mmap(null, valueBytes, READ, SHARED, map, 0) as number | bigint);
+  if (start < 0n) throw failed("mapping a BPF map");
+  return { map, value: Buffer.from(koffi.view(start, valueBytes)) };
+}
 
 const CURSOR = Buffer.from(new ArrayBuffer(8));
 

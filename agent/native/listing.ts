@@ -1,4 +1,4 @@
-/** Lists fields of kernel structures for a process's threads or open files. agent/c/kernel/listing.h explains the paths. */
+/** Lists fields of kernel structures for a process's threads or open files, or for this thread's network namespace's TCP sockets. agent/c/kernel/listing.h explains the paths. */
 
 import { bulkFunction } from "./bulk-library.ts";
 
@@ -8,7 +8,7 @@ const list = bulkFunction(
 );
 const findLandlock = bulkFunction("int godwit_find_landlock(int program, int words)");
 
-const LISTED = { threads: 0, files: 1 } as const;
+const LISTED = { threads: 0, files: 1, sockets: 3 } as const;
 
 export class Listing {
   readonly #listed: number;
@@ -37,7 +37,7 @@ export class Listing {
   }
 
   /** Returns all rows one after the other, which are valid until the next call. A process that has ended has none. */
-  words(pid: number): BigUint64Array {
+  words(pid = 0): BigUint64Array {
     while (this.isAvailable) {
       const count = list.now(
         this.#listed,

@@ -112,10 +112,10 @@ interface Condition {
 }
 
 /**
- * Which frames to capture: all for an address, only UDP, only the first packets of new TCP connections, or
+ * Which frames to capture: all for an address, only UDP, only TCP, only the first packets of new TCP connections, or
  * only those that come in on the interface.
  */
-export type Heard = "all" | "datagrams" | "connections" | "incoming";
+export type Heard = "all" | "datagrams" | "segments" | "connections" | "incoming";
 
 const IPV4: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV4 };
 const IPV6: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV6 };
@@ -143,6 +143,10 @@ const ALTERNATIVES: Record<Heard, readonly (readonly Condition[])[]> = {
   datagrams: [
     [IPV4, byteIs(PROTOCOL_AT, IPPROTO_UDP)],
     [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_UDP)],
+  ],
+  segments: [
+    [IPV4, byteIs(PROTOCOL_AT, IPPROTO_TCP)],
+    [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_TCP)],
   ],
   connections: [
     [IPV4, byteIs(PROTOCOL_AT, IPPROTO_TCP), isSyn(TCP_FLAGS_AT)],

@@ -1,37 +1,31 @@
-/** Sends complete IPv4 packets, including their headers (raw(7)). The kernel routes them. */
+/** Sends complete IP packets, including their headers (raw(7)). The kernel routes them. */
 
-import { closeSync } from "node:fs";
+import { InetSocket } from "./inet-socket.ts";
 
-import koffi from "koffi";
+/** Offsets of the destination address in the headers of IPv4 and IPv6. */
+const [TARGET_AT, TARGET6_AT] = [16, 24];
 
-import { failed } from "../../shared/linux/errno.ts";
-import { AF_INET, SOCK_CLOEXEC, SOCK_RAW } from "../../shared/linux/kernel-constants.ts";
-import { withinNetwork } from "./within-namespace.ts";
+/** Use this within one network namespace. */
+export class RawSockets implements Disposable {
+  readonly #mark: number;
+  readonly #sockets = new Map<number, InetSocket>();
 
-const libc = koffi.load("libc.so.6");
-const socket = libc.func("int socket(int domain, int type, int protocol)");
-const sendto = libc.func(
-  "intptr_t sendto(int fd, const void *buffer, size_t length, int flags, const void *address, uint32_t address_length)",
-);
+  /** @param mark lets firewall rules tell these packets from others */
+  constructor(mark: number) {
+    this.#mark = mark;
+  }
 
-const IPPROTO_RAW = 255;
-const ADDRESS_BYTES = 16;
-/** Offset of the destination address in an IPv4 header. */
-const TARGET_AT = 16;
+  send(packet: Buffer): void {
+    const isIpv6 = packet.readUInt8(0) >> 4 === 6;
+    const to = isIpv6
+      ? packet.subarray(TARGET6_AT, TARGET6_AT + 16)
+      : packet.subarray(TARGET_AT, TARGET_AT + 4);
+    this.#sockets
+      .getOrInsertComputed(to.byteLength, () => InetSocket.open(to, "raw", this.#mark))
+      .sendTo(to, packet);
+  }
 
-/**
- * Sends the packets from a network namespace. A packet without a route is lost.
- * @param path Path of the namespace, such as /run/netns/NAME.
- */
-export function sendPacketsFrom(path: string, packets: readonly Buffer[]): void {
-  const descriptor = withinNetwork(path, () => Number(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW)));
-  if (descriptor < 0) throw failed("socket(SOCK_RAW)");
-  using opened = new DisposableStack();
-  opened.adopt(descriptor, closeSync);
-  for (const packet of packets) {
-    const to = Buffer.alloc(ADDRESS_BYTES);
-    to.writeUInt16LE(AF_INET, 0);
-    packet.copy(to, 4, TARGET_AT, TARGET_AT + 4);
-    sendto(descriptor, packet, packet.byteLength, 0, to, ADDRESS_BYTES);
+  [Symbol.dispose](): void {
+    for (const socket of this.#sockets.values()) socket[Symbol.dispose]();
   }
 }

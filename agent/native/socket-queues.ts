@@ -4,41 +4,48 @@
 
 import { closeSync } from "node:fs";
 
+import type { ConnectionEnds } from "../../proto/gen/godwit/v1/connection.ts";
 import { GodwitError } from "../../shared/error.ts";
 import {
   AF_INET,
+  AF_INET6,
   AF_UNIX,
   IPPROTO_TCP,
   IPPROTO_UDP,
   NLMSG_DONE,
   NLMSG_ERROR,
   NLMSG_HEADER_BYTES,
+  TcpState,
 } from "../../shared/linux/kernel-constants.ts";
+import { withoutMapping } from "../model/addresses.ts";
+import type { TcpSocket } from "../model/tcp-socket.ts";
+import { scopeOf } from "./inet-socket.ts";
 import { attributesOf, message, messagesOf } from "./netlink-message.ts";
 import { openNetlinkIn, receiveNetlink, sendNetlink } from "./netlink-socket.ts";
 
-const AF_INET6 = 10;
 const NETLINK_SOCK_DIAG = 4;
 const SOCK_DIAG_BY_FAMILY = 20;
 const NLM_F_DUMP = 0x300;
 const REQUEST_BYTES = 56;
-/** Offsets in inet_diag_msg, from its beginning. */
+/** Offsets in inet_diag_msg, from its beginning, and its size. */
 const Inet = {
-  sourcePort: 4,
-  targetPort: 6,
-  source: 8,
-  target: 24,
-  receiveQueue: 56,
-  inode: 68,
+  ...{ state: 1, sourcePort: 4, targetPort: 6, source: 8, target: 24, link: 40, cookie: 44 },
+  ...{ receiveQueue: 56, sendQueue: 60, inode: 68, bytes: 72 },
 } as const;
-const IPV4_MAPPED = Buffer.from("00000000000000000000ffff", "hex");
-const LISTEN_STATE = 1 << 10;
+/** The attribute that holds a struct tcp_info, and offsets in that. */
+const INET_DIAG_INFO = 2;
+const Info = {
+  sentAgoMs: 44,
+  receivedAgoMs: 52,
+  segmentsReceived: 152,
+  segmentsSent: 156,
+  bytes: 160,
+} as const;
+const LISTEN_STATE = 1 << TcpState.listening;
+/** Since Linux 6.8, this bit asks for sockets that are only bound. */
+const BOUND_ONLY = 1 << 13;
+const NO_CONNECTION = new Set<number>([TcpState.listening, TcpState.timeWait]);
 const ANY_STATE = 0xffff_ffff;
-/**
- * States in which the other end may not know everything yet: SYN_RECV (3, and 12 inside the kernel),
- * FIN_WAIT1, LAST_ACK, CLOSING.
- */
-const UNFINISHED_STATES = (1 << 3) | (1 << 12) | (1 << 4) | (1 << 9) | (1 << 11);
 /** Size of struct unix_diag_req, and the offset of its "show" field. */
 const UNIX_REQUEST_BYTES = 24;
 const UNIX_SHOW_AT = 12;
@@ -48,14 +55,6 @@ const UNIX_SHOWN = Object.values(Unix).reduce<number>((bits, attribute) => bits 
 const SOCK_DGRAM = 2;
 const UNIX_MESSAGE_BYTES = 16;
 const ANSWER_BYTES = 64 * 1024;
-
-/** Both ends of a TCP connection over IPv4, as seen by the socket's owner. */
-export interface ConnectionEnds {
-  readonly localAddress: string;
-  readonly localPort: number;
-  readonly remoteAddress: string;
-  readonly remotePort: number;
-}
 
 /** A unix socket. Other sockets are named by their inodes; 0 stands for none, or for one that was closed. */
 export interface LocalSocket {
@@ -112,27 +111,40 @@ export class SocketQueues implements Disposable {
   }
 
   /**
-   * Finds TCP connections that belong to no process, while the kernel still has something to send to the
-   * other end. This may be the last bytes of a closed connection, or the answer that accepts a new one. The
-   * kernel walks through its whole table of connections for this, which takes about a millisecond.
+   * Lists the TCP sockets in one state, or in all but TIME_WAIT. The kernel walks through its whole table of connections
+   * for each family, which takes about a millisecond.
    */
-  unfinished(): ConnectionEnds[] {
-    const found: ConnectionEnds[] = [];
-    for (const family of [AF_INET, AF_INET6])
-      this.#ask(inetRequest(family, IPPROTO_TCP, UNFINISHED_STATES), (answer) => {
-        if (answer.readUInt32LE(Inet.inode) !== 0) return;
-        const localAddress = ipv4Of(family, answer.subarray(Inet.source, Inet.target));
-        const remoteAddress = ipv4Of(family, answer.subarray(Inet.target, Inet.target + 16));
-        // Containers have IPv6 on their loopback interface only, where no packet is under way.
-        if (localAddress === undefined || remoteAddress === undefined) return;
-        found.push({
-          localAddress,
-          localPort: answer.readUInt16BE(Inet.sourcePort),
-          remoteAddress,
-          remotePort: answer.readUInt16BE(Inet.targetPort),
-        });
-      });
+  tcpSockets(state?: number): TcpSocket[] {
+    const states = state === undefined ? ~(1 << TcpState.timeWait) : 1 << state;
+    const found: TcpSocket[] = [];
+    for (const family of [AF_INET, AF_INET6]) {
+      const request = inetRequest(family, IPPROTO_TCP, states & ~BOUND_ONLY);
+      request.writeUInt8(1 << (INET_DIAG_INFO - 1), 2);
+      this.#ask(request, (answer) => found.push(tcpSocketIn(answer)));
+    }
     return found;
+  }
+
+  /**
+   * Looks one TCP connection or handshake up, without a walk. Call this within the namespace. Returns its unread bytes, among which the peer's FIN counts, or
+   * undefined if there is none.
+   */
+  unreadBytesOf({ ownAddress, ownPort, peerAddress, peerPort }: ConnectionEnds): number | undefined {
+    const request = inetRequest(ownAddress.byteLength === 4 ? AF_INET : AF_INET6, IPPROTO_TCP, ANY_STATE);
+    // The request has the same description of a socket as an answer, four bytes further on.
+    const ends = request.subarray(4);
+    ends.writeUInt16BE(ownPort, Inet.sourcePort);
+    ends.writeUInt16BE(peerPort, Inet.targetPort);
+    ownAddress.copy(ends, Inet.source);
+    peerAddress.copy(ends, Inet.target);
+    ends.writeUInt32LE(scopeOf(ownAddress), Inet.link);
+    ends.fill(0xff, Inet.cookie);
+    sendNetlink(this.#descriptor, message(SOCK_DIAG_BY_FAMILY, 0, request));
+    const [answer] = messagesOf(this.#answer.subarray(0, receiveNetlink(this.#descriptor, this.#answer)));
+    // Without such a connection, the kernel describes the listener.
+    if (answer?.type !== SOCK_DIAG_BY_FAMILY || NO_CONNECTION.has(answer.body.readUInt8(Inet.state)))
+      return undefined;
+    return answer.body.readUInt32LE(Inet.receiveQueue);
   }
 
   #waiting(family: number, protocol: number, states: number): number {
@@ -187,12 +199,20 @@ function inetRequest(family: number, protocol: number, states: number): Buffer {
   return request;
 }
 
-/**
- * Returns an IPv4 address as text. Sockets that listen on IPv6 accept IPv4 too, and then report it as a
- * mapped address.
- */
-function ipv4Of(family: number, address: Buffer): string | undefined {
-  if (family === AF_INET) return [...address.subarray(0, 4)].join(".");
-  const isMapped = address.subarray(0, IPV4_MAPPED.byteLength).equals(IPV4_MAPPED);
-  return isMapped ? [...address.subarray(IPV4_MAPPED.byteLength, 16)].join(".") : undefined;
+function tcpSocketIn(answer: Buffer): TcpSocket {
+  const info = attributesOf(answer.subarray(Inet.bytes))[INET_DIAG_INFO] ?? Buffer.alloc(Info.bytes);
+  const addressAt = (at: number): Buffer =>
+    withoutMapping(Buffer.from(answer.subarray(at, at + (answer[0] === AF_INET ? 4 : 16))));
+  const [ownPort, peerPort] = [answer.readUInt16BE(Inet.sourcePort), answer.readUInt16BE(Inet.targetPort)];
+  const ends = { ownAddress: addressAt(Inet.source), ownPort, peerAddress: addressAt(Inet.target), peerPort };
+  const [state, segmentsSent] = [answer.readUInt8(Inet.state), info.readUInt32LE(Info.segmentsSent)];
+  return {
+    ...{ state, ownPort, peerPort, segmentsSent, ends: () => ends },
+    isOwned: answer.readUInt32LE(Inet.inode) !== 0,
+    hasUnread: answer.readUInt32LE(Inet.receiveQueue) > (state === TcpState.closeWait ? 1 : 0),
+    isSending: answer.readUInt32LE(Inet.sendQueue) > 0,
+    hasPeerSpokenLast:
+      info.readUInt32LE(Info.segmentsReceived) > 0 &&
+      (segmentsSent === 0 || info.readUInt32LE(Info.receivedAgoMs) < info.readUInt32LE(Info.sentAgoMs)),
+  };
 }

@@ -15,6 +15,7 @@ const SO_TYPE = 3;
 const SO_ACCEPTCONN = 30;
 const SOCK_DGRAM = 2;
 const POLLIN = 1;
+const POLLERR = 8;
 const POLLRDHUP = 0x2000;
 const FIONREAD = 0x541b;
 
@@ -36,13 +37,19 @@ export const localAddressOf = (socket: number): Buffer =>
 const nextBytes = (socket: number): number =>
   answerOf((value) => ioctl(socket, FIONREAD, value)).readInt32LE(0);
 
-export function hasUnread(socket: number): boolean {
+function eventsOf(socket: number): number {
   // struct pollfd: the descriptor, the events of interest, and those that have happened.
   const asked = Buffer.alloc(8);
   asked.writeInt32LE(socket, 0);
   asked.writeUInt16LE(POLLIN | POLLRDHUP, 4);
   poll(asked, 1, 0);
-  const events = asked.readUInt16LE(6);
+  return asked.readUInt16LE(6);
+}
+
+export const hasError = (socket: number): boolean => (eventsOf(socket) & POLLERR) !== 0;
+
+export function hasUnread(socket: number): boolean {
+  const events = eventsOf(socket);
   // A socket that is shut down always counts as readable, and so does a listener with waiting connections.
   if ((events & POLLRDHUP) !== 0) return nextBytes(socket) > 0;
   return (events & POLLIN) !== 0 && optionOf(socket, SOL_SOCKET, SO_ACCEPTCONN).readInt32LE(0) === 0;

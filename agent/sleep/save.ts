@@ -1,12 +1,14 @@
 /** Saves a running container into the files of a sleep. */
 
 import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 
 import { SleepCause } from "../../proto/gen/godwit/v1/sleep.ts";
 import { CheckpointDescription } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { OWNERLESS_FILE } from "../migration/connections/ownerless-file.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { inspect } from "../migration/preflight/inspect.ts";
 import { copyContainer } from "../migration/source/copy.ts";
@@ -113,13 +115,19 @@ async function save(inputs: SaveInputs): Promise<Saved> {
     host,
     record,
     running,
-    purpose: { kind: "sleep", changing },
+    purpose: { kind: "sleep", changing, isForShutdown: cause === SleepCause.SHUTDOWN },
     sender: sink,
     farewell: "the container is being put to sleep",
   }).catch((error: unknown) => {
     throw signal.aborted ? signal.reason : error;
   });
   links.putBack();
+  const hasOwnerless = existsSync(`${images}/${OWNERLESS_FILE}`);
+  // A client that waits sends nothing that would wake the container.
+  const proxy = record.spec.sleepAfterSeconds ? host.network.proxyAddress : undefined;
+  const isAwaited = cause !== SleepCause.SHUTDOWN && runtime.waitingClients.exist(proxy);
+  if (isAwaited && cause !== SleepCause.REQUEST)
+    throw new GodwitError("cancelled", "a client waits for its answer");
   const tolerance = await checkedTolerance(inputs, running.init.pid);
   await progress.step("sync the saved memory and the files", () => untilAborted(syncFiles(inputs), signal));
   quiet?.look();
@@ -133,6 +141,8 @@ async function save(inputs: SaveInputs): Promise<Saved> {
     sleep: {
       ...{ id, cause, sinceMs: Date.now(), memoryBytes, diskBytes: sink.sentBytes },
       ...{ tolerance, needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
+      ...(isAwaited && { isAwaited }),
+      ...(hasOwnerless && { hasOwnerless }),
       description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
     },
     figures: { tookMs: performance.now() - beganAt, frozenMs: frozenMs() },

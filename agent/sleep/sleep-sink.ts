@@ -28,7 +28,7 @@ export class SleepSink extends FileSender {
    * A page that forked processes share is stored once. The other optional formats are off: any host may have to wake
    * the container, and may have to try more than once.
    */
-  readonly peer = { takesInherited: true };
+  readonly peer = { takesConnections: true, takesInherited: true };
   rawBytes = 0;
   readonly #files: SleepFiles;
   readonly #pages: SealedPagesWriter;

@@ -17,7 +17,7 @@ import type { StreamHost } from "./stream-host.ts";
 
 export interface ReceiverOptions extends Omit<
   Abilities,
-  "takesBatches" | "takesCachedFiles" | "takesEarlyFiles"
+  "takesBatches" | "takesCachedFiles" | "takesConnections" | "takesEarlyFiles"
 > {
   readonly streams: StreamHost;
   readonly ends: StreamEnds;
@@ -284,6 +284,7 @@ class StreamReceiver implements ImageReceiver {
       needsNoChecksums: true,
       takesBatches: true,
       takesCachedFiles: true,
+      takesConnections: true,
       isPreparing: this.#isPreparing || undefined,
       giveWay,
     };

@@ -15,6 +15,7 @@ const WOKEN: Readonly<Record<WakeCause, readonly [string | null, string]>> = {
   WAKE_CAUSE_UNSPECIFIED: [null, ""],
   WAKE_CAUSE_REQUEST: ["request", "on request"],
   WAKE_CAUSE_PACKET: ["packet", "by a packet"],
+  WAKE_CAUSE_CLIENT: ["client", "for a client that was waiting"],
   WAKE_CAUSE_EXEC: ["exec", "for a command"],
   WAKE_CAUSE_BOOT: ["boot", "after its host's boot"],
 };

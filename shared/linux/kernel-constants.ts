@@ -2,6 +2,7 @@
 
 export const AF_UNIX = 1;
 export const AF_INET = 2;
+export const AF_INET6 = 10;
 export const SOCK_STREAM = 1;
 export const SOCK_RAW = 3;
 export const SOCK_CLOEXEC = 0o2000000;
@@ -29,10 +30,28 @@ export const ETHERTYPE_IPV6 = 0x86dd;
 export const IPPROTO_TCP = 6;
 export const IPPROTO_UDP = 17;
 /** Flags in a TCP header. */
+export const TCP_FIN = 0x01;
 export const TCP_SYN = 0x02;
+export const TCP_RST = 0x04;
 export const TCP_ACK = 0x10;
 
 /** With this flag, open(2) only names a file, and does not call its file system or driver. */
 export const O_PATH = 0o10_000_000;
 /** With the path of a folder, this opens a new file without a name. */
 export const O_TMPFILE = 0o20_200_000;
+
+/** The states of a TCP socket (net/tcp_states.h). A handshake that has no full socket yet is in `newSynReceived`. */
+export const TcpState = {
+  established: 1,
+  synSent: 2,
+  synReceived: 3,
+  finWait1: 4,
+  finWait2: 5,
+  timeWait: 6,
+  closed: 7,
+  closeWait: 8,
+  lastAck: 9,
+  listening: 10,
+  closing: 11,
+  newSynReceived: 12,
+} as const;

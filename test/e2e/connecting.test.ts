@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
+import { expectLooseEndsKept } from "./loose-ends.ts";
 import { workloadCommand, writtenBy } from "./workload-program.ts";
 
 const MOVES = 4;
@@ -131,3 +132,15 @@ test("a container can end connections from the moment at which it runs again", a
     expect(values[names.indexOf("RetransSegs")], steps.join()).toBe("0");
   }
 });
+
+test("sockets keep their errors, and connections that belong to no process go on, through every kind of freeze", () =>
+  expectLooseEndsKept(cluster, [
+    "move loose n2 --dry-run",
+    "checkpoint create loose",
+    "move loose n2",
+    "move loose n3 --no-verify --mode postcopy",
+    "sleep loose",
+    "move loose n1",
+    "wake loose",
+    "move loose n2 --mode checkpoint",
+  ]));

@@ -15,6 +15,7 @@ import { isLinuxFrom } from "../../shared/linux/kernel-release.ts";
 import { holderImage } from "../churn/image.ts";
 import { AS_USER, Holder } from "../churn/state/holder.ts";
 import { type MoveRow, TestCluster, until } from "../e2e/cluster.ts";
+import { expectLooseEndsKept } from "../e2e/loose-ends.ts";
 import { expectShares } from "../e2e/shares.ts";
 import { loggedOf, runSharer } from "../e2e/sleepers.ts";
 import { moveWarm } from "../e2e/warm-files.ts";
@@ -141,6 +142,9 @@ test("state that is read from the kernel's own structures moves, and Landlock is
   expect(pids.flatMap((pid) => hiddenState(pid)?.blocker.kind ?? [])).toEqual(["landlock"]);
   expect(pids.filter((pid) => semaphoresOf(pid).has(3))).toHaveLength(1);
 });
+
+test("connections that belong to no process are read from the kernel's memory, and sockets keep their errors", () =>
+  expectLooseEndsKept(cluster, ["move loose n2"]));
 
 test("shared memory moves while it is written", () =>
   expectUndisturbed("memory", ["shared_and_watched", "system_v_segments", "mapped_file_shared"], async () => {

@@ -16,6 +16,20 @@ int godwit_offset_of(const char *structure, const char *member)
 	return btf_member(btf_plain(btf_id(BTF_KIND_STRUCT, structure)), member, strlen(member), &place) == NULL ? -1 : place.bit / 8;
 }
 
+/* Finds a member by a path such as "rx_opt.sack_ok". `into` gets its offset and its width, in bits. Returns 0 if there is none. */
+int godwit_place_of(const char *structure, const char *path, int32_t into[2])
+{
+	struct bit_place place = { 0, 0 };
+	const struct btf_type *type = btf_plain(btf_id(BTF_KIND_STRUCT, structure));
+	for (size_t length; type != NULL && *path != 0; path += length + (path[length] == '.'))
+		type = btf_member(type, path, length = strcspn(path, "."), &place);
+	if (type == NULL)
+		return 0;
+	into[0] = place.bit;
+	into[1] = place.width != 0 ? place.width : btf_kind(type) == BTF_KIND_PTR ? 64 : 8 * (int)type->size;
+	return 1;
+}
+
 void godwit_forget_types(void)
 {
 	forget_types();

@@ -1,8 +1,10 @@
 #define _GNU_SOURCE
 #include <linux/bpf.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "listing.h"
@@ -20,7 +22,8 @@ static const struct {
 	int16_t argument;
 } of[] = { [LIST_THREADS] = { "bpf_iter_task", "task_struct", 8 },
 	       [LIST_FILES] = { "bpf_iter_task_file", "file", 24 },
-	       [LIST_MAPPINGS] = { "bpf_iter_task_vma", "vm_area_struct", 16 } };
+	       [LIST_MAPPINGS] = { "bpf_iter_task_vma", "vm_area_struct", 16 },
+	       [LIST_SOCKETS] = { "bpf_iter_tcp", "tcp_sock", 8 } };
 #define DESCRIPTOR_ARGUMENT 16
 
 struct program {
@@ -69,6 +72,11 @@ static void add_last_read(struct program *program, struct bit_place place, const
 static int add_path(struct program *program, const struct btf_type *type, const char *path, int word)
 {
 	COPY(3, OBJECT);
+	if (*path == ':') {
+		const size_t cast = strcspn(path, ".");
+		type = btf_plain(btf_id(BTF_KIND_STRUCT, strndupa(path + 1, cast - 1)));
+		path += cast + 1;
+	}
 	for (struct bit_place place = { 0, 0 };; path += 1) {
 		const size_t length = strcspn(path, ".|:@");
 		if ((type = btf_member(type, path, length, &place)) == NULL)
@@ -96,6 +104,10 @@ static int add_word(struct program *program, const struct btf_type *type, const 
 		add(program, BPF_STX | BPF_MEM | BPF_DW, STACK, 1, word, 0);
 		return 1;
 	}
+	if (strcmp(paths, "self") == 0) {
+		add(program, BPF_STX | BPF_MEM | BPF_DW, STACK, OBJECT, word, 0);
+		return 1;
+	}
 	for (const int before = program->count; *paths != 0; paths += 1, program->count = before) {
 		if (add_path(program, type, paths, word))
 			return 1;
@@ -121,6 +133,31 @@ static int add_part(struct program *program, const struct btf_type *type, const 
 	return 1;
 }
 
+/*
+ * A busy server has tens of thousands of sockets in TIME_WAIT, so only those are listed that have lately had a packet. Each sets
+ * their timer anew. The same small structure also serves FIN_WAIT2, which is always listed.
+ */
+static int skip_old_time_wait(struct program *program)
+{
+	enum { TIME_WAIT_SECONDS = 60, RECENT_SECONDS = 3 };
+	const struct btf_type *type = btf_plain(btf_id(BTF_KIND_STRUCT, "inet_timewait_sock"));
+	struct timespec tick;
+	if (clock_getres(CLOCK_MONOTONIC_COARSE, &tick) != 0 || !add_path(program, type, "__tw_common.skc_state", -8) ||
+	    !add_path(program, type, "tw_substate", -16) || !add_path(program, type, "tw_timer.expires", -24))
+		return 0;
+	CALL(BPF_FUNC_jiffies64);
+	INCREASE(0, (int)((TIME_WAIT_SECONDS - RECENT_SECONDS) * 1000000000LL / tick.tv_nsec));
+	LOAD(1, STACK, -8);
+	LOAD(2, STACK, -16);
+	LOAD(3, STACK, -24);
+	add(program, BPF_JMP | BPF_JNE | BPF_K, 1, 0, 4, TCP_TIME_WAIT);
+	add(program, BPF_JMP | BPF_JNE | BPF_K, 2, 0, 3, TCP_TIME_WAIT);
+	add(program, BPF_JMP | BPF_JGT | BPF_X, 3, 0, 2, 0);
+	SET(0, 0);
+	add(program, BPF_JMP | BPF_EXIT, 0, 0, 0, 0);
+	return 1;
+}
+
 static int write_program(struct program *program, enum listed listed, const char *const *paths, int words)
 {
 	const struct btf_type *type = btf_plain(btf_id(BTF_KIND_STRUCT, of[listed].type));
@@ -129,6 +166,8 @@ static int write_program(struct program *program, enum listed listed, const char
 	/* The iterator's last call has a NULL object. */
 	const int jump = program->count;
 	add(program, BPF_JMP | BPF_JEQ | BPF_K, OBJECT, 0, 0, 0);
+	if (listed == LIST_SOCKETS && !skip_old_time_wait(program))
+		return 0;
 	for (int first = 0; first < words; first += PART_WORDS)
 		if (!add_part(program, type, paths + first, words - first < PART_WORDS ? words - first : PART_WORDS))
 			return 0;
@@ -168,8 +207,10 @@ static int open_list(const struct listing *listing, pid_t pid)
 	memset(&request, 0, sizeof(request));
 	request.link_create.prog_fd = (uint32_t)listing->program;
 	request.link_create.attach_type = BPF_TRACE_ITER;
-	request.link_create.iter_info = (uintptr_t)selection;
-	request.link_create.iter_info_len = sizeof(selection);
+	if (listing->listed != LIST_SOCKETS) {
+		request.link_create.iter_info = (uintptr_t)selection;
+		request.link_create.iter_info_len = sizeof(selection);
+	}
 	int link = (int)syscall(SYS_bpf, BPF_LINK_CREATE, &request, sizeof(request));
 	if (link < 0)
 		return -1;

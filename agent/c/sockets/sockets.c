@@ -25,6 +25,7 @@
  *   C ADDRESS                       the address to which it is connected
  *   F                               descriptors are on their way to this unix socket
  *   P INODE UID GID UID GID         the user that a unix socket reports for its peer, and that of its holder; for the agent
+ *   R INODE                         a unix socket whose peer was closed with unread data, and that has not told so yet; for the agent
  *   T PID FD OUTPUT INPUT           the master of a terminal whose slave is closed, with its unread data: "x", then hexadecimal
  *   U, W, E                         see files.h
  *
@@ -529,8 +530,11 @@ static void save_socket(FILE *file, int look, struct holder *holder, const char 
 		if (file != NULL && (known->length > 0 || is_passed_to))
 			fprintf(file, "S %d %s %d %d %d\n%s%s", inner_pid_of(holder), descriptor, kind->domain, kind->type, kind->protocol,
 			        known->settings, is_passed_to ? "F\n" : "");
-		if (file != NULL && known->is_local && kind->type != SOCK_DGRAM)
+		if (file != NULL && known->is_local && kind->type != SOCK_DGRAM) {
 			write_users(file, socket, inode, holder);
+			if (events_of(socket) & POLLERR)
+				fprintf(file, "R %lu\n", (unsigned long)inode);
+		}
 	}
 	if (socket >= 0)
 		close(socket);

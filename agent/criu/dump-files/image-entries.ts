@@ -99,7 +99,14 @@ export function cursorAt(message: Uint8Array, path: readonly number[]): Cursor |
 }
 
 /** These are types of the entries in the list of open files (fdinfo.proto). */
-export const FileType = { regular: 1, unixSocket: 5, terminal: 11, timer: 17, memfd: 18 } as const;
+export const FileType = {
+  regular: 1,
+  inetSocket: 4,
+  unixSocket: 5,
+  terminal: 11,
+  timer: 17,
+  memfd: 18,
+} as const;
 
 /** Checks an entry's type without decoding it. CRIU writes the type field first. */
 export const isOfType = (entry: Uint8Array, type: number): boolean => entry[1] === type;

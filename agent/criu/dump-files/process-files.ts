@@ -5,18 +5,21 @@ import { existsSync, readFileSync } from "node:fs";
 import { imageEntries, numberAt } from "./image-entries.ts";
 
 /** ids-PID.img names a process's table of descriptors, and fdinfo-TABLE.img the file behind each descriptor. */
-const TABLE = { magic: 0x5443_2030, field: 2 };
-const FILE = { magic: 0x5621_3732, field: 1 };
+const TABLE = { magic: 0x5443_2030, id: 2 };
+const DESCRIPTOR = { magic: 0x5621_3732, file: 1, number: 4 };
 
-const numbersIn = (path: string, { field, magic }: typeof FILE): number[] =>
-  Array.from(imageEntries(readFileSync(path), magic), (entry) => numberAt(entry, [field]) ?? 0);
+/** A sibling of a crowd has no table, and neither has a process without descriptors. */
+const entriesOf = (path: string, magic: number): Uint8Array[] =>
+  existsSync(path) ? [...imageEntries(readFileSync(path), magic)] : [];
 
-/** A process without descriptors has no such file. */
-function tableOf(imagesDir: string, pid: number): string[] {
-  const name = `fdinfo-${numbersIn(`${imagesDir}/ids-${pid}.img`, TABLE)[0]}.img`;
-  return existsSync(`${imagesDir}/${name}`) ? [name] : [];
-}
+/** Returns a process's descriptors, each with the id of its file in the dump's list of files. */
+export const descriptorsOf = (imagesDir: string, pid: number): { descriptor: number; file: number }[] =>
+  entriesOf(`${imagesDir}/ids-${pid}.img`, TABLE.magic)
+    .flatMap((table) => entriesOf(`${imagesDir}/fdinfo-${numberAt(table, [TABLE.id])}.img`, DESCRIPTOR.magic))
+    .map((entry) => ({
+      descriptor: numberAt(entry, [DESCRIPTOR.number]) ?? 0,
+      file: numberAt(entry, [DESCRIPTOR.file]) ?? 0,
+    }));
 
-/** Returns the ids, in the dump's list of files, of those that a process has open. */
 export const openFilesOf = (imagesDir: string, pid: number): number[] =>
-  tableOf(imagesDir, pid).flatMap((name) => numbersIn(`${imagesDir}/${name}`, FILE));
+  descriptorsOf(imagesDir, pid).map(({ file }) => file);

@@ -72,6 +72,11 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     };
     // Keep reporting: the leader cancels a move that shows no progress, and a large volume takes long.
     undo.use(setInterval(tell, TELL_EVERY_MS));
+    if (sleep?.hasOwnerless && !sender.peer.takesConnections)
+      throw new GodwitError(
+        "refused",
+        "the target runs an older release and could not wake it; upgrade that host, or wake it first",
+      );
     if (sleep !== undefined) await announceSleep(writer, sleep);
     await volumes.sendAll();
     layerBytes = await files.sendAll(await findWriters(runtime.cgroup.processes()), signal);

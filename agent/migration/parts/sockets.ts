@@ -1,21 +1,27 @@
 /**
- * A container's sockets and its link to the network. CRIU dumps the sockets; this part adds the settings that it leaves out,
- * and the packets that arrive meanwhile. After a checkpoint or a sleep the container gets those on this host.
+ * A container's sockets and its link to the network. CRIU dumps the sockets; this part adds the settings, errors and connections
+ * that it leaves out, and the packets that arrive meanwhile. After a checkpoint or a sleep the container gets those on this host.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
+import type { FailedSocket, OwnerlessConnection } from "../../../proto/gen/godwit/v1/connection.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
+import { DumpRefused } from "../../criu/dump-refused.ts";
 import { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import type { Amounts } from "../../model/forecast.ts";
-import { noteCutOff } from "../../runtime/network/cut-off.ts";
+import { isUnfinished, portsOf, type TcpSocket } from "../../model/tcp-socket.ts";
+import { type KernelTcp, kernelTcp } from "../../native/kernel-tcp.ts";
 import { saveFlows } from "../../runtime/network/moving-flows.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
+import { type Noted, tcpSocketsIn } from "../../runtime/network/waiting-clients.ts";
+import { writeOwnerless } from "../connections/ownerless-file.ts";
+import { findFailedSockets } from "../connections/socket-errors.ts";
 import { connectionsOf } from "../forecast/contents.ts";
 import { type Copy, recordFrozen } from "../source/copy-job.ts";
-import { settleConnections } from "../source/freeze-processes.ts";
+import { cookiesOf, settleConnections } from "../source/settle-connections.ts";
 import type { Frozen, Part, Subject } from "./part.ts";
 
 /** The container runs for twice as long as a turn freezes it. */
@@ -26,14 +32,22 @@ export class Sockets implements Part {
   readonly stragglers: Stragglers;
   readonly settings: SocketSettings | undefined;
   readonly #copy: Copy;
+  /** Reads the connections that belong to no process, or says why they cannot be carried along. */
+  readonly #kernel: KernelTcp | string;
+  readonly #cookiesBefore: number;
+  /** The `portsOf` of the TCP connections in the dump. */
+  #dumped: ReadonlySet<number> = new Set();
   /** Once new connections are held off, only a thaw reconnects the container. */
   #isHeld = false;
 
   private constructor(copy: Copy, plug: NetworkPlug, stragglers: Stragglers) {
-    const { host, running, runtime } = copy;
+    const { host, running, runtime, sender } = copy;
     this.#copy = copy;
     this.plug = plug;
     this.stragglers = stragglers;
+    const kernel = sender.peer.takesConnections ? kernelTcp() : new Error("the target runs an older release");
+    this.#kernel = kernel instanceof Error ? kernel.message : kernel;
+    this.#cookiesBefore = cookiesOf(running.init.pid).sent;
     const processes = { initPid: running.init.pid, pids: () => runtime.cgroup.processes() };
     if (host.socketsProgram !== undefined)
       this.settings = new SocketSettings(host.socketsProgram, runtime.paths.images, processes);
@@ -68,21 +82,59 @@ export class Sockets implements Part {
   /** New connections wait from now on, and then reach the target. */
   async hold(): Promise<void> {
     this.#isHeld = true;
-    await settleConnections(this.plug, this.#copy.running.init.pid, this.#copy.signal);
+    const [{ losesOwnerless, plug }, initPid] = [this, this.#copy.running.init.pid];
+    const usesCookies = this.keepsConnections && cookiesOf(initPid).sent > this.#cookiesBefore;
+    await settleConnections({ plug, initPid, losesOwnerless, usesCookies }, this.#copy.signal);
   }
 
   get keepsConnections(): boolean {
     return this.#copy.purpose.kind !== "checkpoint";
   }
 
-  noteCutOff({ atRest }: Frozen): void {
-    noteCutOff(this.#copy.runtime.paths.images, atRest.cutOff);
+  /** At a shutdown the connections end anyway, and only the container can be saved. */
+  get losesOwnerless(): boolean {
+    const { purpose } = this.#copy;
+    return (
+      typeof this.#kernel === "string" &&
+      this.keepsConnections &&
+      !(purpose.kind === "sleep" && purpose.isForShutdown)
+    );
+  }
+
+  /**
+   * Saves the connections that belong to no process, and notes who waits for an answer. Call this when the container is unplugged.
+   * @throws DumpRefused if a connection would be lost
+   */
+  saveOwnerless(): Noted {
+    const { attachment, paths, waitingClients } = this.#copy.runtime;
+    const { ownerless, sockets } = this.#readConnections(attachment.namespacePath);
+    writeOwnerless(paths.images, ownerless);
+    const all = [...sockets.filter(({ isOwned }) => isOwned), ...ownerless.flatMap(({ ends }) => ends ?? [])];
+    this.#dumped = new Set(all.map(({ ownPort, peerPort }) => portsOf(ownPort, peerPort)));
+    return waitingClients.note(sockets);
+  }
+
+  #readConnections(namespacePath: string): { sockets: TcpSocket[]; ownerless: OwnerlessConnection[] } {
+    if (typeof this.#kernel === "string") {
+      const sockets = tcpSocketsIn(namespacePath);
+      if (this.losesOwnerless && sockets.some(isUnfinished))
+        throw new DumpRefused(
+          `some of its connections are not accepted yet, or closed with bytes still to send, and cannot be carried along because ${this.#kernel}; try again`,
+        );
+      return { sockets, ownerless: [] };
+    }
+    const sockets = this.#kernel.list(namespacePath);
+    return { sockets, ownerless: this.#kernel.ownerless(sockets) };
+  }
+
+  findFailed({ pids }: Frozen): FailedSocket[] {
+    return findFailedSockets(this.#copy.runtime.paths.images, pids);
   }
 
   saveFlows(): void {
     const { record, runtime } = this.#copy;
     if (record.spec.networking !== undefined)
-      saveFlows(runtime.paths.images, runtime.attachment.namespacePath);
+      saveFlows(runtime.paths.images, runtime.attachment.namespacePath, this.#dumped);
   }
 
   /** Call this as late as possible. */

@@ -25,6 +25,7 @@ import { isForbiddenPolicy } from "../admission/tasks.ts";
 import { connectionBlocker } from "./shared-state.ts";
 import { type HeldSocket, SocketLook } from "./sockets.ts";
 import { isOnStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
+import { kernelTcp } from "../../native/kernel-tcp.ts";
 import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
 import {
@@ -124,11 +125,14 @@ export async function inspect(
     if (missing.length > 0) look.add(unfound(missing.length));
   }
   const { waiting, usesIpv6 } = await readSockets(initPid, turn);
-  if ([...waiting].some((connection) => before?.backlog.has(connection) === true)) {
+  if (
+    [...waiting].some((connection) => before?.backlog.has(connection) === true) &&
+    kernelTcp() instanceof Error
+  ) {
     look.add(
       blocker(
         "not-accepted",
-        "connections wait at a listening socket and no process accepts them",
+        "connections wait at a listening socket and no process accepts them; a host without BPF cannot carry them along",
         "find out why the program does not accept them",
         true,
       ),

@@ -15,7 +15,8 @@ import type { MigrationHost } from "../migration-host.ts";
 import { dumpOptionsOf } from "../source/dump-options.ts";
 import { listDumpFiles, makeDumpFolder } from "../files/dump-folder.ts";
 import { reasonOf } from "../reason.ts";
-import { freezeAtRest, settleConnections, unplug } from "../source/freeze-processes.ts";
+import { freezeAtRest, unplug } from "../source/freeze-processes.ts";
+import { settleConnections } from "../source/settle-connections.ts";
 import { thaw } from "../source/thaw.ts";
 import { PreparedDump } from "../source/prepared-dump.ts";
 import type { ContainerRecord, RecordStatus } from "../../model/record.ts";
@@ -89,7 +90,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   inputs.setStatus({ kind: "frozen", init, startedAtMs, migrationId: REHEARSAL, sent: "no" });
   const freeze = async (): Promise<void> => {
     deadline.set(AT_REST_MS, `its processes and connections did not settle within ${AT_REST_MS} ms`);
-    await settleConnections(plug, init.pid, signal);
+    await settleConnections({ plug, initPid: init.pid, losesOwnerless: false, usesCookies: false }, signal);
     frozenAtMs = performance.now();
     // A CPU limit would also slow down the code that CRIU runs inside the container. The thaw sets the limit again.
     runtime.cgroup.limitCpu(0);

@@ -48,7 +48,7 @@ export type Purpose =
   /** The container runs on here afterwards. `base` is the earlier checkpoint that this one builds upon. */
   | { readonly kind: "checkpoint"; readonly base: Copied | undefined }
   /** The writable layer, the volumes and the log stay where they are, and are left out. For `changing`, see Verified. */
-  | { readonly kind: "sleep"; readonly changing: readonly string[] };
+  | { readonly kind: "sleep"; readonly changing: readonly string[]; readonly isForShutdown: boolean };
 
 export interface CopyJob extends Omit<OutgoingMove, "sampler" | "signal"> {
   readonly running: RunningStatus;

@@ -60,10 +60,11 @@ export function freezeOrder(
       // CRIU changes some settings of sockets while it reads them.
       if (sockets.settings !== undefined) freeze.holdCriuFor(sockets.settings.save());
       if (!sockets.keepsConnections) return {};
-      sockets.noteCutOff(frozen);
+      await seized;
+      const noted = sockets.saveOwnerless();
       await dumped;
       sockets.saveFlows();
-      return {};
+      return { ...noted, failedSockets: sockets.findFailed(frozen) };
     },
 
     processes: async () => {

@@ -25,16 +25,19 @@ async function countFreezes(
     await once(child.stdout, "data");
   };
   const plug = {
-    waitingConnections: () => 0,
     unreadDatagramBytes: () => 0,
     localSockets: () => [],
-    unfinishedConnections: () => [],
+    unfinishedConnections: () => 0,
     ...network,
   };
   await freezeAtRest(
     { cgroup: { freeze, thaw: () => {}, processes: () => pids } } as never,
     child.pid ?? 0,
-    { plug, stragglers: { containerFrozen: () => {}, containerThawed: () => {} } } as never,
+    {
+      plug,
+      losesOwnerless: true,
+      stragglers: { containerFrozen: () => {}, containerThawed: () => {} },
+    } as never,
     undefined,
     new AbortController().signal,
   );
@@ -57,7 +60,7 @@ test("the freeze waits for a process that is exiting, also when other reasons ha
   const child = spawn("unshare", [...PYTHON, SLOW_EXIT]);
   onTestFinished(() => void child.kill("SIGKILL"));
   await once(child.stdout, "data");
-  const freezes = await countFreezes(child, [39, 42], [], { waitingConnections: () => 1 });
+  const freezes = await countFreezes(child, [39, 42], [], { unfinishedConnections: () => 1 });
   expect(freezes).toBe(42);
 });
 

@@ -5,7 +5,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { DumpRefused } from "../../criu/dump-refused.ts";
 import { findUnsettled, type Unsettled } from "../../criu/forking.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
-import type { ConnectionEnds } from "../../native/socket-queues.ts";
 import { hasUnreadNetlink } from "../../native/netlink-backlog.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
@@ -33,17 +32,6 @@ const MAX_DATAGRAM_LOOKS = 10;
 /** A zombie's exit code that nobody has collected after this many attempts is not waited for any longer. */
 const EXIT_CODE_LOOKS = 20;
 
-/** Longest wait for connections to settle. The container runs meanwhile, and only new connections have to wait. */
-const SETTLE_MS = 200;
-/**
- * The wait ends after this long without progress: a slow or distant client takes more time than is worth waiting for.
- */
-const NO_PROGRESS_MS = 40;
-/**
- * Longest wait for the last bytes of closed connections while the container is frozen. They are on their way
- * already, and a host on the same network answers at once.
- */
-const LAST_BYTES_MS = 4;
 /**
  * Pending connections to unix sockets are ignored after this many attempts. CRIU dumps them, unless something was sent
  * on them.
@@ -55,51 +43,29 @@ const LOCAL_CONNECTION_LOOKS = 10;
  */
 const NETLINK_LOOKS = 20;
 
-/**
- * Holds off new connections, and gives those that are just being opened or closed time to finish. CRIU dumps only
- * connections that belong to a process. What is sent to a connection that was not accepted yet, or by one that was
- * closed just now, would be lost, and its client would wait for ever. The container runs meanwhile.
- */
-export async function settleConnections(
-  plug: NetworkPlug,
-  initPid: number,
-  signal: AbortSignal,
-): Promise<void> {
-  // Programs that watch network interfaces, such as name servers, get a netlink message about this and need a
-  // moment to read it.
-  plug.holdConnections();
-  const beganMs = performance.now();
-  let least = Infinity;
-  let progressMs = beganMs;
-  for (;;) {
-    const left =
-      plug.waitingConnections() + plug.unfinishedConnections().length + Number(hasUnreadNetlink(initPid));
-    const nowMs = performance.now();
-    if (left === 0 || nowMs - beganMs > SETTLE_MS) return;
-    if (left < least) [least, progressMs] = [left, nowMs];
-    else if (nowMs - progressMs > NO_PROGRESS_MS) return;
-    await delay(1, undefined, { signal });
-  }
+export interface Link {
+  readonly plug: NetworkPlug;
+  readonly stragglers: Stragglers;
+  /** Connections that belong to no process can neither be carried along nor stay behind with the container. */
+  readonly losesOwnerless?: boolean;
 }
 
 /** State that the freeze has found in the container and that a dump by CRIU does not preserve. */
 export interface AtRest {
-  /** Connections that belong to no process and whose other ends have not received everything. They are lost. */
-  readonly cutOff: readonly ConnectionEnds[];
   readonly exitCodes: Unsettled["exitCodes"];
 }
 
 /**
- * Freezes the container when no connection waits to be accepted, no process is between a vfork and its exec, and no
- * exit code, datagram or sender's credentials would be lost. Each clears when the processes run a little longer, so the
- * container is thawed between attempts ("looks"). New connections must have been held off before (settleConnections).
+ * Freezes the container when no process is between a vfork and its exec, and no connection, exit code, datagram or
+ * sender's credentials would be lost. Each clears when the processes run a little longer, so the
+ * container is thawed between attempts ("looks"). New connections must have been held off before.
  *
  * @param folders With these, it also waits until no folder is half read. A dump that is never restored need not.
  */
 export async function freezeAtRest(
   runtime: ContainerRuntime,
   initPid: number,
-  { plug, stragglers }: { readonly plug: NetworkPlug; readonly stragglers: Stragglers },
+  { losesOwnerless = false, plug, stragglers }: Link,
   folders: Pick<ContainerSpec, "volumes"> | undefined,
   signal: AbortSignal,
 ): Promise<AtRest> {
@@ -119,7 +85,7 @@ export async function freezeAtRest(
     if (losesSenders && tries >= TRIES) throw new DumpRefused(`${LOST_SENDERS}; try again`);
     const arriving =
       losesSenders ||
-      plug.waitingConnections() > 0 ||
+      (losesOwnerless && plug.unfinishedConnections() > 0) ||
       hasUnreadAncillary(local, pids) ||
       (tries <= LOCAL_CONNECTION_LOOKS && local.some(({ waiting }) => waiting.length > 0)) ||
       (tries <= NETLINK_LOOKS && hasUnreadNetlink(initPid));
@@ -134,7 +100,7 @@ export async function freezeAtRest(
     // In the end the container stays frozen as it is, and CRIU may still refuse it.
     if (!vfork && reader === undefined && (isAtRest || givesUp)) {
       await finishAsyncIo(runtime.cgroup, signal);
-      return { exitCodes, cutOff: await lastBytesSent(plug, signal) };
+      return { exitCodes };
     }
     if (vfork && givesUp)
       throw new DumpRefused(
@@ -147,19 +113,6 @@ export async function freezeAtRest(
     else if (fresh)
       await until(({ exitCodes }) => ![...exitCodes.keys()].some(isFresh), PATIENCE_MS, initPid, signal);
     else await delay(arriving || ending ? PATIENCE_MS : datagrams.readMs, undefined, { signal });
-  }
-}
-
-/**
- * Waits until connections that were just closed have sent their last bytes, and returns those that have not.
- * Once the other hosts learn the container's new place, no answers arrive here any more.
- */
-async function lastBytesSent(plug: NetworkPlug, signal: AbortSignal): Promise<ConnectionEnds[]> {
-  const deadlineMs = performance.now() + LAST_BYTES_MS;
-  for (;;) {
-    const left = plug.unfinishedConnections();
-    if (left.length === 0 || performance.now() > deadlineMs) return left;
-    await delay(1, undefined, { signal });
   }
 }
 
@@ -190,13 +143,7 @@ class UnreadDatagrams {
 }
 
 /** Disconnects the container from the network. Packets for it are kept and sent to the target. */
-export function unplug({
-  plug,
-  stragglers,
-}: {
-  readonly plug: NetworkPlug;
-  readonly stragglers: Stragglers;
-}): void {
+export function unplug({ plug, stragglers }: Link): void {
   // In this order, as in NetworkPlug.plugIn, a packet may arrive twice, but none is lost.
   stragglers.hearTunnel();
   plug.unplug();

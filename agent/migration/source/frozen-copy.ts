@@ -41,7 +41,7 @@ export class FrozenCopy implements AsyncDisposable {
   readonly #freeze: Freeze;
   readonly #finishing = new Map<PartName, Promise<Described>>();
   readonly #description = CheckpointDescription.fromPartial({});
-  #atRest: AtRest = { cutOff: [], exitCodes: new Map() };
+  #atRest: AtRest = { exitCodes: new Map() };
   #crowd: Crowd | undefined;
   /** These are times by performance.now(). */
   readonly #at = { freezeBegan: 0, frozen: 0, dumped: 0 };

@@ -37,7 +37,7 @@ export async function openReception(
   await beginReceiving(inputs);
   const preparation = undo.use(preparePlace(inputs));
   await preparation.untilFilesMayCome(order);
-  const hold = undo.use(holdAtTunnel(record));
+  const hold = undo.use(holdAtTunnel(record, runtime.attachment.hostInterface));
   const volumes = undo.use(await receiveVolumes({ host, record, order }, signal));
   const lazyPages = undo.use(new LazyPages(runtime.paths.images));
   if (isPostcopy) lazyPages.begin();

@@ -11,6 +11,8 @@ import { hasRootVolume, hasSharedVolume, isVolume } from "../../../proto/contrac
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
+import { prepareFailedSockets } from "../../criu/dump-files/failed-sockets.ts";
+import { savedSockets } from "../../criu/settings/socket-settings.ts";
 import { markResumption } from "../../criu/resumption.ts";
 import { hasUserNamespace, idRangeOf, rootIdOf } from "../../model/user-ids.ts";
 import type { AnonymousSegment } from "../../criu/dump-files/anonymous-segments.ts";
@@ -30,6 +32,7 @@ import { reachablePath, shareDump } from "../../runtime/guest/staging.ts";
 import { isGuest } from "../../model/guest.ts";
 import { userOf } from "../../runtime/container/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
+import { CarriedConnections } from "../connections/carried.ts";
 import { releaseClosings } from "../../runtime/network/closings.ts";
 import { restoreFlows } from "../../runtime/network/moving-flows.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
@@ -61,6 +64,7 @@ export class Restoration implements AsyncDisposable {
   readonly check: ArrivalCheck | undefined;
   readonly #job: RestoreJob;
   readonly #description: CheckpointDescription;
+  readonly #connections: CarriedConnections;
   #pagerReady: Promise<void> | undefined;
   #criu: Paused<"restored" | "ready" | "resuming"> | undefined;
   #plug: NetworkPlug | undefined;
@@ -78,6 +82,8 @@ export class Restoration implements AsyncDisposable {
   constructor(job: RestoreJob) {
     this.#job = job;
     this.#description = job.received.description;
+    const { attachment, paths } = job.runtime;
+    this.#connections = new CarriedConnections(paths.images, attachment.namespacePath, job.host.logger);
     this.check = job.received.digests && new ArrivalCheck(job, job.received.digests);
   }
 
@@ -132,6 +138,7 @@ export class Restoration implements AsyncDisposable {
   async prepareSurroundings(): Promise<void> {
     const { host, origin, record, runtime, signal } = this.#job;
     this.#plug = await runtime.plug(record);
+    this.#plug.mute();
     restoreFlows(runtime.paths.images, runtime.attachment.namespacePath);
     await this.#pagerReady;
     // A restore may change files, so the containers that move with this one must have verified theirs.
@@ -244,6 +251,7 @@ export class Restoration implements AsyncDisposable {
     if (sent !== undefined && segments === undefined)
       throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
     completePlan(images, settings, taskNotes, sent && segments?.handOver(images, sent.inodes));
+    prepareFailedSockets(images, this.#description.failedSockets, savedSockets(images));
   }
 
   #takeOver(): void {
@@ -278,6 +286,8 @@ export class Restoration implements AsyncDisposable {
         "could not restore some settings of the processes",
       );
     await restoreSockets(this.#job, this.init);
+    this.#connections.restore(this.#description.failedSockets, this.#job.origin.kind === "move");
+    runtime.waitingClients.inherit(this.#description);
     await this.check?.state(this.init.pid);
   }
 
@@ -310,6 +320,7 @@ export class Restoration implements AsyncDisposable {
     this.#heldPackets = this.#plug?.plugIn(this.#job.hold) ?? 0;
     // The dump is never restored again after the mark. A FIN that is dropped now would be repeated a second or more later.
     releaseClosings(runtime.attachment);
+    this.#connections.release();
     await this.#criu?.end();
   }
 
@@ -332,6 +343,7 @@ export class Restoration implements AsyncDisposable {
 
   /** If the container does not run yet, CRIU destroys what it has restored. */
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#connections[Symbol.dispose]();
     await Promise.allSettled([this.#cgroupsEntered]);
     await this.#criu?.[Symbol.asyncDispose]();
     this.#job.signal.removeEventListener("abort", this.#abort);

@@ -2,15 +2,18 @@
 
 import { rm } from "node:fs/promises";
 
+import type { Logger } from "pino";
+
 import { attemptAll, attemptAllSync } from "../../../shared/attempt-all.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { isMarkedResumed } from "../../criu/resumption.ts";
 import { endFilling, filled, forgetFilling, isUnfinished } from "../../pager/lazy-pages.ts";
 import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { releaseClosings } from "../../runtime/network/closings.ts";
-import { resetCutOff } from "../../runtime/network/cut-off.ts";
+import { CarriedConnections } from "../connections/carried.ts";
 import { makeWhole } from "./criu-lists.ts";
 import { openReception } from "./reception.ts";
 import { restoreDump } from "./restore.ts";
@@ -48,14 +51,13 @@ export async function restoreAgain(inputs: TargetInputs, encodedDescription: str
   return await restoreDump({ ...inputs, place, received, origin: { kind: "retry" } });
 }
 
-/** Removes the closing rules if an interrupted restore has left them. Resets and counts the connections that were cut off. */
-export function releaseNetwork(runtime: ContainerRuntime): number {
-  let reset = 0;
+/** Takes the last steps of a restore that was interrupted when the container already ran. Idempotent. */
+export function releaseNetwork({ attachment, paths }: ContainerRuntime, logger: Logger): void {
+  using connections = new CarriedConnections(paths.images, attachment.namespacePath, logger);
   attemptAllSync([
-    () => releaseClosings(runtime.attachment),
-    () => (reset = resetCutOff(runtime.paths.images, runtime.attachment.namespacePath)),
+    () => isMarkedResumed(paths.images) && connections.recover(),
+    () => releaseClosings(attachment),
   ]);
-  return reset;
 }
 
 /**

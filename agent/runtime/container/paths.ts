@@ -30,6 +30,8 @@ export interface ContainerPaths {
   readonly bootId: string;
   /** File with the TCP connections of a sleeper; see ../network/sleeper-connections.ts. */
   readonly sleeperConnections: string;
+  /** File with the connections whose clients wait; see ../network/waiting-clients.ts. */
+  readonly openRequests: string;
   readonly data: string;
   /** Folder with the sealed files of a sleeper; see agent/sleep/sleep-files.ts. */
   readonly sleep: string;
@@ -75,6 +77,7 @@ export function containerPaths(config: AgentConfig, containerId: string): Contai
     outputNames: `${dir}/output-pipes.json`,
     bootId: `${dir}/boot-id`,
     sleeperConnections: `${data}/sleep/connections.json`,
+    openRequests: `${dir}/open-requests.json`,
     data,
     sleep: `${data}/sleep`,
     get upper() {

@@ -50,7 +50,8 @@ import {
   memoryMountsOf,
 } from "./memory-mounts.ts";
 import { fillEtc, takeOverEtc } from "./etc-files.ts";
-import { closingRules } from "../network/closings.ts";
+import { WaitingClients } from "../network/waiting-clients.ts";
+import { CLOSING_RULES } from "../network/closings.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import { noteConnections } from "../network/sleeper-connections.ts";
 import { SleeperLink } from "../network/sleeper-link.ts";
@@ -80,6 +81,7 @@ export class ContainerRuntime {
   readonly disk: QuotaDisk;
   readonly storage: ContainerStorage;
   readonly sleeper: SleeperLink;
+  readonly waitingClients: WaitingClients;
   readonly warming: CacheWarming;
   /** This says what a start is doing, for the warning that it takes long. It completes the sentence "its host is …". */
   startStage = "";
@@ -101,6 +103,7 @@ export class ContainerRuntime {
     this.cgroup = host.cgroups.container(this.paths.cgroup);
     const logger = host.logger.child({ container: id });
     this.disk = new QuotaDisk(this.paths.data, logger);
+    this.waitingClients = new WaitingClients(this.attachment.namespacePath, this.paths.openRequests);
     this.sleeper = new SleeperLink(this.attachment, this.paths.sleeperConnections, logger);
     this.warming = new CacheWarming(this.cgroup, logger);
     this.storage = new ContainerStorage(host.config, this.paths);
@@ -215,7 +218,7 @@ export class ContainerRuntime {
     await prepareProvidedMounts(record.spec, this);
     expectBootId(record.spec, this.paths);
     await prepareVolumeFolders(this.#host, { spec: record.spec, paths: this.paths });
-    if (!this.sleeper.isListening) await this.prepareNetwork(record, { rules: closingRules() });
+    if (!this.sleeper.isListening) await this.prepareNetwork(record, { rules: CLOSING_RULES });
     await this.storage.mount(record.spec, signal);
     const { placeholderRootfs: target, placeholderLayer: layer } = this.paths;
     const [upper, work] = [`${layer}/upper`, `${layer}/work`];

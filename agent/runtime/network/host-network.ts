@@ -12,6 +12,7 @@ import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { withoutPrefix } from "../../../shared/net/ipv4.ts";
+import { INGRESS_NAME } from "../../../proto/contract/ingress.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { ENTRY_GATEWAY } from "../../../proto/contract/network.ts";
 import type { Orders } from "../../../proto/contract/orders.ts";
@@ -210,6 +211,10 @@ export class HostNetwork implements Disposable {
   /** All nodes of the cluster, including this one. */
   get peers(): Peer[] {
     return this.#orders?.peers ?? [];
+  }
+
+  get proxyAddress(): string | undefined {
+    return this.#reader.directory.byName.get(INGRESS_NAME)?.address;
   }
 
   get tunnelKey(): Buffer | undefined {

@@ -12,6 +12,7 @@ import {
   type Tuple,
 } from "../../native/conntrack.ts";
 import { IPPROTO_TCP, IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
+import { portsOf } from "../../model/tcp-socket.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 
 /** File with a container's flows in the folder of its dump. */
@@ -24,16 +25,26 @@ export const MAX_FLOW_BYTES = MAX_FLOWS * FLOW_BYTES;
 const TCP_TIME_WAIT = 7;
 const TCP_CLOSE = 8;
 
+/** The default of nf_conntrack_tcp_timeout_time_wait. Each packet begins it anew. */
+const TIME_WAIT_SECONDS = 120;
+const RECENT_SECONDS = 10;
+
+/**
+ * Conntrack takes a connection for finished at any ACK after both FINs, even if bytes are still missing. So this tells whether
+ * such a flow may be needed all the same.
+ */
+type MayGoOn = (flow: Flow) => boolean;
+const hadRecentPacket: MayGoOn = ({ timeoutSeconds }) => timeoutSeconds > TIME_WAIT_SECONDS - RECENT_SECONDS;
+
 /** Only live flows with a mark or NAT need to move. Conntrack recreates any other from its next packet. */
-const isWorthMoving = (flow: Flow): boolean =>
+const isWorthMoving = (flow: Flow, mayGoOn: MayGoOn): boolean =>
   (flow.mark !== 0 || hasOtherSource(flow) || hasOtherDestination(flow)) &&
-  flow.tcpState !== TCP_TIME_WAIT &&
-  flow.tcpState !== TCP_CLOSE;
+  ((flow.tcpState !== TCP_TIME_WAIT && flow.tcpState !== TCP_CLOSE) || mayGoOn(flow));
 
 const numbersOf = ({ from, fromPort, to, toPort }: Tuple): number[] => [from, fromPort, to, toPort];
 
 /** @throws GodwitError `refused` when there are too many */
-export function exportFlows(namespacePath: string): Buffer {
+export function exportFlows(namespacePath: string, mayGoOn = hadRecentPacket): Buffer {
   // Listing takes some milliseconds even if there is nothing, because the kernel has one table for all namespaces.
   const count = withinNetwork(namespacePath, () =>
     readFileSync("/proc/sys/net/netfilter/nf_conntrack_count", "utf8"),
@@ -43,7 +54,7 @@ export function exportFlows(namespacePath: string): Buffer {
       ? []
       : [
           ...flowsOf(namespacePath)
-            .filter(isWorthMoving)
+            .filter((flow) => isWorthMoving(flow, mayGoOn))
             .take(MAX_FLOWS + 1),
         ];
   if (flows.length > MAX_FLOWS)
@@ -75,9 +86,16 @@ export function importFlows(namespacePath: string, bytes: Buffer): void {
   addFlows(namespacePath, flows);
 }
 
-/** Saves a container's flows in the folder of its dump. Call this when no packet reaches it any more. */
-export function saveFlows(imagesDir: string, namespacePath: string): void {
-  const bytes = exportFlows(namespacePath);
+/**
+ * Saves a container's flows in the folder of its dump. Call this when no packet reaches it any more.
+ * @param connections the `portsOf` of the TCP connections that are in the dump
+ */
+export function saveFlows(imagesDir: string, namespacePath: string, connections: ReadonlySet<number>): void {
+  const bytes = exportFlows(
+    namespacePath,
+    ({ original: { fromPort, toPort } }) =>
+      connections.has(portsOf(toPort, fromPort)) || connections.has(portsOf(fromPort, toPort)),
+  );
   if (bytes.byteLength > 0) writeFileSync(`${imagesDir}/${FLOWS_FILE}`, bytes, { mode: 0o600 });
 }
 

@@ -1,7 +1,4 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -9,8 +6,6 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import { RouteSocket } from "../../native/netlink.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
-import { SocketQueues } from "../../native/socket-queues.ts";
-import { noteCutOff, resetCutOff } from "./cut-off.ts";
 import { dropLoopbackTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { Stragglers } from "./stragglers.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";
@@ -109,26 +104,3 @@ async function onceHeard(stragglers: Stragglers): Promise<string> {
   while (stragglers.take().length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
   return "held";
 }
-
-test("a connection that no process has any more is reset at its other end", async () => {
-  const folder = mkdtempSync(`${tmpdir()}/godwit-cut-off-`);
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const server = await serve();
-  const client = run(wire.far, CONNECT, ADDRESS);
-  expect(await client.next()).toBe("connect");
-  await wire.ip(wire.host, ["link set inner nomaster"]);
-  const ended = once(server.child, "exit");
-  server.child.kill();
-  await ended;
-  using queues = SocketQueues.openIn(wire.path(wire.inside));
-  const [connection, ...others] = queues.unfinished();
-  expect(others).toEqual([]);
-  expect(connection).toMatchObject({ localAddress: ADDRESS, localPort: 5000, remoteAddress: "10.80.0.1" });
-  noteCutOff(folder, connection === undefined ? [] : [connection]);
-
-  // The container now has another network namespace, whose kernel does not know the connection.
-  await wire.ip(wire.away, [`addr replace ${ADDRESS}/24 dev eth0`]);
-  await wire.ip(wire.far, ["link set inner master br0"]);
-  expect(resetCutOff(folder, wire.path(wire.away))).toBe(1);
-  expect(await client.next()).toBe("error ECONNRESET");
-});

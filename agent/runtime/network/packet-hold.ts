@@ -2,6 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { announcementOf, macBytes } from "../../model/addresses.ts";
+import { interfaceIndexOf } from "../../native/netlink.ts";
 import {
   FRAME_BYTES,
   HOLD_BYTES,
@@ -17,6 +18,8 @@ const MAX_FIRST_BYTES = 4 * HOLD_BYTES;
 
 /** Keeps packets for a container that cannot take them yet. */
 export interface Hold {
+  /** Call this just before packets can reach the container by another way. */
+  expectEnd?(): void;
   /** Stops holding packets. Call it when they reach the container by another way, so that it does not get them twice. */
   end(): void;
   /** Delivers the held packets to an interface and returns their number. */
@@ -26,6 +29,8 @@ export interface Hold {
 export interface HeldAddress {
   /** Interface number of the tunnel to the other hosts. */
   readonly tunnelIndex: number;
+  /** The host's end of the container's link, which must exist by the time of `begin`. A sleeper gets its link later. */
+  readonly hostInterface?: string | undefined;
   /** IPv4 address, with or without prefix length. */
   readonly address: string;
   readonly mac: string;
@@ -46,6 +51,9 @@ export interface HeldAddress {
  */
 export class PacketHold implements Hold, Disposable {
   readonly #socket: PacketSocket;
+  readonly #hostInterface: string | undefined;
+  /** Captures the datagrams that reach the container directly before the hold has ended. UDP would not notice a second copy. */
+  #atContainer: PacketSocket | undefined;
   readonly #mac: Buffer;
   readonly #announcements: readonly Buffer[];
   /** Packets that reached the source before any arrived here. */
@@ -55,6 +63,7 @@ export class PacketHold implements Hold, Disposable {
 
   private constructor(socket: PacketSocket, held: HeldAddress) {
     this.#socket = socket;
+    this.#hostInterface = held.hostInterface;
     this.#mac = macBytes(held.mac);
     this.#announcements = [held, ...(held.links ?? [])].map(({ address, mac }) =>
       announcementOf(address, mac),
@@ -78,6 +87,9 @@ export class PacketHold implements Hold, Disposable {
     // On a host whose lease has ended, the tunnel is down and nobody can be told. The hosts then learn the
     // new place when the container runs.
     for (const announcement of this.#announcements) this.#socket.send(announcement);
+    if (this.#atContainer !== undefined || this.#hostInterface === undefined) return;
+    this.#atContainer = PacketSocket.open(interfaceIndexOf(this.#hostInterface), HOLD_BYTES);
+    this.#atContainer.hear(this.#mac, "datagrams");
   }
 
   /**
@@ -97,18 +109,18 @@ export class PacketHold implements Hold, Disposable {
   }
 
   deliver(interfaceIndex: number): number {
-    const heard = this.#socket.take();
-    // Packets that this host's containers sent through the tunnel may have reached the source as well. The
-    // source then sends them in the stream, so they must not be delivered twice.
-    const sentHere = heard.filter(({ isOutgoing }) => isOutgoing).map(({ packet }) => packet);
-    const first = withoutCopies(this.#first.splice(0), sentHere);
+    const packetsOf = (socket?: PacketSocket): Buffer[] => socket?.take().map(({ packet }) => packet) ?? [];
+    const heard = packetsOf(this.#socket);
+    // A packet that was flooded, or sent by a container of this host, may have reached the source as well.
+    const first = withoutCopies(this.#first.splice(0), heard);
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
-    return [...first, ...heard.map(({ packet }) => packet)].filter((packet) =>
+    return withoutCopies([...first, ...heard], packetsOf(this.#atContainer)).filter((packet) =>
       this.#socket.putOn(interfaceIndex, packet),
     ).length;
   }
 
   [Symbol.dispose](): void {
     this.#socket[Symbol.dispose]();
+    this.#atContainer?.[Symbol.dispose]();
   }
 }

@@ -2,8 +2,10 @@
 
 import { attemptAllSync } from "../../../shared/attempt-all.ts";
 import type { Addresses } from "../../../proto/gen/godwit/v1/network.ts";
+import { TcpState } from "../../../shared/linux/kernel-constants.ts";
+import { isUnfinished } from "../../model/tcp-socket.ts";
 import { interfaceIndexOf, RouteSocket } from "../../native/netlink.ts";
-import { type ConnectionEnds, type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
+import { type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import type { Attachment } from "./attachment.ts";
 import { MUTED } from "./closings.ts";
@@ -27,12 +29,15 @@ interface Plugged {
 }
 
 /** Opens a hold for packets to a container that is on its way to this host. */
-export const holdAtTunnel = ({
-  address,
-  addresses,
-  mac,
-}: Plugged & { readonly address: string }): PacketHold =>
-  PacketHold.open({ tunnelIndex: interfaceIndexOf(TUNNEL), address, mac, links: addresses?.links ?? [] });
+export const holdAtTunnel = (
+  { address, addresses, mac }: Plugged & { readonly address: string },
+  hostInterface?: string,
+): PacketHold =>
+  PacketHold.open({
+    ...{ address, mac, links: addresses?.links ?? [] },
+    tunnelIndex: interfaceIndexOf(TUNNEL),
+    hostInterface,
+  });
 
 /**
  * One container's connection to the container network. Everything that takes time is done when the plug is
@@ -87,6 +92,7 @@ export class NetworkPlug implements Disposable {
   plugIn(hold?: Hold): number {
     let delivered = 0;
     attemptAllSync([
+      () => hold?.expectEnd?.(),
       // Connect the link before delivering packets. Otherwise the container's answers would be lost.
       // If somebody has just deleted the bridge, the repair connects the link to the next one.
       () => this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.plugged }),
@@ -95,7 +101,7 @@ export class NetworkPlug implements Disposable {
       ),
       // This host's own bridge must learn the address too before anything arrives through it.
       () => this.announce(),
-      // End the hold only now. A packet that arrives at this moment may be delivered twice, but a lost one
+      // End the hold only now. A segment that arrives at this moment may be delivered twice, but a lost one
       // would delay its connection by 200 ms.
       () => hold?.end(),
       () => (delivered += hold?.deliver(this.#hostIndex) ?? 0),
@@ -105,9 +111,14 @@ export class NetworkPlug implements Disposable {
     return delivered;
   }
 
+  /** Keeps the sockets that are about to be restored silent until `plugIn`; see closings.ts. */
+  mute(): void {
+    for (const { index } of this.#links) this.#inside.setLink(index, { group: MUTED });
+  }
+
   /** Connects a sleeper, which stays muted until `plugIn`, and announces its address; see sleeper-link.ts. */
   plugInAsleep(hold?: Hold): void {
-    for (const { index } of this.#links) this.#inside.setLink(index, { group: MUTED });
+    this.mute();
     this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.asleep });
     this.announce();
     hold?.end();
@@ -180,9 +191,13 @@ export class NetworkPlug implements Disposable {
     return this.#queues.localSockets();
   }
 
-  /** See SocketQueues.unfinished. */
-  unfinishedConnections(): ConnectionEnds[] {
-    return this.#queues.unfinished();
+  handshakes(): number {
+    return this.#queues.tcpSockets(TcpState.synReceived).length;
+  }
+
+  /** Counts the connections that belong to no process, and whose peers still need something of them. */
+  unfinishedConnections(): number {
+    return this.#queues.tcpSockets().filter(isUnfinished).length;
   }
 
   /** Returns the size of the datagrams that no process of the container has read yet, as the kernel counts it. */

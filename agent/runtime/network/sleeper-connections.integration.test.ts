@@ -11,7 +11,7 @@ import { verdictOn } from "../../model/wake-rule.ts";
 import { interfaceIndexOf } from "../../native/netlink.ts";
 import { HOLD_BYTES, PacketSocket, VNET_HEADER_BYTES } from "../../native/packet-socket.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
-import { holdClosingsAsleep, MUTED } from "./closings.ts";
+import { holdClosings, MUTED } from "./closings.ts";
 import { noteConnections, readConnections } from "./sleeper-connections.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";
 
@@ -38,7 +38,7 @@ test("a peer's kernel accepts the answer to its keepalive probe, and only its da
   };
   await wire.ip(wire.host, ["link set inner master br0"]);
   await wire.ip(wire.far, [`neigh del ${ADDRESS} dev br0`]);
-  await holdClosingsAsleep({
+  await holdClosings({
     namespace: wire.inside,
     namespacePath: wire.path(wire.inside),
     hostInterface: "",

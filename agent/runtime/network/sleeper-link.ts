@@ -23,7 +23,7 @@ import {
 } from "../../native/packet-socket.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import type { Attachment } from "./attachment.ts";
-import { holdClosingsAsleep } from "./closings.ts";
+import { holdClosings } from "./closings.ts";
 import { groupOf, hostIndexOf, LinkGroup } from "./container-links.ts";
 import { withoutCopies } from "./datagram-copies.ts";
 import { TUNNEL } from "./names.ts";
@@ -79,6 +79,7 @@ export class SleeperLink implements Hold {
   readonly #logger: Logger;
   /** This socket is inside the namespace, so that its answers leave as the container's own would. */
   #socket: PacketSocket | undefined;
+  #mac: Buffer = Buffer.alloc(0);
   #rest: NodeJS.Timeout | undefined;
   #connections: Map<string, SleepingConnection> | undefined;
   /** This has the packets that came while the sleeper had no link. */
@@ -129,7 +130,7 @@ export class SleeperLink implements Hold {
     const socket = (this.#socket = withinNetwork(this.#attachment.namespacePath, () =>
       PacketSocket.open(interfaceIndexOf("eth0"), HELD_BYTES),
     ));
-    socket.hear(macBytes(record.mac), "incoming");
+    socket.hear((this.#mac = macBytes(record.mac)), "incoming");
     this.#watch(socket);
     plug.plugInAsleep(this.#gap);
     this.inherit(undefined);
@@ -143,7 +144,7 @@ export class SleeperLink implements Hold {
       failed.defer(() => this.inherit(undefined));
     }
     await attach();
-    await holdClosingsAsleep(this.#attachment);
+    await holdClosings(this.#attachment);
     failed.move();
   }
 
@@ -213,6 +214,11 @@ export class SleeperLink implements Hold {
     }
     const held = this.#packets();
     return [...held, ...withoutCopies(late.packets(), held)];
+  }
+
+  /** A datagram that comes in the next microseconds is lost. If it were held, the container might get it twice. */
+  expectEnd(): void {
+    this.#socket?.hear(this.#mac, "segments");
   }
 
   /** `NetworkPlug.plugIn` calls this when packets reach the woken container. */

@@ -9,6 +9,7 @@ import {
   type Idleness,
   idleFrom,
   isDueToSleep,
+  type PassedFrame,
 } from "../../model/idleness.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import type { TrafficWatch } from "../../runtime/network/traffic-watch.ts";
@@ -89,17 +90,29 @@ export class IdleWatch implements Disposable {
       ...{ initPid: status.init.pid, traffic: runtime.watchTraffic(record) },
       ...{ idleness: idleFrom(nowMs), cpuUsec, wasUsed: false },
     });
-    const hadTraffic = watch.traffic.take().length > 0;
+    const wasBusy =
+      this.#takeTraffic(watch).length > 0 ||
+      watch.wasUsed ||
+      host.exec().isBusy(id) ||
+      !this.#maySleep(record);
+    // A request can only be open if the container was used up to the last look.
+    const mayBeAwaited = watch.idleness.idleSinceMs === watch.idleness.lookedAtMs;
     watch.idleness = afterLook(watch.idleness, {
       nowMs,
       cpuMs: (cpuUsec - watch.cpuUsec) / 1_000,
-      wasUsed: hadTraffic || watch.wasUsed || host.exec().isBusy(id) || !this.#maySleep(record),
+      wasUsed: wasBusy || (mayBeAwaited && runtime.waitingClients.exist(host.network.proxyAddress)),
     });
     [watch.cpuUsec, watch.wasUsed] = [cpuUsec, false];
     const idleMs = nowMs - watch.idleness.idleSinceMs;
     watch.reportedSinceMs =
       idleMs < REPORTED_AFTER_MS ? undefined : (watch.reportedSinceMs ?? Math.round(Date.now() - idleMs));
     if (!this.#isAsking && isDueToSleep(watch.idleness, afterMs)) void this.#ask(watch);
+  }
+
+  #takeTraffic({ traffic }: Watch): PassedFrame[] {
+    const frames = traffic.take();
+    this.#container.runtime.waitingClients.see(frames);
+    return frames;
   }
 
   /** A container must become healthy first, or a rolling update would wait for it for ever. */
@@ -148,7 +161,7 @@ export class IdleWatch implements Disposable {
       if (watch === undefined || this.#watch !== watch) return;
       this.#measure(() => {
         watch.cpuUsec = this.#container.runtime.cgroup.cpuUsageUsec();
-        if (hasOthersTraffic(watch.traffic.take())) watch.wasUsed = true;
+        if (hasOthersTraffic(this.#takeTraffic(watch))) watch.wasUsed = true;
       });
     };
     this.#isChecking = true;

@@ -332,11 +332,7 @@ export class IncomingMigration {
 
   async #settleImage(): Promise<void> {
     const { runtime, logger } = this.#container;
-    const release = (): void => {
-      const cutOff = releaseNetwork(runtime);
-      if (cutOff > 0) logger.warn({ connections: cutOff }, "reset connections that did not survive the move");
-    };
-    await attemptAll([release, () => this.#dropWhenFilled()]);
+    await attemptAll([() => releaseNetwork(runtime, logger), () => this.#dropWhenFilled()]);
   }
 
   async #dropWhenFilled(): Promise<void> {

@@ -13,6 +13,9 @@ import type { IncomingMigration } from "./incoming-migration.ts";
 import type { Sharers } from "./sharers.ts";
 import { Sleeper } from "./sleeper.ts";
 
+/** A container that was asked to sleep while a client waits for it wakes after this time. */
+const AWAITED_SLEEP_MS = 2_000;
+
 interface Wish<Cause> {
   cause: Cause;
   /** By performance.now(). */
@@ -107,6 +110,8 @@ export class Sleeping {
     if (desired?.role !== Role.OWNER || record?.epoch !== desired.epoch) return;
     const isBack = sleep?.cause === SleepCause.SHUTDOWN && !this.#isSaved && this.#toSleep === undefined;
     if (isBack) this.#toWake ??= wishOf(WakeCause.BOOT);
+    if (sleep?.isAwaited && Date.now() - sleep.sinceMs > AWAITED_SLEEP_MS)
+      this.#toWake ??= wishOf(WakeCause.CLIENT);
     this.#takeRequest(desired);
   }
 
@@ -149,7 +154,8 @@ export class Sleeping {
   /** Whether a sleeper may have a step to take although nothing has told the allocation so. Cheap. */
   get isRestless(): boolean {
     if (this.#container.status?.kind !== "asleep" || this.#isSaved) return false;
-    return this.#toWake !== undefined || this.#lacks !== "" || !this.sleeper.isListening;
+    const isAwaited = this.#container.status.sleep.isAwaited === true;
+    return isAwaited || this.#toWake !== undefined || this.#lacks !== "" || !this.sleeper.isListening;
   }
 
   /**
@@ -274,5 +280,6 @@ const CALLED_OFF: Readonly<Record<WakeCause, string>> = {
   [WakeCause.REQUEST]: "it was asked to wake",
   [WakeCause.PACKET]: "a packet has arrived for it",
   [WakeCause.EXEC]: "a command is to run in it",
+  [WakeCause.CLIENT]: "a client waits for its answer",
   [WakeCause.BOOT]: "its host stays up",
 };

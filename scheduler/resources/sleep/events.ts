@@ -17,6 +17,7 @@ const WOKEN: Readonly<Record<WakeCause, string>> = {
   [WakeCause.UNSPECIFIED]: "",
   [WakeCause.REQUEST]: ", on request",
   [WakeCause.PACKET]: ", for a packet",
+  [WakeCause.CLIENT]: ", for a client that was waiting",
   [WakeCause.EXEC]: ", for a command",
   [WakeCause.BOOT]: ", after its host's boot",
 };

@@ -188,6 +188,8 @@ export class ContainerRuntime {
 
   fallAsleep(): void {}
 
+  readonly waitingClients = { exist: (): boolean => false, see: (): void => undefined };
+
   /** Only sleepers get packets here. */
   watchTraffic(): Disposable & { take(): never[] } {
     return { take: () => [], [Symbol.dispose]: () => undefined };

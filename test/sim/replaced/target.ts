@@ -120,9 +120,7 @@ export async function restoreImage(inputs: TargetInputs): Promise<InitProcess> {
   return copy.init;
 }
 
-export function releaseNetwork(): number {
-  return 0;
-}
+export function releaseNetwork(): void {}
 export function stopFilling(): void {
   // There is nothing to stop: filling memory ends with the container.
 }

@@ -8,16 +8,22 @@
  *
  * Unread messages. CRIU takes an empty message for the end of a queue and drops all that follows. It also gives up when
  * a socket reports that its peer was closed with unread data. Here it reads on in both cases.
+ *
+ * Resets. That report (ECONNRESET) comes only once, and is meant for the program. So a stream is not read beyond its end, and the
+ * dump marks the socket. CRIU restores it as one end of a pair and closes the other end, which is given an unread byte here.
  */
 #define _GNU_SOURCE
+#include <poll.h>
 #include <stdlib.h>
 #include <sys/fsuid.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/un.h>
 
 #include "corrections.h"
 
-/* agent/criu/dump-files/peer-users.ts has the same two numbers. */
+/* peer-users.ts and failed-sockets.ts in agent/criu/dump-files have the same numbers. */
+#define IS_RESET (1 << 18)
 #define MARK_SHIFT 20
 #define MAX_MARKS 2048
 /* The usual limit of messages in one queue (net.unix.max_dgram_qlen). */
@@ -141,7 +147,7 @@ static int connect_two_users(int type, const struct users *users, int ends[2])
 	return ends[1] < 0 ? -1 : 0;
 }
 
-int open_socket_pair(int domain, int type, int protocol, int ends[2])
+static int open_pair_of_users(int domain, int type, int protocol, int ends[2])
 {
 	const struct users *users = users_of(domain, type);
 	if (users == NULL)
@@ -153,6 +159,13 @@ int open_socket_pair(int domain, int type, int protocol, int ends[2])
 	return result;
 }
 
+int open_socket_pair(int domain, int type, int protocol, int ends[2])
+{
+	if (open_pair_of_users(domain, type & ~IS_RESET, protocol, ends) != 0)
+		return -1;
+	return (type & IS_RESET) == 0 || syscall(SYS_write, ends[0], "", 1) == 1 ? 0 : -1;
+}
+
 static int keeps_messages(int descriptor)
 {
 	int type;
@@ -160,8 +173,21 @@ static int keeps_messages(int descriptor)
 	return getsockopt(descriptor, SOL_SOCKET, SO_TYPE, &type, &length) == 0 && type != SOCK_STREAM;
 }
 
+static int would_take_error(int descriptor)
+{
+	int peeked, unread;
+	socklen_t length = sizeof(peeked);
+	struct pollfd asked = { descriptor, 0, 0 };
+	return poll(&asked, 1, 0) == 1 && (asked.revents & POLLERR) != 0 && ioctl(descriptor, FIONREAD, &unread) == 0 &&
+	       getsockopt(descriptor, SOL_SOCKET, SO_PEEK_OFF, &peeked, &length) == 0 && peeked >= unread;
+}
+
 ssize_t peek_past_empty(int descriptor, struct msghdr *message, int flags)
 {
+	if (flags == (MSG_DONTWAIT | MSG_PEEK) && is_on(EMPTY_MESSAGES) && would_take_error(descriptor)) {
+		errno = EAGAIN;
+		return -1;
+	}
 	const struct msghdr asked = *message;
 	ssize_t length = NEXT(recvmsg)(descriptor, message, flags);
 	if (flags != (MSG_DONTWAIT | MSG_PEEK) || !is_on(EMPTY_MESSAGES))

@@ -74,19 +74,17 @@ export const EXCEPTIONS: readonly Exception[] = [
     fields: /^epoll watches$/, allows: (before, after) => withoutNumbers(before) === withoutNumbers(after) },
   { topic: "Files", words: "Lost: dnotify, unread inotify events, advice of `posix_fadvise`, and what is unread in a terminal beyond 16 KiB or before its slave was first opened." },
 
-  { topic: "Sockets", words: "Connections that the program has just closed get 0.2 s to send the rest; a slower client gets a reset." },
-  { topic: "Sockets", words: "TCP measures its path again, sizes its buffers anew, and renews its Fast Open cookies.",
+  { topic: "Sockets", words: "TCP measures its path again, sizes its buffers anew, and renews its Fast Open cookies. A connection that was not accepted yet goes on without TCP timestamps, and one that has timed out reports that it was reset or its host is unreachable.",
     fields: /^(tcp\.(socket\.[78]|tcp\.(2|10|11|12|19|20|21|24|26|29|33)|ip\.(9|33)|ipv6\.(6|17|18))|\w+\.(socket\.(55|56|57|71)|ip\.14|ipv6\.(24|32|61)|packet\.(6|21)))$/ },
   { topic: "Sockets", words: "A TCP connection may have SO_REUSEPORT set, and a socket that is connected by IPv6 may have IPV6_V6ONLY.", fields: /^(tcp\.socket\.15|(tcp|udp)\.ipv6\.26)$/, allows: (_, after) => after.startsWith("01") },
   { topic: "Sockets", words: "A raw socket stays connected, but `getpeername` no longer says so.", fields: /^raw\.peer$/ },
   { topic: "Sockets", words: "What is on its way between two sockets of the container may arrive.", fields: /^tcp\.unread$/, allows: grows },
   { topic: "Sockets", words: "UDP, ping, raw and packet sockets lose what stays unread; UDP sockets get some milliseconds to read it. Unix sockets lose only empty messages. Unread urgent data becomes ordinary data.",
     fields: /^(udp|raw|packet)\.unread$/ },
-  { topic: "Sockets", words: "A pending socket error is lost. A refused or reset connection then reads as closed, and a unix datagram socket whose peer was closed is no longer connected.",
-    fields: /^\w+\.socket\.4$/ },
+  { topic: "Sockets", words: "A unix datagram socket whose peer was closed is no longer connected." },
   { topic: "Sockets", words: "Established unix connections lose their addresses: `getsockname` and `getpeername` return none, or a random one. SO_PEERCRED keeps user and group, but may name another process. A client that was not accepted yet counts as the present user of its process. A pair of datagram sockets reports root.",
     fields: /^(unix\.(connected address|peer)|\w+\.socket\.(17|28|31|77))$/ },
-  { topic: "Sockets", words: "Lost: SO_PEERGROUPS, SO_ATTACH_REUSEPORT_CBPF, SO_INCOMING_CPU, TCP_MD5SIG, a saved SYN and a connection's window clamp.",
+  { topic: "Sockets", words: "Lost: messages in a socket's error queue (MSG_ERRQUEUE), SO_PEERGROUPS, SO_ATTACH_REUSEPORT_CBPF, SO_INCOMING_CPU, TCP_MD5SIG, a saved SYN and a connection's window clamp.",
     fields: /^\w+\.(socket\.(49|59)|tcp\.(28|35))$/ },
 ];
 

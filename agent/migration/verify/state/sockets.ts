@@ -4,6 +4,7 @@ import { closeSync } from "node:fs";
 
 import koffi from "koffi";
 
+import { hasError } from "../../../native/socket-state.ts";
 import { withinNetwork } from "../../../native/within-namespace.ts";
 import { isCompared } from "./exceptions.ts";
 import { type Facts, USUAL } from "./facts.ts";
@@ -26,7 +27,7 @@ const LEVELS = {
   packet: [263, 30],
   netlink: [270, 15],
 } as const;
-const Option = { type: 3, peer: 17, listens: 30, protocol: 38, domain: 39 } as const;
+const Option = { type: 3, error: 4, peer: 17, listens: 30, protocol: 38, domain: 39 } as const;
 const FAMILIES: Readonly<Record<number, string>> = { 1: "unix", 16: "netlink", 17: "packet" };
 const [STREAM, DATAGRAM] = [1, 2];
 const FIONREAD = 0x541b;
@@ -79,6 +80,9 @@ export class Sockets {
     const listens = numberOf(socket, Option.listens) === 1;
     facts.add("kind", kind.join(" "));
     const peer = ask(getpeername, socket);
+    // Only the program may read the error itself, because reading clears it.
+    const isStream = type === STREAM && !(family === "tcp" && (this.#skipsConnections || peer !== undefined));
+    if (isStream && hasError(socket)) facts.add("pending error", "yes");
     // A connection that has ended has no peer, and what else is left of it does not matter.
     if (family === "tcp" && !listens && (this.#skipsConnections || peer === undefined)) return;
     // The address of a packet socket has the host's number of its interface.
@@ -112,7 +116,8 @@ export class Sockets {
       if (label !== "socket" && label !== family && !(isInternet && label.startsWith("ip"))) continue;
       for (let name = 1; name <= highest; name += 1) {
         const field = `${family}.${label}.${name}`;
-        const usual = isCompared(field) ? ask(getsockopt, fresh, level, name) : undefined;
+        const isRead = isCompared(field) && !(label === "socket" && name === Option.error);
+        const usual = isRead ? ask(getsockopt, fresh, level, name) : undefined;
         if (usual !== undefined) known.push({ field, level, name, usual });
       }
     }

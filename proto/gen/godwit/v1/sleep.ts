@@ -83,6 +83,8 @@ export const WakeCause = {
   PACKET: "WAKE_CAUSE_PACKET",
   EXEC: "WAKE_CAUSE_EXEC",
   BOOT: "WAKE_CAUSE_BOOT",
+  /** CLIENT - a client was waiting for its answer when the container was asked to sleep */
+  CLIENT: "WAKE_CAUSE_CLIENT",
 } as const;
 
 export type WakeCause = typeof WakeCause[keyof typeof WakeCause];
@@ -93,6 +95,7 @@ export namespace WakeCause {
   export type PACKET = typeof WakeCause.PACKET;
   export type EXEC = typeof WakeCause.EXEC;
   export type BOOT = typeof WakeCause.BOOT;
+  export type CLIENT = typeof WakeCause.CLIENT;
 }
 
 export function wakeCauseFromJSON(object: any): WakeCause {
@@ -112,6 +115,9 @@ export function wakeCauseFromJSON(object: any): WakeCause {
     case 4:
     case "WAKE_CAUSE_BOOT":
       return WakeCause.BOOT;
+    case 5:
+    case "WAKE_CAUSE_CLIENT":
+      return WakeCause.CLIENT;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum WakeCause");
   }
@@ -129,6 +135,8 @@ export function wakeCauseToJSON(object: WakeCause): string {
       return "WAKE_CAUSE_EXEC";
     case WakeCause.BOOT:
       return "WAKE_CAUSE_BOOT";
+    case WakeCause.CLIENT:
+      return "WAKE_CAUSE_CLIENT";
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum WakeCause");
   }
@@ -146,6 +154,8 @@ export function wakeCauseToNumber(object: WakeCause): number {
       return 3;
     case WakeCause.BOOT:
       return 4;
+    case WakeCause.CLIENT:
+      return 5;
     default:
       throw new globalThis.Error("Unrecognized enum value " + object + " for enum WakeCause");
   }

@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { FailedSocket } from "./connection.ts";
 import { Platform } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
@@ -407,6 +408,10 @@ export interface Credit {
   takesInherited?:
     | boolean
     | undefined;
+  /** The target takes a dump with OwnerlessConnections. */
+  takesConnections?:
+    | boolean
+    | undefined;
   /** The target takes a CACHED_FILES record. */
   takesCachedFiles?:
     | boolean
@@ -491,6 +496,11 @@ export interface CheckpointDescription {
     | undefined;
   /** What CRIU would lose of single tasks, as entries for the plan of the restore (agent/criu/plan.ts). */
   taskNotes: string[];
+  failedSockets: FailedSocket[];
+  /** The connections whose clients wait for an answer, each as its own port times 65,536 plus the client's. */
+  openRequests: number[];
+  /** The connections that have become WebSockets, in the same form. */
+  upgradedConnections: number[];
 }
 
 /** The segments whose content has come in SEGMENT_PAGES records, and is neither in the dump nor in its memory_bytes. */
@@ -875,6 +885,7 @@ function createBaseCredit(): Credit {
     takesArchive: undefined,
     takesCrowd: undefined,
     takesInherited: undefined,
+    takesConnections: undefined,
     takesCachedFiles: undefined,
     takesEarlyFiles: undefined,
     needsNoChecksums: undefined,
@@ -918,6 +929,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesInherited !== undefined) {
       writer.uint32(88).bool(message.takesInherited);
+    }
+    if (message.takesConnections !== undefined) {
+      writer.uint32(104).bool(message.takesConnections);
     }
     if (message.takesCachedFiles !== undefined) {
       writer.uint32(58800).bool(message.takesCachedFiles);
@@ -1041,6 +1055,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesInherited = reader.bool();
             continue;
           }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.takesConnections = reader.bool();
+            continue;
+          }
           case 7350: {
             if (tag !== 58800) {
               break;
@@ -1134,6 +1156,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_inherited)
         ? globalThis.Boolean(object.takes_inherited)
         : undefined,
+      takesConnections: isSet(object.takesConnections)
+        ? globalThis.Boolean(object.takesConnections)
+        : isSet(object.takes_connections)
+        ? globalThis.Boolean(object.takes_connections)
+        : undefined,
       takesCachedFiles: isSet(object.takesCachedFiles)
         ? globalThis.Boolean(object.takesCachedFiles)
         : isSet(object.takes_cached_files)
@@ -1202,6 +1229,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesInherited !== undefined) {
       obj.takesInherited = message.takesInherited;
     }
+    if (message.takesConnections !== undefined) {
+      obj.takesConnections = message.takesConnections;
+    }
     if (message.takesCachedFiles !== undefined) {
       obj.takesCachedFiles = message.takesCachedFiles;
     }
@@ -1239,6 +1269,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesArchive = object.takesArchive ?? undefined;
     message.takesCrowd = object.takesCrowd ?? undefined;
     message.takesInherited = object.takesInherited ?? undefined;
+    message.takesConnections = object.takesConnections ?? undefined;
     message.takesCachedFiles = object.takesCachedFiles ?? undefined;
     message.takesEarlyFiles = object.takesEarlyFiles ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
@@ -1500,6 +1531,9 @@ function createBaseCheckpointDescription(): CheckpointDescription {
     bootId: undefined,
     segments: undefined,
     taskNotes: [],
+    failedSockets: [],
+    openRequests: [],
+    upgradedConnections: [],
   };
 }
 
@@ -1561,6 +1595,23 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     }
     for (const v of message.taskNotes) {
       writer.uint32(2026).string(v!);
+    }
+    for (const v of message.failedSockets) {
+      FailedSocket.encode(v!, writer.uint32(2034).fork()).join();
+    }
+    if (message.openRequests.length !== 0) {
+      writer.uint32(2042).fork();
+      for (const v of message.openRequests) {
+        writer.fixed32(v);
+      }
+      writer.join();
+    }
+    if (message.upgradedConnections.length !== 0) {
+      writer.uint32(2050).fork();
+      for (const v of message.upgradedConnections) {
+        writer.fixed32(v);
+      }
+      writer.join();
     }
     return writer;
   },
@@ -1730,6 +1781,50 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
             message.taskNotes.push(reader.string());
             continue;
           }
+          case 254: {
+            if (tag !== 2034) {
+              break;
+            }
+
+            message.failedSockets.push(FailedSocket.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 255: {
+            if (tag === 2045) {
+              message.openRequests.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 2042) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.openRequests.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 256: {
+            if (tag === 2053) {
+              message.upgradedConnections.push(reader.fixed32());
+
+              continue;
+            }
+
+            if (tag === 2050) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.upgradedConnections.push(reader.fixed32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1827,6 +1922,21 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         : globalThis.Array.isArray(object?.task_notes)
         ? object.task_notes.map((e: any) => globalThis.String(e))
         : [],
+      failedSockets: globalThis.Array.isArray(object?.failedSockets)
+        ? object.failedSockets.map((e: any) => FailedSocket.fromJSON(e))
+        : globalThis.Array.isArray(object?.failed_sockets)
+        ? object.failed_sockets.map((e: any) => FailedSocket.fromJSON(e))
+        : [],
+      openRequests: globalThis.Array.isArray(object?.openRequests)
+        ? object.openRequests.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.open_requests)
+        ? object.open_requests.map((e: any) => globalThis.Number(e))
+        : [],
+      upgradedConnections: globalThis.Array.isArray(object?.upgradedConnections)
+        ? object.upgradedConnections.map((e: any) => globalThis.Number(e))
+        : globalThis.Array.isArray(object?.upgraded_connections)
+        ? object.upgraded_connections.map((e: any) => globalThis.Number(e))
+        : [],
     };
   },
 
@@ -1889,6 +1999,15 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     if (message.taskNotes?.length) {
       obj.taskNotes = message.taskNotes;
     }
+    if (message.failedSockets?.length) {
+      obj.failedSockets = message.failedSockets.map((e) => FailedSocket.toJSON(e));
+    }
+    if (message.openRequests?.length) {
+      obj.openRequests = message.openRequests.map((e) => Math.round(e));
+    }
+    if (message.upgradedConnections?.length) {
+      obj.upgradedConnections = message.upgradedConnections.map((e) => Math.round(e));
+    }
     return obj;
   },
 
@@ -1920,6 +2039,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
       ? SentSegments.fromPartial(object.segments)
       : undefined;
     message.taskNotes = object.taskNotes?.map((e) => e) || [];
+    message.failedSockets = object.failedSockets?.map((e) => FailedSocket.fromPartial(e)) || [];
+    message.openRequests = object.openRequests?.map((e) => e) || [];
+    message.upgradedConnections = object.upgradedConnections?.map((e) => e) || [];
     return message;
   },
 };

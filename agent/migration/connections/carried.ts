@@ -1,0 +1,89 @@
+/**
+ * Restores what CRIU leaves out of a container's connections: those that belong to no process, and sockets' errors. The
+ * container's network namespace must have the closing rules, and no packet may reach it from outside until `release`.
+ */
+
+import type { Logger } from "pino";
+
+import {
+  type FailedSocket,
+  type OwnerlessConnection,
+  OwnerlessStage,
+} from "../../../proto/gen/godwit/v1/connection.ts";
+import { TcpState } from "../../../shared/linux/kernel-constants.ts";
+import type { RepairedConnection } from "../../native/repaired-connection.ts";
+import { SocketQueues } from "../../native/socket-queues.ts";
+import { withinNetwork } from "../../native/within-namespace.ts";
+import { isArriving, restoreArriving } from "./arriving.ts";
+import { restoreClosed, restoreTimeWait } from "./closed.ts";
+import { readOwnerless, removeOwnerless } from "./ownerless-file.ts";
+import { PeerDouble } from "./peer-double.ts";
+import { repeatFailure } from "./socket-errors.ts";
+
+const isOver = ({ stage }: OwnerlessConnection): boolean => stage === OwnerlessStage.TIME_WAIT;
+const isClosed = (connection: OwnerlessConnection): boolean => !isArriving(connection) && !isOver(connection);
+
+export class CarriedConnections implements Disposable {
+  readonly #imagesDir: string;
+  readonly #namespacePath: string;
+  readonly #logger: Logger;
+  readonly #closed: RepairedConnection[] = [];
+
+  constructor(imagesDir: string, namespacePath: string, logger: Logger) {
+    this.#imagesDir = imagesDir;
+    this.#namespacePath = namespacePath;
+    this.#logger = logger;
+  }
+
+  /**
+   * Call this when the container's own sockets exist.
+   * @param hasSource true if the container can still resume on its source, so that a failure here loses nothing
+   */
+  restore(failed: readonly FailedSocket[], hasSource: boolean): void {
+    const all = readOwnerless(this.#imagesDir);
+    if (all.length + failed.length === 0) return;
+    const attempt = (work: () => unknown): void => (hasSource ? void work() : this.#attempt(work));
+    using queues = SocketQueues.openIn(this.#namespacePath);
+    withinNetwork(this.#namespacePath, () => {
+      using peers = new PeerDouble();
+      for (const socket of failed) attempt(() => repeatFailure(socket, peers));
+      attempt(() => restoreArriving(all.filter(isArriving), peers, queues));
+      for (const one of all.filter(isClosed)) attempt(() => this.#closed.push(restoreClosed(one, peers)));
+      for (const one of all.filter(isOver)) attempt(() => restoreTimeWait(one, peers));
+    });
+  }
+
+  /** Lets the closed connections go on. Call this when the container is on the network, and will never be restored again. */
+  release(): void {
+    for (const connection of this.#closed.splice(0)) {
+      using _ = connection;
+      // Its peer may have reset it by now.
+      if (connection.state !== TcpState.closed) this.#attempt(() => connection.letFinish());
+    }
+    removeOwnerless(this.#imagesDir);
+  }
+
+  /** Makes up for a `release` that has not happened, as when the agent died with the closed connections in its hands. */
+  recover(): void {
+    const closed = readOwnerless(this.#imagesDir).filter(isClosed);
+    if (closed.length === 0) return;
+    withinNetwork(this.#namespacePath, () => {
+      using peers = new PeerDouble();
+      for (const one of closed) this.#attempt(() => this.#closed.push(restoreClosed(one, peers)));
+    });
+    this.release();
+  }
+
+  #attempt(work: () => unknown): void {
+    try {
+      work();
+    } catch (error) {
+      this.#logger.error({ err: error }, "could not restore a connection, so its peer will get a reset");
+    }
+  }
+
+  /** Before `release`, the peers notice nothing of this. */
+  [Symbol.dispose](): void {
+    for (const connection of this.#closed.splice(0)) connection[Symbol.dispose]();
+  }
+}

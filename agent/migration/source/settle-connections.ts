@@ -1,0 +1,66 @@
+/** Holds off new connections before a freeze, and lets those that are being opened finish. The container runs meanwhile. */
+
+import { setTimeout as delay } from "node:timers/promises";
+
+import { readText } from "../../../shared/linux/proc.ts";
+import { hasUnreadNetlink } from "../../native/netlink-backlog.ts";
+import type { NetworkPlug } from "../../runtime/network/plug.ts";
+
+/** The wait ends after `longestMs`, or after `withoutProgressMs` in which no connection has finished. */
+interface Patience {
+  readonly longestMs: number;
+  readonly withoutProgressMs: number;
+}
+
+/** A connection that is carried along before it is accepted loses its TCP timestamps, so a short wait is worthwhile. */
+const FOR_CARRIED: Patience = { longestMs: 200, withoutProgressMs: 40 };
+/** A handshake with a SYN cookie leaves nothing to carry, and only this host can complete it. */
+const FOR_COOKIES: Patience = { longestMs: 1_500, withoutProgressMs: 500 };
+/** This covers two retransmissions of a handshake's packet. */
+const FOR_LOST: Patience = { longestMs: 10_000, withoutProgressMs: 3_500 };
+
+/** Counts the SYN cookies that a network namespace has sent and got back. A listener sends them while its backlog is full. */
+export function cookiesOf(pid: number): { readonly sent: number; readonly returned: number } {
+  const [names = [], values = []] = readText(`/proc/${pid}/net/netstat`)
+    .split("\n", 2)
+    .map((line) => line.split(" "));
+  const count = (name: string): number => Number(values[names.indexOf(name)] ?? 0);
+  return { sent: count("SyncookiesSent"), returned: count("SyncookiesRecv") };
+}
+
+interface Settling {
+  readonly plug: NetworkPlug;
+  readonly initPid: number;
+  /** See Link. */
+  readonly losesOwnerless: boolean;
+  /** Whether a listener has lately sent SYN cookies. */
+  readonly usesCookies: boolean;
+}
+
+export async function settleConnections(
+  { initPid, losesOwnerless, plug, usesCookies }: Settling,
+  signal: AbortSignal,
+): Promise<void> {
+  plug.holdConnections();
+  const { longestMs, withoutProgressMs } = losesOwnerless
+    ? FOR_LOST
+    : usesCookies
+      ? FOR_COOKIES
+      : FOR_CARRIED;
+  const beganMs = performance.now();
+  let least = Infinity;
+  let progressMs = beganMs;
+  for (;;) {
+    const cookies = usesCookies ? cookiesOf(initPid) : { sent: 0, returned: 0 };
+    const left =
+      (losesOwnerless ? plug.unfinishedConnections() : plug.waitingConnections() + plug.handshakes()) +
+      Math.max(0, cookies.sent - cookies.returned) +
+      // The hold sends a netlink message to programs that watch network interfaces, such as name servers.
+      Number(hasUnreadNetlink(initPid));
+    const nowMs = performance.now();
+    if (left === 0 || nowMs - beganMs > longestMs) return;
+    if (left < least) [least, progressMs] = [left, nowMs];
+    else if (nowMs - progressMs > withoutProgressMs) return;
+    await delay(1, undefined, { signal });
+  }
+}

@@ -1,0 +1,151 @@
+/** Makes system calls on an IPv4 or IPv6 socket. None of them blocks, and each throws if it fails. */
+
+import { closeSync } from "node:fs";
+import { networkInterfaces } from "node:os";
+
+import koffi from "koffi";
+
+import type { ConnectionEnds } from "../../proto/gen/godwit/v1/connection.ts";
+import { failed } from "../../shared/linux/errno.ts";
+import {
+  AF_INET,
+  AF_INET6,
+  MSG_DONTWAIT,
+  SOCK_CLOEXEC,
+  SOCK_RAW,
+  SOCK_STREAM,
+  SOL_SOCKET,
+} from "../../shared/linux/kernel-constants.ts";
+import { addressBytes6, withoutMapping } from "../model/addresses.ts";
+
+const libc = koffi.load("libc.so.6");
+const socket = libc.func("int socket(int domain, int type, int protocol)");
+const bind = libc.func("int bind(int fd, const void *address, uint32_t length)");
+const connect = libc.func("int connect(int fd, const void *address, uint32_t length)");
+const shutdown = libc.func("int shutdown(int fd, int how)");
+const getsockname = libc.func("int getsockname(int fd, void *address, void *length)");
+const getsockopt = libc.func("int getsockopt(int fd, int level, int name, void *value, void *length)");
+const setsockopt = libc.func(
+  "int setsockopt(int fd, int level, int name, const void *value, uint32_t length)",
+);
+const sendto = libc.func(
+  "intptr_t sendto(int fd, const void *buffer, size_t length, int flags, const void *address, uint32_t address_length)",
+);
+
+const IPPROTO_RAW = 255;
+const MSG_NOSIGNAL = 0x4000;
+const SHUT_WR = 1;
+/** Sizes of struct sockaddr_in and sockaddr_in6. */
+const [ADDRESS_BYTES, ADDRESS6_BYTES] = [16, 28];
+
+/** An option is its level and its number. */
+export type Option = readonly [level: number, name: number];
+const MARK: Option = [SOL_SOCKET, 36];
+const DOMAIN: Option = [SOL_SOCKET, 39];
+/** Unlike getpeername, this also answers for a connection that has ended. */
+const PEER_NAME: Option = [SOL_SOCKET, 28];
+
+export class InetSocket implements Disposable {
+  readonly descriptor: number;
+
+  /** Takes the descriptor over. */
+  constructor(descriptor: number) {
+    this.descriptor = descriptor;
+  }
+
+  /** Opens a socket of the address's family in the current network namespace. */
+  static open(address: Buffer, kind: "tcp" | "raw", mark = 0): InetSocket {
+    const family = address.byteLength === 4 ? AF_INET : AF_INET6;
+    const [type, protocol] = kind === "tcp" ? [SOCK_STREAM, 0] : [SOCK_RAW, IPPROTO_RAW];
+    using opened = new DisposableStack();
+    const made = opened.use(new InetSocket(must("socket", socket(family, type | SOCK_CLOEXEC, protocol))));
+    if (mark !== 0) made.set(MARK, mark);
+    opened.move();
+    return made;
+  }
+
+  /** Sets an option that consists of 32-bit numbers. */
+  set([level, name]: Option, ...values: number[]): void {
+    const value = Uint32Array.from(values);
+    must(`setsockopt(${level}, ${name})`, setsockopt(this.descriptor, level, name, value, value.byteLength));
+  }
+
+  get([level, name]: Option, bytes = 4): Buffer {
+    const value = Buffer.alloc(bytes);
+    must(
+      `getsockopt(${level}, ${name})`,
+      getsockopt(this.descriptor, level, name, value, Uint32Array.of(bytes)),
+    );
+    return value;
+  }
+
+  /** @throws if the socket has never had a peer */
+  ends(): ConnectionEnds {
+    const bytes = this.get(DOMAIN).readInt32LE() === AF_INET ? ADDRESS_BYTES : ADDRESS6_BYTES;
+    const [own, peer] = [Buffer.alloc(bytes), this.get(PEER_NAME, bytes)];
+    must("getsockname", getsockname(this.descriptor, own, Uint32Array.of(bytes)));
+    const addressIn = (name: Buffer): Buffer =>
+      bytes === ADDRESS_BYTES ? name.subarray(4, 8) : withoutMapping(name.subarray(8, 24));
+    return {
+      ...{ ownAddress: addressIn(own), ownPort: own.readUInt16BE(2) },
+      ...{ peerAddress: addressIn(peer), peerPort: peer.readUInt16BE(2) },
+    };
+  }
+
+  bind(address: Buffer, port: number): void {
+    const name = nameOf(address, port, scopeOf(address));
+    must("bind", bind(this.descriptor, name, name.byteLength));
+  }
+
+  /** Returns at once only in repair mode. */
+  connect({ ownAddress, ownPort, peerAddress, peerPort }: ConnectionEnds): void {
+    this.bind(ownAddress, ownPort);
+    const name = nameOf(peerAddress, peerPort, scopeOf(ownAddress));
+    must("connect", connect(this.descriptor, name, name.byteLength));
+  }
+
+  /** The send buffer must have room for all of the data. */
+  send(data: Buffer): void {
+    for (let rest = data; rest.byteLength > 0;)
+      rest = rest.subarray(must("send", sendto(this.descriptor, rest, rest.byteLength, FLAGS, null, 0)));
+  }
+
+  sendTo(address: Buffer, packet: Buffer): void {
+    const to = nameOf(address, 0, scopeOf(address));
+    must("sendto", sendto(this.descriptor, packet, packet.byteLength, FLAGS, to, to.byteLength));
+  }
+
+  endOutput(): void {
+    must("shutdown", shutdown(this.descriptor, SHUT_WR));
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.descriptor);
+  }
+}
+
+const FLAGS = MSG_DONTWAIT | MSG_NOSIGNAL;
+
+function must(call: string, result: unknown): number {
+  if (Number(result) < 0) throw failed(call);
+  return Number(result);
+}
+
+function nameOf(address: Buffer, port: number, scope: number): Buffer {
+  const isIpv4 = address.byteLength === 4;
+  const name = Buffer.alloc(isIpv4 ? ADDRESS_BYTES : ADDRESS6_BYTES);
+  name.writeUInt16LE(isIpv4 ? AF_INET : AF_INET6, 0);
+  name.writeUInt16BE(port, 2);
+  address.copy(name, isIpv4 ? 4 : 8);
+  if (!isIpv4) name.writeUInt32LE(scope, 24);
+  return name;
+}
+
+/** Returns the number of the interface that has a link-local address, or 0 for any other address. */
+export function scopeOf(own: Buffer): number {
+  if (own.byteLength === 4 || own.readUInt16BE(0) !== 0xfe80) return 0;
+  const all = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
+  return (
+    all.find(({ address, family }) => family === "IPv6" && addressBytes6(address).equals(own))?.scopeid ?? 0
+  );
+}
