@@ -34,6 +34,7 @@ test("a kernel without BTF is found by the probes, whatever its version is", asy
   const findings = JSON.parse(stdout) as Finding[];
   expect(findings.filter(({ cure }) => cure.includes("BTF")).map(({ check }) => check)).toEqual([
     "crowds",
+    "connections",
     "large files",
     "native AIO",
   ]);

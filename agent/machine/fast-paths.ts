@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
 
 import { type AgentConfig } from "../config.ts";
 import { aioStateOf } from "../memory/io/aio.ts";
+import { kernelTcp } from "../native/kernel-tcp.ts";
 import { detectWriteTracking, possibleTracking } from "../memory/tracking/support.ts";
 import { Journal } from "../runtime/layer/journal.ts";
 import { WrittenBlocks } from "../runtime/layer/written-blocks.ts";
@@ -87,6 +88,15 @@ const FAST_PATHS: Record<string, FastPath> = {
     gain: "BPF lists threads, files and mappings",
     cost: "CRIU moves each thread, child and connection itself, in a longer blackout; a move ends timed waits early, and loses Landlock and SEM_UNDO",
     cure: () => bpfCure() ?? "boot Linux 6.1 or later",
+  },
+  connections: {
+    probe: () => {
+      const kernel = kernelTcp();
+      return kernel instanceof Error ? kernel.message : undefined;
+    },
+    gain: "BPF reads the connections that belong to no process",
+    cost: "a move waits for connections that are being opened or closed, and is refused if they do not finish",
+    cure: () => bpfCure() ?? "boot Linux 5.19 or later",
   },
   "file journal": {
     probe: journal,
