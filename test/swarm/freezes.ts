@@ -1,5 +1,7 @@
 /** Everything that freezes a container. Each throws if it is refused or fails. */
 
+import { setTimeout as delay } from "node:timers/promises";
+
 import { INGRESS_NAME } from "../../proto/contract/ingress.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { messageOf } from "../../shared/error.ts";
@@ -7,12 +9,14 @@ import { type TestCluster, until } from "../e2e/cluster.ts";
 import { heldProcess, orderHold, withdrawHold } from "../faults/hold.ts";
 import type { Random } from "../soak/random.ts";
 import { type Census, watchFreezer } from "./census.ts";
+import type { Member } from "./members.ts";
 
 export interface Scene {
   readonly cluster: TestCluster;
   readonly random: Random;
   /** The containers to freeze. A drain or the move of a group takes those along that are with the first. */
   readonly subjects: readonly [string, ...string[]];
+  readonly members: readonly Member[];
 }
 
 /** Resolves with what it has done, in words. */
@@ -82,13 +86,33 @@ async function drain({ cluster, subjects }: Scene): Promise<string> {
   return node;
 }
 
-async function sleep({ cluster }: Scene, name: string): Promise<string> {
-  const { id, node } = await cluster.container(name);
-  const [before] = cluster.processesOn(node, id);
-  await cluster.must("sleep", name);
-  await until(`a packet to wake ${name}`, async () => (await cluster.container(name)).state === "running");
-  if (cluster.processesOn(node, id).includes(before ?? 0)) throw new Error(`${name} has not slept`);
-  return name;
+/** Conversations without a pause are over after this time, unless the link loses their packets. */
+const HUSH_MS = 3_000;
+const SLEEP_WITHIN_MS = 60_000;
+
+async function fallAsleep({ cluster }: Scene, name: string): Promise<string> {
+  const deadlineMs = performance.now() + SLEEP_WITHIN_MS;
+  for (let tries = 1; ; tries += 1) {
+    const { code, stderr } = await cluster.cli(["sleep", name]);
+    if (code === 0) return `${name} at try ${tries}`;
+    if (!stderr.includes("a packet has arrived") || performance.now() > deadlineMs)
+      throw new Error(stderr.trim());
+    await delay(500);
+  }
+}
+
+async function sleep(scene: Scene): Promise<string> {
+  const { members, subjects } = scene;
+  for (const member of members) await member.setHushed(true);
+  try {
+    await delay(HUSH_MS);
+    return await toEach(fallAsleep)(scene);
+  } finally {
+    // The others go on first, so that it is their packets which wake the subjects.
+    for (const member of members) if (!subjects.includes(member.name)) await member.setHushed(false);
+    await delay(1_000);
+    for (const member of members) if (subjects.includes(member.name)) await member.setHushed(false);
+  }
 }
 
 /** Does it to all subjects at once, and waits for all even if one fails. */
@@ -113,7 +137,7 @@ export const FREEZES = {
   verified: toEach((scene, name) => move(scene, name, MigrationMode.PRECOPY, true)),
   drain,
   group: (scene) => move(scene, scene.subjects[0], MigrationMode.PRECOPY),
-  sleep: toEach(sleep),
+  sleep,
   aborted: (scene) => abort(scene, scene.random.pick(scene.subjects)),
   checkpoint: command("checkpoint", "create"),
   rehearsal: command("move", "--dry-run"),

@@ -19,8 +19,8 @@ type Step =
   | "await-ack"
   | "await-reset"
   | "await-close"
-  /** Waits until the test says so. */
-  | "await-word"
+  /** Waits until the test ends a hush (peer/hush.py). */
+  | "await-hush-end"
   /** These wait 0.3 s, 1 to 2.5 s, and longer than `--sleep-after`. */
   | "blink"
   | "pause"
@@ -174,7 +174,7 @@ export const KINDS = {
   // For containers with --sleep-after.
   "slow-answer": tcp(["read some", "ponder", "send some"], [...ASK, "read-end"], { listener: "roomy" }),
   "slow-page": web(2_000, { server: "ponders" }),
-  "idle-through-sleep": tcp([...SERVE, ...SERVE], [...ASK, "await-word", ...ASK, "read-end"], {
+  "idle-through-sleep": tcp([...SERVE, ...SERVE], [...ASK, "await-hush-end", ...ASK, "read-end"], {
     listener: "roomy",
   }),
 } as const satisfies Record<string, Kind>;

@@ -72,43 +72,42 @@ export class Program implements Disposable {
   }
 }
 
+/** Where a member runs. */
+interface Place {
+  /** Returns its process, and where this process finds its folder. It wakes a sleeper. */
+  find(): Promise<{ readonly pid: number; readonly folder: string }>;
+  /** Runs a script in its folder. */
+  shell(script: string, input?: string): Promise<void>;
+}
+
 export class Member {
   readonly name: string;
-  readonly #folder: () => Promise<string>;
-  readonly #shell: (script: string, input?: string) => Promise<void>;
+  readonly #place: Place;
   readonly #said = new Set<string>();
-  #notes: Note[] = [];
+  readonly #notes: Note[] = [];
   #readBytes = 0;
 
-  /**
-   * @param folder returns where this process finds the member's folder at the moment
-   * @param shell runs a script in that folder
-   */
-  private constructor(
-    name: string,
-    folder: () => Promise<string>,
-    shell: (script: string, input?: string) => Promise<void>,
-  ) {
+  private constructor(name: string, place: Place) {
     this.name = name;
-    this.#folder = folder;
-    this.#shell = shell;
+    this.#place = place;
   }
 
   /** Its notes are read through /proc, because a command for each look would cost more than the swarm. */
   static inContainer(cluster: TestCluster, name: string): Member {
-    const folder = async (): Promise<string> => {
+    const find: Place["find"] = async () => {
       const { id, node, state, restarts } = await cluster.container(name);
       if (state === "asleep") await cluster.must("wake", name);
       const [pid] = cluster.processesOn(node, id);
       if (pid === undefined || restarts > 0)
         throw new Error(`${name} is ${state}, after ${restarts} restarts`);
-      return `/proc/${pid}/root${FOLDER}`;
+      return { pid, folder: `/proc/${pid}/root${FOLDER}` };
     };
-    return new Member(name, folder, async (script, input) => {
+    const shell: Place["shell"] = async (script, input) => {
       const command = ["sh", "-c", `cd ${FOLDER} && ${script}`];
       const { code, stderr } = await cluster.cli(["exec", "-i", name, "--", ...command], input ?? "");
       if (code !== 0) throw new Error(`cannot give ${name} its orders: ${stderr}`);
-    });
+    };
+    return new Member(name, { find, shell });
   }
 
   /** @param flags "--mute" for each but one, because they share the client's ports */
@@ -128,21 +127,24 @@ export class Member {
     });
     const shell = async (script: string, input = ""): Promise<void> =>
       void execFileSync("sh", ["-c", script], { cwd: folder, input });
-    return new Member(CLIENT, () => Promise.resolve(folder), shell);
+    const { pid } = child;
+    if (pid === undefined) throw new Error("cannot start the client's program");
+    return new Member(CLIENT, { find: () => Promise.resolve({ pid, folder }), shell });
   }
 
   begin(round: string, lanes: readonly Lane[]): Promise<void> {
-    return this.#shell("cat >draft && mv draft orders", JSON.stringify({ round, lanes }));
+    return this.#place.shell("cat >draft && mv draft orders", JSON.stringify({ round, lanes }));
   }
 
   /** It opens no more conversations, and says "ROUND is over" when those that it has opened have ended. */
   end(): Promise<void> {
-    return this.#shell("rm orders");
+    return this.#place.shell("rm orders");
   }
 
-  /** Ends the step "await-word". */
-  giveWord(): Promise<void> {
-    return this.#shell(": >word");
+  /** See peer/hush.py. */
+  async setHushed(isHushed: boolean): Promise<void> {
+    const { pid } = await until(`the process of ${this.name}`, () => this.#place.find(), 30_000);
+    process.kill(pid, isHushed ? "SIGUSR1" : "SIGUSR2");
   }
 
   async untilItSays(words: string, timeoutMs?: number): Promise<void> {
@@ -160,7 +162,7 @@ export class Member {
   }
 
   async #read(): Promise<void> {
-    const file = fs.openSync(`${await this.#folder()}/notes`, "r");
+    const file = fs.openSync(`${(await this.#place.find()).folder}/notes`, "r");
     let bytes;
     try {
       bytes = Buffer.alloc(fs.fstatSync(file).size - this.#readBytes);

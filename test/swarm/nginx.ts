@@ -87,7 +87,7 @@ export const runNginx = (
         ],
         routed: [{ ...lane, way: "route", perSecond, route: { host: ROUTE_HOST, root } }],
       };
-      const scene = { cluster, random: new Random(options.seed), subjects: [NAME] } as const;
+      const scene = { cluster, random: new Random(options.seed), subjects: [NAME], members: [] } as const;
       const answerers = [Member.inContainer(cluster, NAME)];
       let drained = 0;
       // Every second drain takes the proxy along.

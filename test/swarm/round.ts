@@ -25,7 +25,10 @@ export interface Outcome {
 }
 
 /** What happens during a round. `collect` reads the notes of members that are not moving, by default of all. */
-type Events = (collect: (members?: Member[]) => Promise<Ledger>, freezes: FreezeRecord[]) => Promise<void>;
+export type Events = (
+  collect: (members?: Member[]) => Promise<Ledger>,
+  freezes: FreezeRecord[],
+) => Promise<void>;
 
 /** The answerer of a failed conversation gets this long to say what it has seen. */
 const LAST_WORDS_MS = 3_000;

@@ -4,11 +4,11 @@ import type { Distance, Distances } from "../../services/dev/distance.ts";
 import { TestCluster } from "../e2e/cluster.ts";
 import { keepLogs } from "../faults/kept-logs.ts";
 import { Random } from "../soak/random.ts";
-import { playDrowsy, PONDER_MS } from "./drowsy.ts";
+import { PONDER_MS, startDrowsy } from "./drowsy.ts";
 import type { FreezeName } from "./freezes.ts";
 import { type KindName, SWARM_KINDS } from "./kinds.ts";
 import { Member, Program } from "./members.ts";
-import { freezing, type Outcome, type Pace, playRound, type Round } from "./round.ts";
+import { type Events, freezing, type Outcome, type Pace, playRound, type Round } from "./round.ts";
 import { startCast, startProxy, type WayName, WAYS } from "./ways.ts";
 
 export interface SwarmOptions extends Distances, Pace, Pick<Round, "patienceMs" | "say" | "signal"> {
@@ -95,34 +95,36 @@ export const runSwarm = (options: SwarmOptions): Promise<Outcome> =>
     const mayGoOn = (): boolean =>
       !options.stopsAtFault || outcomes.every(({ faults }) => faults.length === 0);
 
-    // It mostly waits, so it runs beside the rest. A drain would move its containers, which keeps them awake.
-    const beside =
-      drowsy === "no" ? undefined : playDrowsy(cluster, program, options, { root, sleeps: drowsy === "yes" });
-    const besideIsOver = Promise.allSettled([beside]);
-    stack.defer(async () => void (await besideIsOver));
-    const before = async (name: FreezeName): Promise<unknown> => name === "drain" && (await besideIsOver);
+    const playDrowsy =
+      drowsy === "no"
+        ? undefined
+        : await startDrowsy(cluster, Member.inClient(cluster, program, stack, "--mute"), {
+            root,
+            sleeps: drowsy === "yes",
+          });
+    // Their rounds mostly wait, so they run beside the others.
+    let beside: Promise<Outcome[]> | undefined;
+    const besideIsOver = async (): Promise<void> => void (await Promise.allSettled([beside]));
+    stack.defer(besideIsOver);
+    // A drain would move their containers, which keeps them awake.
+    const before = (name: FreezeName): Promise<void> =>
+      name === "drain" ? besideIsOver() : Promise.resolve();
 
     for (const isGroup of [false, true]) {
       const own = freezes.filter((name) => (name === "group") === isGroup);
       const hasControl = !isGroup && controlMs > 0;
       if ((own.length === 0 && !hasControl) || !mayGoOn()) continue;
       await using cast = await startCast(cluster, client, { ...options, isLossy }, { isGroup, root });
-      const round = { ...options, lanes: cast.lanes, answerers: cast.members };
-      const scene = { cluster, random, subjects: cast.subjects };
-      if (hasControl)
-        outcomes.push(
-          await playRound(
-            { ...round, name: "control" },
-            freezing(scene, [], { ...options, warmUpMs: controlMs }),
-          ),
+      beside ??= playDrowsy?.(options);
+      void besideIsOver();
+      const play = async (name: string, events: Events): Promise<void> =>
+        void outcomes.push(
+          await playRound({ ...options, name, lanes: cast.lanes, answerers: cast.members }, events),
         );
+      const scene = { cluster, random, subjects: cast.subjects, members: cast.members };
+      if (hasControl) await play("control", freezing(scene, [], { ...options, warmUpMs: controlMs }));
       if (own.length > 0 && mayGoOn())
-        outcomes.push(
-          await playRound(
-            { ...round, name: isGroup ? "group" : "freezes" },
-            freezing(scene, own, options, before),
-          ),
-        );
+        await play(isGroup ? "group" : "freezes", freezing(scene, own, options, before));
     }
-    return beside === undefined ? outcomes : [...outcomes, await beside];
+    return [...outcomes, ...((await (beside ?? playDrowsy?.(options))) ?? [])];
   });

@@ -9,8 +9,10 @@ import random
 import socket
 import time
 import zlib
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Iterator
 from typing import Any
+
+import hush
 
 SIZES = {"some": (1, 3_000), "much": (48_000, 64_000), "flood": (200_000, 260_000)}
 # Every four bytes are their own number, so a byte that is missing, repeated or from elsewhere shows.
@@ -35,7 +37,7 @@ def compare(got: bytes, wanted: memoryview, before: int) -> None:
         raise Wrong(f"wrong bytes from byte {before + at} on: {got[at : at + 16].hex()}")
 
 
-def source_ports():
+def source_ports() -> Iterator[int]:
     """Ports are used in turn. Two ways to the same container must not pick the same one at the same time."""
     port = random.randrange(50_000)
     while True:
@@ -79,8 +81,10 @@ class Conversation:
         start = self.draw(f"start of {what}", 0, len(NUMBERED) // 2)
         return NUMBERED[start : start + self.draw(f"size of {what}", *SIZES[size])]
 
-    def pause(self) -> Awaitable[None]:
-        return asyncio.sleep(self.draw(f"pause {self.end}", 1_000, 2_500) / 1_000)
+    async def pause(self, lasts_through_hush: bool = True) -> None:
+        await asyncio.sleep(self.draw(f"pause {self.end}", 1_000, 2_500) / 1_000)
+        if lasts_through_hush:
+            await hush.sit_out()
 
     def step(self, doing: str) -> None:
         self.doing = doing
@@ -94,6 +98,7 @@ class Conversation:
                 await talk
         except (Wrong, OSError, EOFError) as error:
             code = errno.errorcode.get(getattr(error, "errno", None) or 0)
+            code = "a clean end" if isinstance(error, EOFError) else code
             fault = f"{self.doing}: {'hangs' if patience.expired() else code or error}"
         self.step("")
         fields = {"id": self.id, "end": self.end, "port": self.port, "beganMs": round(self.began * 1_000)}

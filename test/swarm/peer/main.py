@@ -12,6 +12,7 @@ import socket
 import sys
 from collections.abc import Callable, Coroutine
 
+import hush
 import tcp
 import udp
 import web
@@ -53,6 +54,7 @@ def listen(name: str, answer: Callable[[socket.socket, int], Coroutine]) -> None
     async def accept_late() -> None:
         while True:
             await asyncio.sleep(ACCEPT_EVERY_S)
+            await hush.sit_out()
             accept_all()
 
     if name == "late":
@@ -71,6 +73,7 @@ async def drive(round: str, lane: dict, calls: set[asyncio.Task]) -> None:
         # After a freeze it catches up with a quarter of a second at most.
         due = max(due, loop.time() - 0.25) + chance.uniform(0, 2) / lane["perSecond"]
         await asyncio.sleep(due - loop.time())
+        await hush.over.wait()
         call = start(CALLS[RULES["kinds"][kind]["protocol"]](f"{round}/{lane['way']}/{kind}/{number}", lane))
         calls.add(call)
         call.add_done_callback(calls.remove)
@@ -79,6 +82,7 @@ async def drive(round: str, lane: dict, calls: set[asyncio.Task]) -> None:
 async def main() -> None:
     os.chdir(sys.argv[1])
     asyncio.get_running_loop().set_exception_handler(lambda _, context: note(crash=repr(context)))
+    hush.listen()
     if "--mute" not in sys.argv:
         for name in ("roomy", "tight", "late"):
             listen(name, tcp.answer)

@@ -9,6 +9,7 @@ import struct
 import termios
 from collections.abc import Callable
 
+import hush
 from conversation import RULES, Conversation, Wrong, bound_socket, compare
 
 HEADER_BYTES = 80
@@ -32,6 +33,7 @@ class End:
         self.conversation, self.sock = conversation, sock
         self.loop = asyncio.get_running_loop()
         self.sends = self.reads = 0
+        self.is_deaf = False
 
     async def follow(self, role: str) -> None:
         self.role = role
@@ -110,7 +112,8 @@ class End:
         self.raise_pending_error()
 
     async def pause(self) -> None:
-        await self.conversation.pause()
+        # A deaf socket keeps retransmitting, which no sleep would outlast.
+        await self.conversation.pause(lasts_through_hush=not self.is_deaf)
 
     async def blink(self) -> None:
         await asyncio.sleep(0.3)
@@ -118,8 +121,8 @@ class End:
     async def ponder(self) -> None:
         await asyncio.sleep(RULES["ponderMs"] / 1_000)
 
-    async def await_word(self) -> None:
-        await until(lambda: os.path.exists("word"))
+    async def await_hush_end(self) -> None:
+        await hush.has_ended.wait()
 
     async def shut(self) -> None:
         self.sock.shutdown(socket.SHUT_WR)
@@ -134,9 +137,11 @@ class End:
     async def deafen(self) -> None:
         """Packets are sent with a TTL of 64, so the socket drops them all."""
         self.sock.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 255)
+        self.is_deaf = True
 
     async def hear(self) -> None:
         self.sock.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 0)
+        self.is_deaf = False
 
     async def open(self, address: str, port: int) -> None:
         opening = self.conversation.kind.get("opening")

@@ -1,6 +1,7 @@
 """Sends numbered datagrams to an echo. Each may be served once, and must be unless the link loses packets."""
 
 import asyncio
+import contextlib
 import socket
 
 from conversation import RULES, Conversation, Wrong, bound_socket, note
@@ -9,7 +10,7 @@ COUNT = 20
 
 
 def datagram(conversation: Conversation, number: int) -> bytes:
-    return f"{conversation.id} {number} ".encode() + conversation.numbered(str(number), "some")[:1_200]
+    return f"{conversation.id} {number} ".encode() + conversation.numbered(str(number), "some")[: 100 if number % 5 else 1_200]
 
 
 async def call(id: str, lane: dict) -> None:
@@ -70,8 +71,12 @@ def echo() -> None:
     sock.bind(("", RULES["ports"]["udp"]))
     served: set[tuple[bytes, ...]] = set()
 
-    def serve() -> None:
-        got, sender = sock.recvfrom(2_000)
+    def serve_all() -> None:
+        with contextlib.suppress(BlockingIOError):
+            while True:
+                serve(*sock.recvfrom(2_000))
+
+    def serve(got: bytes, sender: tuple[str, int]) -> None:
         name = tuple(got.split(b" ", 2)[:2])
         if name in served:
             twice = Conversation("answerer", sender[1], name[0].decode())
@@ -81,4 +86,4 @@ def echo() -> None:
             served.add(name)
             sock.sendto(got, sender)
 
-    asyncio.get_running_loop().add_reader(sock, serve)
+    asyncio.get_running_loop().add_reader(sock, serve_all)
