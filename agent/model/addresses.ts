@@ -17,6 +17,9 @@ export const withoutMapping = (address: Buffer): Buffer =>
     ? address.subarray(IPV4_MAPPED.byteLength)
     : address;
 
+export const withMapping = (address: Buffer): Buffer =>
+  address.byteLength === 4 ? Buffer.concat([IPV4_MAPPED, address]) : address;
+
 const BROADCAST = Buffer.alloc(6, 0xff);
 /** The type of an ARP frame, then Ethernet, IPv4, the lengths of their addresses, and the code of a request. */
 const ARP_REQUEST = Buffer.from([0x08, 0x06, 0, 1, 0x08, 0, 6, 4, 0, 1]);

@@ -1,6 +1,6 @@
-/** Writes IP packets with a TCP segment or an ICMP error. No I/O. */
+/** Writes IP packets with a TCP segment, a datagram or an ICMP error. No I/O. */
 
-import { IPPROTO_TCP, TCP_ACK } from "../../shared/linux/kernel-constants.ts";
+import { IPPROTO_TCP, IPPROTO_UDP, TCP_ACK } from "../../shared/linux/kernel-constants.ts";
 import { ETHERNET_BYTES, type IpPacket, MAC_BYTES, type Segment, TCP_BYTES, TcpOption } from "./frames.ts";
 
 const IPV4_BYTES = 20;
@@ -37,6 +37,13 @@ export function tcpPacket(way: Way, fields: SegmentFields): Buffer {
   segment.writeUInt16BE(fields.window, 14);
   segment.writeUInt16BE(checksumOf(pseudoHeaderOf(way, IPPROTO_TCP, segment), segment), 16);
   return ipPacket(way, IPPROTO_TCP, segment);
+}
+
+export function udpPacket(way: Way, data: Buffer): Buffer {
+  const datagram = Buffer.concat([portsOf(way), Buffer.from([...half(8 + data.byteLength), 0, 0]), data]);
+  // In UDP, 0 would say that there is no checksum.
+  datagram.writeUInt16BE(checksumOf(pseudoHeaderOf(way, IPPROTO_UDP, datagram), datagram) || 0xffff, 6);
+  return ipPacket(way, IPPROTO_UDP, datagram);
 }
 
 /** The codes of "destination unreachable" in ICMP and in ICMPv6. Linux takes each of them for final. */

@@ -69,8 +69,8 @@ export interface Sleep {
   readonly wasTried?: true;
   /** Set if a client waited for the container when it was asked to sleep. */
   readonly isAwaited?: true;
-  /** Set if its dump has connections that belong to no process, which a host of 0.4 would refuse at the wake. */
-  readonly hasOwnerless?: true;
+  /** Set if its dump has ownerless connections or unread datagrams, which a host of 0.4 would refuse at the wake. */
+  readonly hasCarried?: true;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Makes system calls on an IPv4 or IPv6 socket. None of them blocks, and each throws if it fails. */
 
-import { closeSync } from "node:fs";
-import { networkInterfaces } from "node:os";
+import { closeSync, constants as fileConstants } from "node:fs";
+import { constants, networkInterfaces } from "node:os";
 
 import koffi from "koffi";
 
@@ -16,12 +16,13 @@ import {
   SOCK_STREAM,
   SOL_SOCKET,
 } from "../../shared/linux/kernel-constants.ts";
-import { addressBytes6, withoutMapping } from "../model/addresses.ts";
+import { addressBytes6, withMapping, withoutMapping } from "../model/addresses.ts";
 
 const libc = koffi.load("libc.so.6");
 const socket = libc.func("int socket(int domain, int type, int protocol)");
 const bind = libc.func("int bind(int fd, const void *address, uint32_t length)");
 const connect = libc.func("int connect(int fd, const void *address, uint32_t length)");
+const fcntl = libc.func("int fcntl(int fd, int command, long argument)");
 const shutdown = libc.func("int shutdown(int fd, int how)");
 const getsockname = libc.func("int getsockname(int fd, void *address, void *length)");
 const getsockopt = libc.func("int getsockopt(int fd, int level, int name, void *value, void *length)");
@@ -34,6 +35,7 @@ const sendto = libc.func(
 
 const IPPROTO_RAW = 255;
 const MSG_NOSIGNAL = 0x4000;
+const [F_GETFL, F_SETFL] = [3, 4];
 const SHUT_WR = 1;
 /** Sizes of struct sockaddr_in and sockaddr_in6. */
 const [ADDRESS_BYTES, ADDRESS6_BYTES] = [16, 28];
@@ -79,17 +81,17 @@ export class InetSocket implements Disposable {
     return value;
   }
 
+  get isIpv6(): boolean {
+    return this.get(DOMAIN).readInt32LE() === AF_INET6;
+  }
+
   /** @throws if the socket has never had a peer */
   ends(): ConnectionEnds {
-    const bytes = this.get(DOMAIN).readInt32LE() === AF_INET ? ADDRESS_BYTES : ADDRESS6_BYTES;
-    const [own, peer] = [Buffer.alloc(bytes), this.get(PEER_NAME, bytes)];
+    const bytes = this.isIpv6 ? ADDRESS6_BYTES : ADDRESS_BYTES;
+    const own = Buffer.alloc(bytes);
     must("getsockname", getsockname(this.descriptor, own, Uint32Array.of(bytes)));
-    const addressIn = (name: Buffer): Buffer =>
-      bytes === ADDRESS_BYTES ? name.subarray(4, 8) : withoutMapping(name.subarray(8, 24));
-    return {
-      ...{ ownAddress: addressIn(own), ownPort: own.readUInt16BE(2) },
-      ...{ peerAddress: addressIn(peer), peerPort: peer.readUInt16BE(2) },
-    };
+    const [[ownAddress, ownPort], [peerAddress, peerPort]] = [endOf(own), endOf(this.get(PEER_NAME, bytes))];
+    return { ownAddress, ownPort, peerAddress, peerPort };
   }
 
   bind(address: Buffer, port: number): void {
@@ -102,6 +104,16 @@ export class InetSocket implements Disposable {
     this.bind(ownAddress, ownPort);
     const name = nameOf(peerAddress, peerPort, scopeOf(ownAddress));
     must("connect", connect(this.descriptor, name, name.byteLength));
+  }
+
+  /** Sends the SYN of a socket that is bound already. It may be a blocking one, or an IPv6 socket with a peer of IPv4. */
+  beginConnecting({ ownAddress, peerAddress, peerPort }: ConnectionEnds): void {
+    const name = nameOf(this.isIpv6 ? withMapping(peerAddress) : peerAddress, peerPort, scopeOf(ownAddress));
+    const flags = must("fcntl", fcntl(this.descriptor, F_GETFL, 0));
+    fcntl(this.descriptor, F_SETFL, flags | fileConstants.O_NONBLOCK);
+    const errno = connect(this.descriptor, name, name.byteLength) === 0 ? 0 : koffi.errno();
+    fcntl(this.descriptor, F_SETFL, flags);
+    if (errno !== 0 && errno !== constants.errno.EINPROGRESS) throw failed("connect", errno);
   }
 
   /** The send buffer must have room for all of the data. */
@@ -130,6 +142,12 @@ function must(call: string, result: unknown): number {
   if (Number(result) < 0) throw failed(call);
   return Number(result);
 }
+
+/** Returns a copy of the address in a struct sockaddr, and its port. */
+export const endOf = (name: Buffer): [address: Buffer, port: number] => [
+  Buffer.from(name.readUInt16LE(0) === AF_INET ? name.subarray(4, 8) : withoutMapping(name.subarray(8, 24))),
+  name.readUInt16BE(2),
+];
 
 function nameOf(address: Buffer, port: number, scope: number): Buffer {
   const isIpv4 = address.byteLength === 4;

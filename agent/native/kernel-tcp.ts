@@ -36,6 +36,7 @@ const ROW = {
   firstWaiting: "inet_conn.icsk_accept_queue.rskq_accept_head",
   ...{ sentAt: "lsndtime", receivedAt: "inet_conn.icsk_ack.lrcvtime", segmentsSent: "data_segs_out" },
   ...{ written: "write_seq", acknowledged: "snd_una", received: "rcv_nxt", read: "copied_seq" },
+  segmentsReceived: "data_segs_in",
   lastSegment: "snd_wl1",
   remnantState: ":inet_timewait_sock.tw_substate",
   remnantEndsAt: ":inet_timewait_sock.tw_timer.expires",
@@ -64,6 +65,7 @@ const layoutsOf = (types: KernelTypes) => ({
     ...{ segmentBytes: "rx_opt.mss_clamp", hasSack: "rx_opt.sack_ok", hasTimestamps: "rx_opt.tstamp_ok" },
     ...{ isScaled: "rx_opt.wscale_ok", sendScale: "rx_opt.snd_wscale", receiveScale: "rx_opt.rcv_wscale" },
   }),
+  lastSent: types.layoutOf("tcp_sock", { atNs: "tcp_wstamp_ns", clockOffset: "tsoffset" }),
   handshake: types.layoutOf("tcp_request_sock", {
     ...{ ownSyn: "snt_isn", peerSyn: "rcv_isn", segmentBytes: "req.req.mss", hasSack: "req.sack_ok" },
     ...{ isScaled: "req.wscale_ok", sendScale: "req.snd_wscale", receiveScale: "req.rcv_wscale" },
@@ -117,9 +119,12 @@ export class KernelTcp {
       const [address, state] = [word("address"), number("state")];
       const isSmall = state === TcpState.newSynReceived || state === TcpState.timeWait;
       const finBytes = state === TcpState.closeWait ? 1 : 0;
+      const isSending = word("written") !== word("acknowledged");
       const laterTicks = (number("receivedAt") - number("sentAt")) | 0;
-      // Within one tick of the kernel's clock, only the peer's last segment tells: a bare ACK follows an answer.
-      const endsWithData = ((number("received") - finBytes - number("lastSegment")) | 0) > 0;
+      // Within one tick of the kernel's clock, only the peer's last segment tells: a bare ACK follows an answer. A window
+      // probe makes that look like one byte.
+      const endsWithData = !isSending && ((number("received") - finBytes - number("lastSegment")) | 0) > 1;
+      const isLater = number("segmentsSent") === 0 || laterTicks > 0 || (laterTicks === 0 && endsWithData);
       return {
         address,
         state: !isSmall ? state : state === TcpState.timeWait ? number("remnantState") : TcpState.synReceived,
@@ -128,8 +133,8 @@ export class KernelTcp {
         peerPort: ((number("peerPort") & 0xff) << 8) | (number("peerPort") >> 8),
         ends: () => this.#endsOf(address),
         hasUnread: ((number("received") - finBytes - number("read")) | 0) > 0,
-        isSending: word("written") !== word("acknowledged"),
-        hasPeerSpokenLast: laterTicks > 0 || (laterTicks === 0 && endsWithData),
+        isSending,
+        hasPeerSpokenLast: number("segmentsReceived") > 0 && isLater,
         segmentsSent: number("segmentsSent"),
         endsAt: number("remnantEndsAt"),
         firstWaiting: state === TcpState.listening ? word("firstWaiting") : 0n,
@@ -154,6 +159,12 @@ export class KernelTcp {
   errorOf(descriptor: number): { readonly errno: number; readonly hasPeerFin: boolean } {
     const socket = this.#memory.read(this.#layouts.full, this.#buffers.socketOf(descriptor));
     return { errno: socket.number("error"), hasPeerFin: hasFlag(socket, SOCK_DONE) };
+  }
+
+  /** Returns the TCP timestamp of the last segment that a socket of this process has sent. */
+  lastTimestampOf(descriptor: number): number {
+    const last = this.#memory.read(this.#layouts.lastSent, this.#buffers.socketOf(descriptor));
+    return timestampAt(last.word("atNs"), last);
   }
 
   #endsOf(address: bigint): ConnectionEnds {
@@ -282,7 +293,8 @@ const negotiated = (
 });
 
 /** TCP's clock is the monotonic one in milliseconds, with an offset for each connection. */
+const timestampAt = (atNs: bigint, socket: Structure<"clockOffset">): number =>
+  (Number(atNs / 1_000_000n) + socket.number("clockOffset")) >>> 0;
+
 const timestampOf = (socket: Structure<"hasTimestamps" | "clockOffset">): number | undefined =>
-  socket.number("hasTimestamps") === 0
-    ? undefined
-    : (Number(process.hrtime.bigint() / 1_000_000n) + socket.number("clockOffset")) >>> 0;
+  socket.number("hasTimestamps") === 0 ? undefined : timestampAt(process.hrtime.bigint(), socket);

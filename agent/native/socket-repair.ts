@@ -18,6 +18,7 @@ export const Tcp = {
   timestamp: [SOL_TCP, 24],
   window: [SOL_TCP, 29],
 } as const;
+const OFF_WITHOUT_PROBE = -1;
 export const Queue = { receive: 1, send: 2 } as const;
 /** Offsets in struct tcp_info and in struct tcp_repair_window, and their sizes. */
 const Info = { scales: 6, unacknowledged: 24, unsent: 144, bytes: 148 } as const;
@@ -50,6 +51,16 @@ function endRepair(socket: InetSocket): boolean {
   return true;
 }
 
+/** Does something in repair mode, on a socket that is not in it. */
+export function inRepair<T>(socket: InetSocket, work: () => T): T {
+  using undo = new DisposableStack();
+  // Ending the repair mode clears SO_REUSEADDR.
+  undo.adopt(socket.get(REUSE_ADDRESS).readUInt32LE(), (before) => socket.set(REUSE_ADDRESS, before));
+  socket.set(Tcp.repair, 1);
+  undo.defer(() => socket.set(Tcp.repair, OFF_WITHOUT_PROBE));
+  return work();
+}
+
 /** Returns the sequence number that follows a queue. The socket must be in repair mode. */
 export function endOfQueue(socket: InetSocket, queue: keyof typeof Queue): number {
   socket.set(Tcp.queue, Queue[queue]);
@@ -63,9 +74,10 @@ export const connectionsOf = (pids: Iterable<number>): Generator<SleepingConnect
 function connectionOf(socket: InetSocket): SleepingConnection | undefined {
   const [info, { ownPort: port, peerAddress, peerPort }] = [socket.get(Tcp.info, Info.bytes), socket.ends()];
   if (info.readUInt8(0) === TcpState.closed) return undefined;
-  socket.set(Tcp.repair, 1);
-  using _repair = { [Symbol.dispose]: () => void endRepair(socket) };
-  const [nextSequence, window] = [endOfQueue(socket, "receive"), socket.get(Tcp.window, Window.bytes)];
+  const [nextSequence, window] = inRepair(
+    socket,
+    () => [endOfQueue(socket, "receive"), socket.get(Tcp.window, Window.bytes)] as const,
+  );
   const windowBytes =
     (window.readUInt32LE(Window.start) + window.readUInt32LE(Window.size) - nextSequence) | 0;
   return {

@@ -8,7 +8,7 @@ import { SleepCause } from "../../proto/gen/godwit/v1/sleep.ts";
 import { CheckpointDescription } from "../../proto/gen/godwit/v1/stream.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { GodwitError } from "../../shared/error.ts";
-import { OWNERLESS_FILE } from "../migration/connections/ownerless-file.ts";
+import { CARRIED_FILE } from "../migration/connections/carried-file.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import { inspect } from "../migration/preflight/inspect.ts";
 import { copyContainer } from "../migration/source/copy.ts";
@@ -122,7 +122,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
     throw signal.aborted ? signal.reason : error;
   });
   links.putBack();
-  const hasOwnerless = existsSync(`${images}/${OWNERLESS_FILE}`);
+  const hasCarried = existsSync(`${images}/${CARRIED_FILE}`);
   // A client that waits sends nothing that would wake the container.
   const proxy = record.spec.sleepAfterSeconds ? host.network.proxyAddress : undefined;
   const isAwaited = cause !== SleepCause.SHUTDOWN && runtime.waitingClients.exist(proxy);
@@ -142,7 +142,7 @@ async function save(inputs: SaveInputs): Promise<Saved> {
       ...{ id, cause, sinceMs: Date.now(), memoryBytes, diskBytes: sink.sentBytes },
       ...{ tolerance, needs: [...needs], ...(mostCpus === undefined ? {} : { mostCpus }) },
       ...(isAwaited && { isAwaited }),
-      ...(hasOwnerless && { hasOwnerless }),
+      ...(hasCarried && { hasCarried }),
       description: Buffer.from(CheckpointDescription.encode(description).finish()).toString("base64"),
     },
     figures: { tookMs: performance.now() - beganAt, frozenMs: frozenMs() },

@@ -3,7 +3,7 @@
 import { ARCHIVE } from "../../criu/dump-files/archive.ts";
 import { CGROUPS_FILE } from "../../runtime/guest/cgroups.ts";
 import { FLOWS_FILE } from "../../runtime/network/moving-flows.ts";
-import { OWNERLESS_FILE } from "../connections/ownerless-file.ts";
+import { CARRIED_FILE } from "../connections/carried-file.ts";
 import { CROWD_FILES } from "../crowd/crowd-note.ts";
 import { isImageFile } from "./image.ts";
 import { refuse } from "./refusal.ts";
@@ -15,7 +15,7 @@ import { refuse } from "./refusal.ts";
 const NOTES = new Set([
   "godwit-settings.json",
   "godwit-sockets.img",
-  OWNERLESS_FILE,
+  CARRIED_FILE,
   FLOWS_FILE,
   CGROUPS_FILE,
   ...CROWD_FILES,

@@ -72,7 +72,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     };
     // Keep reporting: the leader cancels a move that shows no progress, and a large volume takes long.
     undo.use(setInterval(tell, TELL_EVERY_MS));
-    if (sleep?.hasOwnerless && !sender.peer.takesConnections)
+    if (sleep?.hasCarried && !sender.peer.takesConnections)
       throw new GodwitError(
         "refused",
         "the target runs an older release and could not wake it; upgrade that host, or wake it first",

@@ -142,7 +142,7 @@ const IS_VALID: Readonly<Record<keyof Sleep, (value: unknown) => boolean>> = {
   description: isText,
   tolerance: (value) => value === undefined || (typeof value === "object" && value !== null),
   wasTried: (value) => value === undefined || value === true,
-  hasOwnerless: (value) => value === undefined || value === true,
+  hasCarried: (value) => value === undefined || value === true,
   isAwaited: (value) => value === undefined || value === true,
 };
 

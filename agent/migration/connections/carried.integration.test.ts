@@ -5,16 +5,18 @@ import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 
 import { OwnerlessConnection, OwnerlessStage } from "../../../proto/gen/godwit/v1/connection.ts";
+import { TcpState } from "../../../shared/linux/kernel-constants.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
 import { type KernelTcp, kernelTcp } from "../../native/kernel-tcp.ts";
 import { CLOSING_RULES, releaseClosings } from "../../runtime/network/closings.ts";
 import { runNft } from "../../runtime/network/packet-filter.ts";
 import { ADDRESS, MAC, TestWire } from "../../runtime/network/testing/wire.ts";
 import { CarriedConnections } from "./carried.ts";
-import { writeOwnerless } from "./ownerless-file.ts";
+import { addCarried } from "./carried-file.ts";
 import { socketProgram } from "./testing/socket-program.ts";
 
 const ADDRESS6 = "fd00::9";
+const NONE = { connectingSockets: [], failedSockets: [] };
 const logger = pino({ level: "silent" });
 
 let wire: TestWire;
@@ -59,10 +61,10 @@ async function move(how: "released" | "recovered" = "released"): Promise<Ownerle
   const namespacePath = wire.path(wire.away);
   await wire.ip(wire.host, ["link set inner nomaster"]);
   const all = kernel().ownerless(kernel().list(wire.path(wire.inside)));
-  writeOwnerless(folder.path, all);
+  addCarried(folder.path, { connections: all });
   await runNft(CLOSING_RULES, namespacePath);
   using connections = new CarriedConnections(folder.path, namespacePath, logger);
-  connections.restore([], true);
+  connections.restore(NONE, [], true);
   if (how === "recovered") connections[Symbol.dispose]();
   await wire.ip(wire.far, ["link set inner master br0"]);
   await mustRun("ip", [
@@ -119,7 +121,11 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
       for (const [at, { size }] of all.entries())
         expect(await client(`read_all(${at})`)).toBe(`${size} right bytes, end`);
       await client(...all.map((_, at) => `close(${at})`));
-      await expect.poll(() => kernel().list(wire.path(wire.away)), { timeout: 10_000 }).toEqual([]);
+      const left = () =>
+        kernel()
+          .list(wire.path(wire.away))
+          .filter(({ state }) => state !== TcpState.timeWait);
+      await expect.poll(left, { timeout: 10_000 }).toEqual([]);
     },
   );
 
@@ -198,7 +204,9 @@ test.each([
   };
   using connections = new CarriedConnections(folder.path, wire.path(wire.away), logger);
   const failed = { inode: 1, ends, isUdp: true, errno: 111, sendSequence: 0, hasPeerFin: false };
-  expect(() => connections.restore([failed], true)).toThrow(reason);
-  writeOwnerless(folder.path, [OwnerlessConnection.fromPartial({ ends, stage: OwnerlessStage.CLOSED })]);
-  expect(() => connections.restore([], true)).toThrow(reason);
+  expect(() => connections.restore({ ...NONE, failedSockets: [failed] }, [], true)).toThrow(reason);
+  addCarried(folder.path, {
+    connections: [OwnerlessConnection.fromPartial({ ends, stage: OwnerlessStage.CLOSED })],
+  });
+  expect(() => connections.restore(NONE, [], true)).toThrow(reason);
 });

@@ -1,24 +1,25 @@
 /**
- * Restores what CRIU leaves out of a container's connections: those that belong to no process, and sockets' errors. The
+ * Restores what CRIU leaves out of a container's connections: ownerless and half-open ones, errors and unread datagrams. The
  * container's network namespace must have the closing rules, and no packet may reach it from outside until `release`.
  */
 
 import type { Logger } from "pino";
 
-import {
-  type FailedSocket,
-  type OwnerlessConnection,
-  OwnerlessStage,
-} from "../../../proto/gen/godwit/v1/connection.ts";
+import { type OwnerlessConnection, OwnerlessStage } from "../../../proto/gen/godwit/v1/connection.ts";
+import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
+import { innerId } from "../../../shared/linux/proc.ts";
 import { TcpState } from "../../../shared/linux/kernel-constants.ts";
 import type { RepairedConnection } from "../../native/repaired-connection.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import { isArriving, restoreArriving } from "./arriving.ts";
 import { restoreClosed, restoreTimeWait } from "./closed.ts";
-import { readOwnerless, removeOwnerless } from "./ownerless-file.ts";
-import { PeerDouble } from "./peer-double.ts";
-import { repeatFailure } from "./socket-errors.ts";
+import { readCarried, removeCarried } from "./carried-file.ts";
+import { restoreConnecting } from "./connecting.ts";
+import { repeatFailure } from "./errors.ts";
+import { checkedEnds, PeerDouble } from "./peer-double.ts";
+
+export type OwnedSockets = Pick<CheckpointDescription, "connectingSockets" | "failedSockets">;
 
 const isOver = ({ stage }: OwnerlessConnection): boolean => stage === OwnerlessStage.TIME_WAIT;
 const isClosed = (connection: OwnerlessConnection): boolean => !isArriving(connection) && !isOver(connection);
@@ -39,17 +40,27 @@ export class CarriedConnections implements Disposable {
    * Call this when the container's own sockets exist.
    * @param hasSource true if the container can still resume on its source, so that a failure here loses nothing
    */
-  restore(failed: readonly FailedSocket[], hasSource: boolean): void {
-    const all = readOwnerless(this.#imagesDir);
-    if (all.length + failed.length === 0) return;
+  restore(
+    { connectingSockets, failedSockets }: OwnedSockets,
+    pids: readonly number[],
+    hasSource: boolean,
+  ): void {
+    const { connections: all, datagrams } = readCarried(this.#imagesDir);
+    if ([all, datagrams, connectingSockets, failedSockets].every(({ length }) => length === 0)) return;
+    const byInnerId = new Map(
+      connectingSockets.length === 0 ? [] : pids.map((pid) => [innerId(pid, pid), pid]),
+    );
     const attempt = (work: () => unknown): void => (hasSource ? void work() : this.#attempt(work));
     using queues = SocketQueues.openIn(this.#namespacePath);
     withinNetwork(this.#namespacePath, () => {
       using peers = new PeerDouble();
-      for (const socket of failed) attempt(() => repeatFailure(socket, peers));
+      for (const { data, ends } of datagrams) attempt(() => peers.sendDatagram(checkedEnds(ends), data));
+      for (const socket of failedSockets) attempt(() => repeatFailure(socket, peers));
       attempt(() => restoreArriving(all.filter(isArriving), peers, queues));
       for (const one of all.filter(isClosed)) attempt(() => this.#closed.push(restoreClosed(one, peers)));
       for (const one of all.filter(isOver)) attempt(() => restoreTimeWait(one, peers));
+      // These come last, or one that calls a listener in the container would jump its queue.
+      for (const socket of connectingSockets) attempt(() => restoreConnecting(socket, byInnerId));
     });
   }
 
@@ -60,12 +71,12 @@ export class CarriedConnections implements Disposable {
       // Its peer may have reset it by now.
       if (connection.state !== TcpState.closed) this.#attempt(() => connection.letFinish());
     }
-    removeOwnerless(this.#imagesDir);
+    removeCarried(this.#imagesDir);
   }
 
   /** Makes up for a `release` that has not happened, as when the agent died with the closed connections in its hands. */
   recover(): void {
-    const closed = readOwnerless(this.#imagesDir).filter(isClosed);
+    const closed = readCarried(this.#imagesDir).connections.filter(isClosed);
     if (closed.length === 0) return;
     withinNetwork(this.#namespacePath, () => {
       using peers = new PeerDouble();

@@ -2,7 +2,13 @@
 
 import type { ConnectionEnds } from "../../../proto/gen/godwit/v1/connection.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { type SegmentFields, tcpPacket, unreachablePacket } from "../../model/packets.ts";
+import {
+  type SegmentFields,
+  tcpPacket,
+  udpPacket,
+  unreachablePacket,
+  type Way,
+} from "../../model/packets.ts";
 import { InetSocket } from "../../native/inet-socket.ts";
 import { RawSockets } from "../../native/raw-socket.ts";
 import { Mark } from "../../runtime/network/closings.ts";
@@ -27,8 +33,16 @@ export class PeerDouble implements Disposable {
   readonly #ownAddresses = new Set<string>();
 
   send(ends: ConnectionEnds, fields: SegmentFields): void {
+    this.#raw.send(tcpPacket(this.#wayIn(ends), fields));
+  }
+
+  sendDatagram(ends: ConnectionEnds, data: Buffer): void {
+    this.#raw.send(udpPacket(this.#wayIn(ends), data));
+  }
+
+  #wayIn(ends: ConnectionEnds): Way {
     const { ownAddress: to, ownPort: toPort, peerAddress: from, peerPort: fromPort } = this.#local(ends);
-    this.#raw.send(tcpPacket({ from, fromPort, to, toPort }, fields));
+    return { from, fromPort, to, toPort };
   }
 
   /** Answers the container's SYN or datagram with an ICMP error. */

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll } from "../../../shared/attempt-all.ts";
-import type { FailedSocket, OwnerlessConnection } from "../../../proto/gen/godwit/v1/connection.ts";
+import type { OwnerlessConnection } from "../../../proto/gen/godwit/v1/connection.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { DumpRefused } from "../../criu/dump-refused.ts";
 import { SocketSettings } from "../../criu/settings/socket-settings.ts";
@@ -17,8 +17,9 @@ import { saveFlows } from "../../runtime/network/moving-flows.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import type { Stragglers } from "../../runtime/network/stragglers.ts";
 import { type Noted, tcpSocketsIn } from "../../runtime/network/waiting-clients.ts";
-import { writeOwnerless } from "../connections/ownerless-file.ts";
-import { findFailedSockets } from "../connections/socket-errors.ts";
+import { addCarried } from "../connections/carried-file.ts";
+import type { OwnedSockets } from "../connections/carried.ts";
+import { readOwnedSockets } from "../connections/owned-sockets.ts";
 import { connectionsOf } from "../forecast/contents.ts";
 import { type Copy, recordFrozen } from "../source/copy-job.ts";
 import { cookiesOf, settleConnections } from "../source/settle-connections.ts";
@@ -108,7 +109,7 @@ export class Sockets implements Part {
   saveOwnerless(): Noted {
     const { attachment, paths, waitingClients } = this.#copy.runtime;
     const { ownerless, sockets } = this.#readConnections(attachment.namespacePath);
-    writeOwnerless(paths.images, ownerless);
+    addCarried(paths.images, { connections: ownerless });
     const all = [...sockets.filter(({ isOwned }) => isOwned), ...ownerless.flatMap(({ ends }) => ends ?? [])];
     this.#dumped = new Set(all.map(({ ownPort, peerPort }) => portsOf(ownPort, peerPort)));
     return waitingClients.note(sockets);
@@ -127,20 +128,32 @@ export class Sockets implements Part {
     return { sockets, ownerless: this.#kernel.ownerless(sockets) };
   }
 
-  findFailed({ pids }: Frozen): FailedSocket[] {
-    return findFailedSockets(this.#copy.runtime.paths.images, pids);
+  /** Saves what the complete dump lacks of the processes' own sockets. */
+  saveOwned({ pids }: Frozen): OwnedSockets {
+    const { runtime, sender } = this.#copy;
+    const hasDatagrams = sender.peer.takesConnections === true && this.plug.unreadDatagramBytes() > 0;
+    const { datagrams, ...others } = readOwnedSockets(runtime.paths.images, pids, hasDatagrams);
+    addCarried(runtime.paths.images, { datagrams });
+    return others;
   }
 
   saveFlows(): void {
     const { record, runtime } = this.#copy;
     if (record.spec.networking !== undefined)
-      saveFlows(runtime.paths.images, runtime.attachment.namespacePath, this.#dumped);
+      saveFlows(
+        runtime.paths.images,
+        runtime.attachment.namespacePath,
+        this.#dumped,
+        this.#copy.host.network.nodeAddress,
+      );
   }
 
   /** Call this as late as possible. */
   async sendPackets(): Promise<void> {
     if (this.#copy.purpose.kind !== "move") return;
-    for (const packet of this.stragglers.take()) await this.#copy.writer.write(RecordKind.PACKET, packet);
+    // A target of 0.4 gets no datagrams from the sockets, so it needs those that have reached them in the freeze.
+    const packets = this.stragglers.take(this.#copy.sender.peer.takesConnections ? "late" : "all");
+    for (const packet of packets) await this.#copy.writer.write(RecordKind.PACKET, packet);
   }
 
   async undo(): Promise<void> {

@@ -113,38 +113,12 @@ test("a stopped process is a blocker that may pass by itself", async () => {
     .toBe(true);
 });
 
-test("connections that are still not accepted at the next inspection are a blocker", async () => {
+test("TCP connections that are never accepted are no blocker", async () => {
   const pid = await program(
     "import socket\nl = socket.create_server(('127.0.0.1', 0)); c = socket.create_connection(l.getsockname())",
   );
-  const first = await inspect(subject(pid));
-  expect(first.backlog.size).toBeGreaterThan(0);
-  expect(first.blockers.map(({ kind }) => kind)).not.toContain("not-accepted");
-  const second = await inspect(subject(pid), first);
-  expect(second.blockers.map(({ kind }) => kind)).toContain("not-accepted");
-});
-
-test("connections that a busy server accepts between inspections are no blocker", async () => {
-  const pid = await program(
-    `import socket, threading
-l = socket.create_server(('127.0.0.1', 0)); held = []
-def renew():
-    while True:
-        held.append(socket.create_connection(l.getsockname()))
-        if len(held) > 1: l.accept()[0].close(); held.pop(0).close()
-threading.Thread(target=renew, daemon=True).start()`,
-  );
-  let before = await inspect(subject(pid));
-  for (let looks = 0; looks < 10; looks += 1) {
-    // On a busy machine the server may not have run between two looks.
-    const { backlog } = before;
-    await expect
-      .poll(async () => backlog.isDisjointFrom((await inspect(subject(pid))).backlog), { timeout: 60_000 })
-      .toBe(true);
-    const now = await inspect(subject(pid), before);
-    expect(now.blockers.map(({ kind }) => kind)).not.toContain("not-accepted");
-    before = now;
-  }
+  const second = await inspect(subject(pid), await inspect(subject(pid)));
+  expect(second.blockers.map(({ kind }) => kind)).not.toContain("not-accepted");
 });
 
 test("sockets that CRIU would refuse or change are blockers if they stay that way", async () => {

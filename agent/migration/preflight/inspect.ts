@@ -25,8 +25,6 @@ import { isForbiddenPolicy } from "../admission/tasks.ts";
 import { connectionBlocker } from "./shared-state.ts";
 import { type HeldSocket, SocketLook } from "./sockets.ts";
 import { isOnStorage, lockOnStorage } from "../../volumes/shared-storage.ts";
-import { kernelTcp } from "../../native/kernel-tcp.ts";
-import { readSockets } from "./backlog.ts";
 import { parseWatches, type Watch, type WatchedPaths } from "../../criu/watches.ts";
 import {
   anonymousBlocker,
@@ -124,25 +122,13 @@ export async function inspect(
     const { missing } = await watchedPaths.find(initPid, [...look.watches.values()]);
     if (missing.length > 0) look.add(unfound(missing.length));
   }
-  const { waiting, usesIpv6 } = await readSockets(initPid, turn);
-  if (
-    [...waiting].some((connection) => before?.backlog.has(connection) === true) &&
-    kernelTcp() instanceof Error
-  ) {
-    look.add(
-      blocker(
-        "not-accepted",
-        "connections wait at a listening socket and no process accepts them; a host without BPF cannot carry them along",
-        "find out why the program does not accept them",
-        true,
-      ),
-    );
-  }
+  // A socket that listens on all addresses is one of IPv6 wherever that is available.
+  const usesIpv6 = /^(TCP|UDP)6: inuse [1-9]/m.test(readText(`/proc/${initPid}/net/sockstat6`));
   return {
     blockers: look.found,
     needs: [...look.needs, ...(usesIpv6 ? ["ipv6"] : [])],
     ...(look.ringBytes === Infinity ? {} : { mostCpus: mostCpusForRing(look.ringBytes) }),
-    backlog: waiting.union(look.ifLasting),
+    backlog: new Set(look.ifLasting.keys()),
     partial,
   };
 }

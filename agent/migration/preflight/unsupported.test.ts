@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 
 import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
-import { waitingIn } from "./backlog.ts";
 import {
   anonymousBlocker,
   deviceBlocker,
@@ -105,28 +104,6 @@ test.each<[string, number, number, number, string | undefined]>([
 });
 
 const ends = "0100007F:0016 0100007F:C001";
-test.each([
-  [
-    "accepted",
-    `   1: ${ends} 01 00000000:00000002 00:00000000 00000000     0        0 816 1 ffff`,
-    undefined,
-  ],
-  [
-    "not accepted yet",
-    `   1: ${ends} 01 00000000:00000002 00:00000000 00000000     0        0 0 1 ffff`,
-    ends,
-  ],
-  [
-    "given up meanwhile",
-    `   1: ${ends} 08 00000000:00000002 00:00000000 00000000     0        0 0 1 ffff`,
-    ends,
-  ],
-  ["over", `   1: ${ends} 06 00000000:00000000 03:00000B3D 00000000     0        0 0 3 ffff`, undefined],
-  ["no connection", "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt", undefined],
-])("a connection that is %s", (_, line, waiting) => {
-  expect(waitingIn(line)).toBe(waiting);
-});
-
 test("open kernel TLS connections are a blocker, closed ones are not", () => {
   const statistics = (open: number): string =>
     `TlsCurrTxSw                     \t0\nTlsCurrRxSw                     \t${open}\nTlsTxSw                         \t7\n`;

@@ -94,7 +94,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
     frozenAtMs = performance.now();
     // A CPU limit would also slow down the code that CRIU runs inside the container. The thaw sets the limit again.
     runtime.cgroup.limitCpu(0);
-    const { exitCodes } = await freezeAtRest(runtime, init.pid, { plug, stragglers }, undefined, signal);
+    const { exitCodes } = await freezeAtRest(runtime, init.pid, { plug }, undefined, signal);
     deadline.set(inputs.limitMs, `the dump took longer than ${Math.round(inputs.limitMs)} ms`);
     // The target also checks the settings that travel with the dump.
     const frozen = runtime.cgroup.processes();

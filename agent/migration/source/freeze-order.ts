@@ -64,7 +64,7 @@ export function freezeOrder(
       const noted = sockets.saveOwnerless();
       await dumped;
       sockets.saveFlows();
-      return { ...noted, failedSockets: sockets.findFailed(frozen) };
+      return { ...noted, ...sockets.saveOwned(frozen) };
     },
 
     processes: async () => {

@@ -25,7 +25,6 @@ async function countFreezes(
     await once(child.stdout, "data");
   };
   const plug = {
-    unreadDatagramBytes: () => 0,
     localSockets: () => [],
     unfinishedConnections: () => 0,
     ...network,
@@ -36,7 +35,6 @@ async function countFreezes(
     {
       plug,
       losesOwnerless: true,
-      stragglers: { containerFrozen: () => {}, containerThawed: () => {} },
     } as never,
     undefined,
     new AbortController().signal,

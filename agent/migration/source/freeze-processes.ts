@@ -23,12 +23,6 @@ const DUMPABLE_MS = 10_000;
 /** Timeout for half-read folders. It is shorter than the one before the freeze, because new connections wait meanwhile. */
 const FOLDER_MS = 5_000;
 const PATIENCE_MS = 15;
-/** How long a process gets to read its datagrams. Doubles with each attempt, as it may have to wait for a core. */
-const READ_MS = 1;
-/** If the unread datagrams stay the same for this many attempts, nobody is reading them, so the freeze goes ahead. */
-const DATAGRAM_LOOKS = 4;
-/** Limits the attempts for unread datagrams. Some containers always have some, and should not be held up by them. */
-const MAX_DATAGRAM_LOOKS = 10;
 /** A zombie's exit code that nobody has collected after this many attempts is not waited for any longer. */
 const EXIT_CODE_LOOKS = 20;
 
@@ -56,7 +50,7 @@ export interface AtRest {
 }
 
 /**
- * Freezes the container when no process is between a vfork and its exec, and no connection, exit code, datagram or
+ * Freezes the container when no process is between a vfork and its exec, and no connection, exit code or
  * sender's credentials would be lost. Each clears when the processes run a little longer, so the
  * container is thawed between attempts ("looks"). New connections must have been held off before.
  *
@@ -65,21 +59,17 @@ export interface AtRest {
 export async function freezeAtRest(
   runtime: ContainerRuntime,
   initPid: number,
-  { losesOwnerless = false, plug, stragglers }: Link,
+  { losesOwnerless = false, plug }: Omit<Link, "stragglers">,
   folders: Pick<ContainerSpec, "volumes"> | undefined,
   signal: AbortSignal,
 ): Promise<AtRest> {
   const looks = new Map<string, number>();
   const isFresh = (pid: string): boolean => (looks.get(pid) ?? 0) < EXIT_CODE_LOOKS;
-  const datagrams = new UnreadDatagrams(plug);
   const beganMs = performance.now();
   const halfRead = (pid: number) => folders && halfReadFolder(pid, folders.volumes);
   const pids = (): number[] => runtime.cgroup.processes();
   for (let tries = 1; ; tries += 1) {
     await runtime.cgroup.freeze(signal);
-    // Packets that arrive from now on are kept, so this is the moment to count the unread ones.
-    stragglers.containerFrozen();
-    const unread = datagrams.areWorthAwaiting();
     const local = plug.localSockets();
     const losesSenders = lostSenders(local).length > 0;
     if (losesSenders && tries >= TRIES) throw new DumpRefused(`${LOST_SENDERS}; try again`);
@@ -92,7 +82,7 @@ export async function freezeAtRest(
     const { vfork, ending, exitCodes } = await settled(initPid, signal);
     for (const pid of exitCodes.keys()) looks.set(pid, (looks.get(pid) ?? 0) + 1);
     const fresh = [...exitCodes.keys()].some(isFresh);
-    const isAtRest = !arriving && !ending && !fresh && !unread;
+    const isAtRest = !arriving && !ending && !fresh;
     const reader = firstObstacle(pids(), halfRead);
     if (reader !== undefined && performance.now() - beganMs > FOLDER_MS)
       throw new DumpRefused(reader.blocker.reason);
@@ -106,39 +96,12 @@ export async function freezeAtRest(
       throw new DumpRefused(
         "a process keeps waiting in vfork, which CRIU cannot dump; try again when the container starts fewer programs",
       );
-    stragglers.containerThawed();
     runtime.cgroup.thaw();
     if (reader !== undefined) await awaitPassing(pids, halfRead, beganMs + FOLDER_MS, signal);
     else if (vfork) await until(({ vfork }) => !vfork, PROGRAM_MS, initPid, signal);
     else if (fresh)
       await until(({ exitCodes }) => ![...exitCodes.keys()].some(isFresh), PATIENCE_MS, initPid, signal);
-    else await delay(arriving || ending ? PATIENCE_MS : datagrams.readMs, undefined, { signal });
-  }
-}
-
-/**
- * Counts the datagrams in the container's sockets. CRIU does not dump them, so the programs get time to read them.
- */
-class UnreadDatagrams {
-  readonly #plug: NetworkPlug;
-  #lastBytes = 0;
-  #looks = 0;
-  #allLooks = 0;
-
-  constructor(plug: NetworkPlug) {
-    this.#plug = plug;
-  }
-
-  get readMs(): number {
-    return READ_MS * 2 ** (this.#looks - 1);
-  }
-
-  areWorthAwaiting(): boolean {
-    const bytes = this.#plug.unreadDatagramBytes();
-    this.#looks = bytes === this.#lastBytes ? this.#looks + 1 : 1;
-    this.#lastBytes = bytes;
-    this.#allLooks += 1;
-    return bytes > 0 && this.#looks < DATAGRAM_LOOKS && this.#allLooks < MAX_DATAGRAM_LOOKS;
+    else await delay(arriving || ending ? PATIENCE_MS : 1, undefined, { signal });
   }
 }
 

@@ -11,7 +11,7 @@ import { hasRootVolume, hasSharedVolume, isVolume } from "../../../proto/contrac
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { EXTERNAL_NETNS, restore } from "../../criu/criu.ts";
-import { prepareFailedSockets } from "../../criu/dump-files/failed-sockets.ts";
+import { prepareSockets } from "../../criu/dump-files/unsettled-sockets.ts";
 import { savedSockets } from "../../criu/settings/socket-settings.ts";
 import { markResumption } from "../../criu/resumption.ts";
 import { hasUserNamespace, idRangeOf, rootIdOf } from "../../model/user-ids.ts";
@@ -251,7 +251,7 @@ export class Restoration implements AsyncDisposable {
     if (sent !== undefined && segments === undefined)
       throw new GodwitError("refused", "its shared memory was lost here when the restore was interrupted");
     completePlan(images, settings, taskNotes, sent && segments?.handOver(images, sent.inodes));
-    prepareFailedSockets(images, this.#description.failedSockets, savedSockets(images));
+    prepareSockets(images, this.#description, savedSockets(images));
   }
 
   #takeOver(): void {
@@ -286,7 +286,7 @@ export class Restoration implements AsyncDisposable {
         "could not restore some settings of the processes",
       );
     await restoreSockets(this.#job, this.init);
-    this.#connections.restore(this.#description.failedSockets, this.#job.origin.kind === "move");
+    this.#connections.restore(this.#description, this.pids, this.#job.origin.kind === "move");
     runtime.waitingClients.inherit(this.#description);
     await this.check?.state(this.init.pid);
   }

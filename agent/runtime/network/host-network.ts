@@ -213,6 +213,10 @@ export class HostNetwork implements Disposable {
     return this.#orders?.peers ?? [];
   }
 
+  get nodeAddress(): string | undefined {
+    return this.#nodeAddress;
+  }
+
   get proxyAddress(): string | undefined {
     return this.#reader.directory.byName.get(INGRESS_NAME)?.address;
   }

@@ -12,6 +12,9 @@ import {
   type Tuple,
 } from "../../native/conntrack.ts";
 import { IPPROTO_TCP, IPPROTO_UDP } from "../../../shared/linux/kernel-constants.ts";
+import { rangeOf } from "../../../shared/net/ipv4.ts";
+import { CONTAINER_CIDR } from "../../../proto/contract/network.ts";
+import { addressBytes } from "../../model/addresses.ts";
 import { portsOf } from "../../model/tcp-socket.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 
@@ -22,6 +25,7 @@ const FLOW_BYTES = 52;
 /** The default of nf_conntrack_max on hosts with more than 4 GB of memory. */
 const MAX_FLOWS = 262_144;
 export const MAX_FLOW_BYTES = MAX_FLOWS * FLOW_BYTES;
+const TCP_SYN_SENT = 1;
 const TCP_TIME_WAIT = 7;
 const TCP_CLOSE = 8;
 
@@ -41,10 +45,22 @@ const isWorthMoving = (flow: Flow, mayGoOn: MayGoOn): boolean =>
   (flow.mark !== 0 || hasOtherSource(flow) || hasOtherDestination(flow)) &&
   ((flow.tcpState !== TCP_TIME_WAIT && flow.tcpState !== TCP_CLOSE) || mayGoOn(flow));
 
+const CONTAINERS = rangeOf(CONTAINER_CIDR);
+
+/**
+ * A flow gets its gateway from the first answer, and leaves through the present host until then. But the peer of a SYN may have
+ * answered this host's address already, so such a flow must keep this gateway.
+ */
+const awaitsAnswer = (flow: Flow): boolean =>
+  flow.tcpState === TCP_SYN_SENT &&
+  flow.mark === 0 &&
+  !hasOtherDestination(flow) &&
+  (flow.original.to < CONTAINERS.first || flow.original.to > CONTAINERS.last);
+
 const numbersOf = ({ from, fromPort, to, toPort }: Tuple): number[] => [from, fromPort, to, toPort];
 
 /** @throws GodwitError `refused` when there are too many */
-export function exportFlows(namespacePath: string, mayGoOn = hadRecentPacket): Buffer {
+export function exportFlows(namespacePath: string, mayGoOn = hadRecentPacket, gateway = 0): Buffer {
   // Listing takes some milliseconds even if there is nothing, because the kernel has one table for all namespaces.
   const count = withinNetwork(namespacePath, () =>
     readFileSync("/proc/sys/net/netfilter/nf_conntrack_count", "utf8"),
@@ -54,6 +70,7 @@ export function exportFlows(namespacePath: string, mayGoOn = hadRecentPacket): B
       ? []
       : [
           ...flowsOf(namespacePath)
+            .map((flow) => (awaitsAnswer(flow) ? { ...flow, mark: gateway } : flow))
             .filter((flow) => isWorthMoving(flow, mayGoOn))
             .take(MAX_FLOWS + 1),
         ];
@@ -90,11 +107,17 @@ export function importFlows(namespacePath: string, bytes: Buffer): void {
  * Saves a container's flows in the folder of its dump. Call this when no packet reaches it any more.
  * @param connections the `portsOf` of the TCP connections that are in the dump
  */
-export function saveFlows(imagesDir: string, namespacePath: string, connections: ReadonlySet<number>): void {
+export function saveFlows(
+  imagesDir: string,
+  namespacePath: string,
+  connections: ReadonlySet<number>,
+  nodeAddress: string | undefined,
+): void {
   const bytes = exportFlows(
     namespacePath,
     ({ original: { fromPort, toPort } }) =>
       connections.has(portsOf(toPort, fromPort)) || connections.has(portsOf(fromPort, toPort)),
+    nodeAddress === undefined ? 0 : addressBytes(nodeAddress).readUInt32BE(),
   );
   if (bytes.byteLength > 0) writeFileSync(`${imagesDir}/${FLOWS_FILE}`, bytes, { mode: 0o600 });
 }

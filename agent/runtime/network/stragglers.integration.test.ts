@@ -37,7 +37,7 @@ async function openHold(): Promise<PacketHold> {
   );
 }
 
-test("packets that arrive for a frozen or unplugged container follow it to the target", async () => {
+test("packets that arrive for an unplugged container follow it to the target, without those that its sockets have", async () => {
   await using here = await wire.listen(wire.inside);
   await using away = await wire.listen(wire.away);
   using stragglers = await openStragglers(false);
@@ -45,32 +45,20 @@ test("packets that arrive for a frozen or unplugged container follow it to the t
   await linkUp();
 
   await send("read");
-  stragglers.containerFrozen();
-  await send("read a moment later");
-  stragglers.containerThawed();
-  stragglers.containerFrozen();
-  await send("to a frozen one");
   stragglers.hearTunnel();
   await send("to one that still has its link");
-  await expect.poll(() => here.heard).toHaveLength(4);
+  await expect.poll(() => here.heard).toHaveLength(2);
   await linkDown();
   stragglers.hearTunnel();
   await send("to one without a link");
-  expect(here.heard).toHaveLength(4);
+  expect(here.heard).toHaveLength(2);
 
   for (const packet of stragglers.take()) hold.take(packet);
   expect(stragglers.take()).toEqual([]);
   hold.begin();
   await send("to its new place");
-  expect(hold.deliver(awayIndex)).toBe(4);
-  await expect
-    .poll(() => away.heard)
-    .toEqual([
-      "to a frozen one",
-      "to one that still has its link",
-      "to one without a link",
-      "to its new place",
-    ]);
+  expect(hold.deliver(awayIndex)).toBe(2);
+  await expect.poll(() => away.heard).toEqual(["to one without a link", "to its new place"]);
 });
 
 test("packets from a container on the target arrive once, although both hosts hear them", async () => {
@@ -78,7 +66,6 @@ test("packets from a container on the target arrive once, although both hosts he
   using stragglers = await openStragglers(false);
   using hold = await openHold();
   await linkUp();
-  stragglers.containerFrozen();
   stragglers.hearTunnel();
   await linkDown();
   await send("before the target knew");
@@ -96,7 +83,6 @@ test("packets that arrive between the announcement and the unplugging follow the
   using stragglers = await openStragglers(false);
   using hold = await openHold();
   await linkUp();
-  stragglers.containerFrozen();
   stragglers.hearTunnel();
   hold.begin();
   // The source's bridge has learnt that the container is behind the tunnel, and sends nothing back there.
@@ -111,13 +97,12 @@ test.each([true, false])(
     await using here = await wire.listen(wire.inside);
     using stragglers = await openStragglers(isCheckpoint);
     await linkUp();
-    stragglers.containerFrozen();
     stragglers.hearTunnel();
     await send("to a frozen one");
     await linkDown();
     await send("to one without a link", "another");
     // The container was on its way to another host, but is resumed here.
-    if (!isCheckpoint) expect(stragglers.take()).toHaveLength(3);
+    if (!isCheckpoint) expect(stragglers.take("all")).toHaveLength(3);
     await linkUp();
     expect(stragglers.deliver()).toBe(2);
     await send("afterwards");
@@ -133,7 +118,6 @@ test("packets from a container on the same host reach a checkpointed container t
   using stragglers = await openStragglers(true);
   await wire.ip(wire.host, ["addr add 10.80.0.2/24 dev br0", `neigh add ${ADDRESS} lladdr ${MAC} dev br0`]);
   await linkUp();
-  stragglers.containerFrozen();
   stragglers.hearTunnel();
   await linkDown();
   await wire.send(wire.host, ADDRESS, "from next door");

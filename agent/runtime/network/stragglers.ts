@@ -30,10 +30,7 @@ export interface StragglerPaths {
 export class Stragglers implements Disposable {
   readonly #paths: StragglerPaths;
   readonly #mac: Buffer;
-  /**
-   * Captures datagrams on the container's link. The sockets of a frozen container still accept them, but CRIU
-   * does not dump them.
-   */
+  /** Captures datagrams on the container's link. Its sockets have those, so their copies from the tunnel are left out. */
   readonly #atContainer: PacketSocket;
   /**
    * Captures the first packets of new connections, which the container's own kernel drops meanwhile
@@ -74,17 +71,6 @@ export class Stragglers implements Disposable {
     this.#newcomers.hear(this.#mac, "connections");
   }
 
-  /** Keeps datagrams from now on, because the container is frozen and reads nothing. */
-  containerFrozen(): void {
-    this.#atContainer.hear(this.#mac, "datagrams");
-  }
-
-  /** Discards the datagrams kept so far, because the container runs again for a moment and reads them itself. */
-  containerThawed(): void {
-    this.#atContainer.hearNothing();
-    this.#atContainer.take();
-  }
-
   /**
    * Keeps what comes through the tunnel from now on, because it may not reach the container. The container is
    * about to lose its link, or the hosts are told that it is elsewhere, and this host's bridge never sends a
@@ -92,16 +78,18 @@ export class Stragglers implements Disposable {
    */
   hearTunnel(): void {
     this.#sinceMs ??= performance.now();
+    this.#atContainer.hear(this.#mac, "datagrams");
     this.#atTunnel.hear(this.#mac, this.#paths.resumesHere ? "all" : "incoming");
   }
 
   /**
    * Returns the packets for the target. Each is a struct virtio_net_hdr and an Ethernet frame. Packets that
    * were captured at the same place are in their order.
+   * @param which "all" also has the datagrams that have reached the container's sockets
    */
-  take(): Buffer[] {
+  take(which: "late" | "all" = "late"): Buffer[] {
     const inSockets = this.#atContainer.take().map(({ packet }) => packet);
-    return [...inSockets, ...this.#takeLate(inSockets)];
+    return [...(which === "all" ? inSockets : []), ...this.#takeLate(inSockets)];
   }
 
   #takeLate(inSockets: readonly Buffer[]): Buffer[] {
@@ -129,7 +117,7 @@ export class Stragglers implements Disposable {
     return late.filter((packet) => this.#atTunnel.putOn(this.#paths.containerIndex, packet)).length;
   }
 
-  /** Returns these packets as a hold for a container that falls asleep. Its sockets are gone, so it needs them all. */
+  /** Returns these packets as a hold for a container that falls asleep. */
   asHold(): Hold & Disposable {
     return {
       end: () => this.#atTunnel.hearNothing(),

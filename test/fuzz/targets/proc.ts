@@ -5,7 +5,6 @@
 import { parseMapping } from "../../../agent/memory/mappings.ts";
 import { parseMountinfo } from "../../../shared/linux/mountinfo.ts";
 import { sharedMappingsIn } from "../../../agent/native/shared-mappings.ts";
-import { waitingIn } from "../../../agent/migration/preflight/backlog.ts";
 import {
   anonymousBlocker,
   mappingBlocker,
@@ -31,7 +30,6 @@ export const target: Target = {
       tlsBlocker(text),
       ...parseMountinfo(text).map((mount) => mountBlocker(mount, new Set())),
       ...text.split("\n").flatMap((line) => {
-        waitingIn(line);
         const mapping = parseMapping(line);
         const name = mapping?.name ?? line;
         return [

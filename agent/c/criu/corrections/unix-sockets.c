@@ -22,7 +22,7 @@
 
 #include "corrections.h"
 
-/* peer-users.ts and failed-sockets.ts in agent/criu/dump-files have the same numbers. */
+/* peer-users.ts and unsettled-sockets.ts in agent/criu/dump-files have the same numbers. */
 #define IS_RESET (1 << 18)
 #define MARK_SHIFT 20
 #define MAX_MARKS 2048

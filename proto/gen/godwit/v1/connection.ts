@@ -119,9 +119,16 @@ export interface ConnectionEnds {
   peerPort: number;
 }
 
-/** The TCP connections that belong to no process yet, or to none any more. Each listener's are in the order of its queue. */
-export interface OwnerlessConnections {
+export interface Carried {
+  /** The TCP connections that belong to no process yet, or to none any more. Each listener's are in the order of its queue. */
   connections: OwnerlessConnection[];
+  /** What waits in UDP sockets, in the order of each. */
+  datagrams: Datagram[];
+}
+
+export interface Datagram {
+  ends: ConnectionEnds | undefined;
+  data: Buffer;
 }
 
 export interface OwnerlessConnection {
@@ -163,6 +170,18 @@ export interface FailedSocket {
   /** Of the peer's next byte. Absent: the socket never had a TCP connection. */
   receiveSequence?: number | undefined;
   hasPeerFin: boolean;
+}
+
+/** A TCP socket whose SYN has had no answer yet. */
+export interface ConnectingSocket {
+  inode: number;
+  /** A process that holds it, as the container numbers it. */
+  pid: number;
+  descriptor: number;
+  ends: ConnectionEnds | undefined;
+  synSequence: number;
+  /** The TCP timestamp of its last SYN. */
+  timestamp: number;
 }
 
 function createBaseConnectionEnds(): ConnectionEnds {
@@ -298,19 +317,22 @@ export const ConnectionEnds: MessageFns<ConnectionEnds> = {
   },
 };
 
-function createBaseOwnerlessConnections(): OwnerlessConnections {
-  return { connections: [] };
+function createBaseCarried(): Carried {
+  return { connections: [], datagrams: [] };
 }
 
-export const OwnerlessConnections: MessageFns<OwnerlessConnections> = {
-  encode(message: OwnerlessConnections, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const Carried: MessageFns<Carried> = {
+  encode(message: Carried, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.connections) {
       OwnerlessConnection.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.datagrams) {
+      Datagram.encode(v!, writer.uint32(18).fork()).join();
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): OwnerlessConnections {
+  decode(input: BinaryReader | Uint8Array, length?: number): Carried {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -319,7 +341,7 @@ export const OwnerlessConnections: MessageFns<OwnerlessConnections> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseOwnerlessConnections();
+      const message = createBaseCarried();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -329,6 +351,14 @@ export const OwnerlessConnections: MessageFns<OwnerlessConnections> = {
             }
 
             message.connections.push(OwnerlessConnection.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.datagrams.push(Datagram.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -343,28 +373,122 @@ export const OwnerlessConnections: MessageFns<OwnerlessConnections> = {
     }
   },
 
-  fromJSON(object: any): OwnerlessConnections {
+  fromJSON(object: any): Carried {
     return {
       connections: globalThis.Array.isArray(object?.connections)
         ? object.connections.map((e: any) => OwnerlessConnection.fromJSON(e))
         : [],
+      datagrams: globalThis.Array.isArray(object?.datagrams)
+        ? object.datagrams.map((e: any) => Datagram.fromJSON(e))
+        : [],
     };
   },
 
-  toJSON(message: OwnerlessConnections): unknown {
+  toJSON(message: Carried): unknown {
     const obj: any = {};
     if (message.connections?.length) {
       obj.connections = message.connections.map((e) => OwnerlessConnection.toJSON(e));
     }
+    if (message.datagrams?.length) {
+      obj.datagrams = message.datagrams.map((e) => Datagram.toJSON(e));
+    }
     return obj;
   },
 
-  create(base?: DeepPartial<OwnerlessConnections>): OwnerlessConnections {
-    return OwnerlessConnections.fromPartial(base ?? {});
+  create(base?: DeepPartial<Carried>): Carried {
+    return Carried.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<OwnerlessConnections>): OwnerlessConnections {
-    const message = createBaseOwnerlessConnections();
+  fromPartial(object: DeepPartial<Carried>): Carried {
+    const message = createBaseCarried();
     message.connections = object.connections?.map((e) => OwnerlessConnection.fromPartial(e)) || [];
+    message.datagrams = object.datagrams?.map((e) => Datagram.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseDatagram(): Datagram {
+  return { ends: undefined, data: Buffer.alloc(0) };
+}
+
+export const Datagram: MessageFns<Datagram> = {
+  encode(message: Datagram, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.ends !== undefined) {
+      ConnectionEnds.encode(message.ends, writer.uint32(10).fork()).join();
+    }
+    if (message.data.length !== 0) {
+      writer.uint32(18).bytes(message.data);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Datagram {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDatagram();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.ends = ConnectionEnds.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.data = Buffer.from(reader.bytes());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Datagram {
+    return {
+      ends: isSet(object.ends) ? ConnectionEnds.fromJSON(object.ends) : undefined,
+      data: isSet(object.data) ? Buffer.from(bytesFromBase64(object.data)) : Buffer.alloc(0),
+    };
+  },
+
+  toJSON(message: Datagram): unknown {
+    const obj: any = {};
+    if (message.ends !== undefined) {
+      obj.ends = ConnectionEnds.toJSON(message.ends);
+    }
+    if (message.data.length !== 0) {
+      obj.data = base64FromBytes(message.data);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Datagram>): Datagram {
+    return Datagram.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Datagram>): Datagram {
+    const message = createBaseDatagram();
+    message.ends = (object.ends !== undefined && object.ends !== null)
+      ? ConnectionEnds.fromPartial(object.ends)
+      : undefined;
+    message.data = object.data ?? Buffer.alloc(0);
     return message;
   },
 };
@@ -930,6 +1054,161 @@ export const FailedSocket: MessageFns<FailedSocket> = {
     message.sendSequence = object.sendSequence ?? 0;
     message.receiveSequence = object.receiveSequence ?? undefined;
     message.hasPeerFin = object.hasPeerFin ?? false;
+    return message;
+  },
+};
+
+function createBaseConnectingSocket(): ConnectingSocket {
+  return { inode: 0, pid: 0, descriptor: 0, ends: undefined, synSequence: 0, timestamp: 0 };
+}
+
+export const ConnectingSocket: MessageFns<ConnectingSocket> = {
+  encode(message: ConnectingSocket, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.inode !== 0) {
+      writer.uint32(8).uint64(message.inode);
+    }
+    if (message.pid !== 0) {
+      writer.uint32(16).uint32(message.pid);
+    }
+    if (message.descriptor !== 0) {
+      writer.uint32(24).uint32(message.descriptor);
+    }
+    if (message.ends !== undefined) {
+      ConnectionEnds.encode(message.ends, writer.uint32(34).fork()).join();
+    }
+    if (message.synSequence !== 0) {
+      writer.uint32(40).uint32(message.synSequence);
+    }
+    if (message.timestamp !== 0) {
+      writer.uint32(48).uint32(message.timestamp);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ConnectingSocket {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConnectingSocket();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.inode = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.pid = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.descriptor = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.ends = ConnectionEnds.decode(reader, reader.uint32());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.synSequence = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.timestamp = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ConnectingSocket {
+    return {
+      inode: isSet(object.inode) ? globalThis.Number(object.inode) : 0,
+      pid: isSet(object.pid) ? globalThis.Number(object.pid) : 0,
+      descriptor: isSet(object.descriptor) ? globalThis.Number(object.descriptor) : 0,
+      ends: isSet(object.ends) ? ConnectionEnds.fromJSON(object.ends) : undefined,
+      synSequence: isSet(object.synSequence)
+        ? globalThis.Number(object.synSequence)
+        : isSet(object.syn_sequence)
+        ? globalThis.Number(object.syn_sequence)
+        : 0,
+      timestamp: isSet(object.timestamp) ? globalThis.Number(object.timestamp) : 0,
+    };
+  },
+
+  toJSON(message: ConnectingSocket): unknown {
+    const obj: any = {};
+    if (message.inode !== 0) {
+      obj.inode = Math.round(message.inode);
+    }
+    if (message.pid !== 0) {
+      obj.pid = Math.round(message.pid);
+    }
+    if (message.descriptor !== 0) {
+      obj.descriptor = Math.round(message.descriptor);
+    }
+    if (message.ends !== undefined) {
+      obj.ends = ConnectionEnds.toJSON(message.ends);
+    }
+    if (message.synSequence !== 0) {
+      obj.synSequence = Math.round(message.synSequence);
+    }
+    if (message.timestamp !== 0) {
+      obj.timestamp = Math.round(message.timestamp);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ConnectingSocket>): ConnectingSocket {
+    return ConnectingSocket.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ConnectingSocket>): ConnectingSocket {
+    const message = createBaseConnectingSocket();
+    message.inode = object.inode ?? 0;
+    message.pid = object.pid ?? 0;
+    message.descriptor = object.descriptor ?? 0;
+    message.ends = (object.ends !== undefined && object.ends !== null)
+      ? ConnectionEnds.fromPartial(object.ends)
+      : undefined;
+    message.synSequence = object.synSequence ?? 0;
+    message.timestamp = object.timestamp ?? 0;
     return message;
   },
 };

@@ -6,7 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { FailedSocket } from "./connection.ts";
+import { ConnectingSocket, FailedSocket } from "./connection.ts";
 import { Platform } from "./spec.ts";
 
 export const protobufPackage = "godwit.v1";
@@ -408,7 +408,7 @@ export interface Credit {
   takesInherited?:
     | boolean
     | undefined;
-  /** The target takes a dump with OwnerlessConnections. */
+  /** The target takes a dump with the message Carried. */
   takesConnections?:
     | boolean
     | undefined;
@@ -501,6 +501,7 @@ export interface CheckpointDescription {
   openRequests: number[];
   /** The connections that have become WebSockets, in the same form. */
   upgradedConnections: number[];
+  connectingSockets: ConnectingSocket[];
 }
 
 /** The segments whose content has come in SEGMENT_PAGES records, and is neither in the dump nor in its memory_bytes. */
@@ -1534,6 +1535,7 @@ function createBaseCheckpointDescription(): CheckpointDescription {
     failedSockets: [],
     openRequests: [],
     upgradedConnections: [],
+    connectingSockets: [],
   };
 }
 
@@ -1612,6 +1614,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         writer.fixed32(v);
       }
       writer.join();
+    }
+    for (const v of message.connectingSockets) {
+      ConnectingSocket.encode(v!, writer.uint32(2058).fork()).join();
     }
     return writer;
   },
@@ -1825,6 +1830,14 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
 
             break;
           }
+          case 257: {
+            if (tag !== 2058) {
+              break;
+            }
+
+            message.connectingSockets.push(ConnectingSocket.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1937,6 +1950,11 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
         : globalThis.Array.isArray(object?.upgraded_connections)
         ? object.upgraded_connections.map((e: any) => globalThis.Number(e))
         : [],
+      connectingSockets: globalThis.Array.isArray(object?.connectingSockets)
+        ? object.connectingSockets.map((e: any) => ConnectingSocket.fromJSON(e))
+        : globalThis.Array.isArray(object?.connecting_sockets)
+        ? object.connecting_sockets.map((e: any) => ConnectingSocket.fromJSON(e))
+        : [],
     };
   },
 
@@ -2008,6 +2026,9 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     if (message.upgradedConnections?.length) {
       obj.upgradedConnections = message.upgradedConnections.map((e) => Math.round(e));
     }
+    if (message.connectingSockets?.length) {
+      obj.connectingSockets = message.connectingSockets.map((e) => ConnectingSocket.toJSON(e));
+    }
     return obj;
   },
 
@@ -2042,6 +2063,7 @@ export const CheckpointDescription: MessageFns<CheckpointDescription> = {
     message.failedSockets = object.failedSockets?.map((e) => FailedSocket.fromPartial(e)) || [];
     message.openRequests = object.openRequests?.map((e) => e) || [];
     message.upgradedConnections = object.upgradedConnections?.map((e) => e) || [];
+    message.connectingSockets = object.connectingSockets?.map((e) => ConnectingSocket.fromPartial(e)) || [];
     return message;
   },
 };

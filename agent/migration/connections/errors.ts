@@ -7,37 +7,15 @@ import { constants } from "node:os";
 
 import type { FailedSocket } from "../../../proto/gen/godwit/v1/connection.ts";
 import { IPPROTO_TCP, IPPROTO_UDP, TCP_RST } from "../../../shared/linux/kernel-constants.ts";
-import { innerId } from "../../../shared/linux/proc.ts";
-import { type Suspect, suspectsIn } from "../../criu/dump-files/failed-sockets.ts";
-import { descriptorsOf } from "../../criu/dump-files/process-files.ts";
-import { takeDescriptor } from "../../native/descriptors.ts";
-import { InetSocket } from "../../native/inet-socket.ts";
+import type { InetSocket } from "../../native/inet-socket.ts";
 import { kernelTcp } from "../../native/kernel-tcp.ts";
 import { endOfQueue } from "../../native/socket-repair.ts";
-import { hasError } from "../../native/socket-state.ts";
 import { checkedEnds, type PeerDouble } from "./peer-double.ts";
 
 const { ECONNREFUSED, ECONNRESET, EMSGSIZE, ENETUNREACH } = constants.errno;
 
-/** Call this when the dump is complete, while CRIU still has the TCP sockets in repair mode. */
-export function findFailedSockets(imagesDir: string, pids: readonly number[]): FailedSocket[] {
-  const suspects = suspectsIn(imagesDir);
-  const found: FailedSocket[] = [];
-  for (const pid of pids)
-    for (const { descriptor, file } of suspects.size === 0
-      ? []
-      : descriptorsOf(imagesDir, innerId(pid, pid))) {
-      const suspect = suspects.get(file);
-      if (suspect === undefined) continue;
-      suspects.delete(file);
-      using socket = new InetSocket(takeDescriptor(pid, descriptor));
-      if (hasError(socket.descriptor)) found.push(describe(socket, suspect));
-    }
-  // The target finds the path's MTU out for itself.
-  return found.filter(({ errno }) => errno !== 0 && errno !== EMSGSIZE);
-}
-
-function describe(socket: InetSocket, { inode, isUdp }: Suspect): FailedSocket {
+/** Describes a socket that has an error, unless that need not move. A TCP socket must be in repair mode. */
+export function readFailure(socket: InetSocket, inode: number, isUdp: boolean): FailedSocket[] {
   const [sendSequence, received] = isUdp
     ? [0, 0]
     : [endOfQueue(socket, "send"), endOfQueue(socket, "receive")];
@@ -48,7 +26,9 @@ function describe(socket: InetSocket, { inode, isUdp }: Suspect): FailedSocket {
     kernel instanceof Error
       ? { errno: receiveSequence === undefined ? ECONNREFUSED : ECONNRESET, hasPeerFin: false }
       : kernel.errorOf(socket.descriptor);
-  return { inode, ends: socket.ends(), isUdp, sendSequence, receiveSequence, ...error };
+  // The target finds the path's MTU out for itself.
+  if (error.errno === 0 || error.errno === EMSGSIZE) return [];
+  return [{ inode, ends: socket.ends(), isUdp, sendSequence, receiveSequence, ...error }];
 }
 
 /** Call this within the container's network namespace, when CRIU has restored the socket. */
