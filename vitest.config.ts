@@ -49,7 +49,7 @@ export default defineConfig({
           name: "unit",
           include: [
             "{agent,scheduler,services,shared,proto,deploy}/**/*.test.ts",
-            "test/{bench/manual/*,churn/state/system-calls,ci/*,compose/*,faults/states,sim/*}.test.ts",
+            "test/{bench/manual/*,churn/state/system-calls,ci/*,compose/*,faults/states,sim/*,swarm/*}.test.ts",
           ],
           exclude: ["**/*.integration.test.ts", SIMULATION],
           ...SHARED,

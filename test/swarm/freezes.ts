@@ -22,13 +22,25 @@ export interface Scene {
 /** Resolves with what it has done, in words. */
 type Freeze = (scene: Scene) => Promise<string>;
 
-async function elsewhere({ cluster, random }: Scene, name: string): Promise<{ from: string; to: string }> {
+/** Picks another node for the container: `preferred`, unless it is there already. */
+async function elsewhere(
+  { cluster, random }: Scene,
+  name: string,
+  preferred?: string,
+): Promise<{ from: string; to: string }> {
   const { node } = await cluster.container(name);
-  return { from: node, to: random.pick(cluster.dev.nodes.filter((one) => one.name !== node)).name };
+  const others = cluster.dev.nodes.map((one) => one.name).filter((one) => one !== node);
+  return { from: node, to: others.find((one) => one === preferred) ?? random.pick(others) };
 }
 
-async function move(scene: Scene, name: string, mode: MigrationMode, verify = false): Promise<string> {
-  const { from, to } = await elsewhere(scene, name);
+async function move(
+  scene: Scene,
+  name: string,
+  mode: MigrationMode,
+  verify = false,
+  target?: string,
+): Promise<string> {
+  const { from, to } = await elsewhere(scene, name, target);
   const { id } = await scene.cluster.startMove(name, to, mode, 0, { verify });
   const { state, error, figures } = await scene.cluster.watchMigration(id, () => false);
   const words = `${name} ${from} → ${to} (${id})`;
@@ -141,7 +153,10 @@ export const FREEZES = {
   aborted: (scene) => abort(scene, scene.random.pick(scene.subjects)),
   checkpoint: command("checkpoint", "create"),
   rehearsal: command("move", "--dry-run"),
-  proxy: (scene) => move(scene, INGRESS_NAME, MigrationMode.PRECOPY),
+  proxy: async (scene) => {
+    const { node } = await scene.cluster.container(scene.subjects[0]);
+    return await move(scene, INGRESS_NAME, MigrationMode.PRECOPY, false, node);
+  },
 } as const satisfies Record<string, Freeze>;
 
 export type FreezeName = keyof typeof FREEZES;

@@ -2,13 +2,12 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 
-import { INGRESS_NAME } from "../../proto/contract/ingress.ts";
 import { ENTRY_ADDRESS } from "../../services/dev/plan.ts";
 import { Random } from "../soak/random.ts";
 import type { FreezeName } from "./freezes.ts";
 import { type KindName, KINDS, PORTS } from "./kinds.ts";
 import { FOLDER, IMAGE, type Lane, Member } from "./members.ts";
-import { freezing, type Outcome, playRound } from "./round.ts";
+import { freezing, mayGoOn, type Outcome, playRound } from "./round.ts";
 import { onCluster, type SwarmOptions } from "./run.ts";
 import { RUN_FLAGS, startProxy, untilRouted } from "./ways.ts";
 
@@ -89,23 +88,19 @@ export const runNginx = (
       };
       const scene = { cluster, random: new Random(options.seed), subjects: [NAME], members: [] } as const;
       const answerers = [Member.inContainer(cluster, NAME)];
-      let drained = 0;
-      // Every second drain takes the proxy along.
-      const joinProxy = async (): Promise<void> => {
-        const [server, proxy] = await Promise.all([cluster.container(NAME), cluster.container(INGRESS_NAME)]);
-        if ((drained += 1) % 2 === 0 && server.node !== proxy.node)
-          await cluster.must("move", INGRESS_NAME, server.node);
-      };
       const outcomes: Outcome[] = [];
       for (const name of ["direct", "routed"] as const) {
-        if (drains[name] === 0) continue;
+        if (drains[name] === 0 || !mayGoOn(outcomes, options)) continue;
         const round = { ...options, lanes: new Map([[client, lanes[name]]]), answerers };
         const control = freezing(scene, [], { ...options, warmUpMs: options.controlMs });
         if (options.controlMs > 0)
           outcomes.push(await playRound({ ...round, name: `${name}-control` }, control));
-        const freezes = Array<FreezeName>(drains[name]).fill("drain");
-        const events = freezing(scene, freezes, options, name === "routed" ? joinProxy : undefined);
-        outcomes.push(await playRound({ ...round, name }, events));
+        // Before every second drain, the proxy joins nginx on its node, or leaves it.
+        const freezes = Array.from({ length: drains[name] }, (_, at): FreezeName[] =>
+          name === "routed" && at % 2 === 1 ? ["proxy", "drain"] : ["drain"],
+        ).flat();
+        if (mayGoOn(outcomes, options))
+          outcomes.push(await playRound({ ...round, name }, freezing(scene, freezes, options)));
       }
       return outcomes;
     },

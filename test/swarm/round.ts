@@ -42,9 +42,12 @@ export async function playRound(round: Round, events: Events): Promise<Outcome> 
     for (const member of new Set(members)) ledger.add(await member.takeNotes());
     return ledger;
   };
+  let seconds = 0;
   try {
     await Promise.all([...lanes].map(([member, own]) => member.begin(name, own)));
+    const beganMs = performance.now();
     await events(collect, freezes);
+    seconds = (performance.now() - beganMs) / 1_000;
     await Promise.all(lanes.keys().map((member) => member.end()));
     for (const member of lanes.keys()) await member.untilItSays(`${name} is over`, patienceMs + 30_000);
     const deadlineMs = performance.now() + patienceMs;
@@ -65,7 +68,9 @@ export async function playRound(round: Round, events: Events): Promise<Outcome> 
   for (const { way } of isComplete ? [...lanes.values()].flat() : [])
     if (!called.some((id) => id.split("/")[1] === way))
       faults.push({ kind: "round", way, words: "nothing was said" });
-  say(`${name}: ${called.length} conversations, ${freezes.length} freezes, ${faults.length} faults`);
+  say(
+    `${name}: ${called.length} conversations in ${Math.round(seconds)} s, ${freezes.length} freezes, ${faults.length} faults`,
+  );
   return { conversations: called.length, faults, freezes };
 }
 
@@ -76,6 +81,10 @@ export interface Pace {
   readonly gapMs: number;
   readonly stopsAtFault: boolean;
 }
+
+/** After a round that could not be completed, its members are in no state for another. */
+export const mayGoOn = (outcomes: readonly Outcome[], { stopsAtFault }: Pace): boolean =>
+  outcomes.every(({ faults }) => !faults.some(({ kind }) => stopsAtFault || kind === "round"));
 
 /** Returns the events of a round in which these freezes follow each other. */
 export const freezing =

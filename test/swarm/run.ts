@@ -8,7 +8,7 @@ import { PONDER_MS, startDrowsy } from "./drowsy.ts";
 import type { FreezeName } from "./freezes.ts";
 import { type KindName, SWARM_KINDS } from "./kinds.ts";
 import { Member, Program } from "./members.ts";
-import { type Events, freezing, type Outcome, type Pace, playRound, type Round } from "./round.ts";
+import { type Events, freezing, mayGoOn, type Outcome, type Pace, playRound, type Round } from "./round.ts";
 import { startCast, startProxy, type WayName, WAYS } from "./ways.ts";
 
 export interface SwarmOptions extends Distances, Pace, Pick<Round, "patienceMs" | "say" | "signal"> {
@@ -92,8 +92,8 @@ export const runSwarm = (options: SwarmOptions): Promise<Outcome> =>
         (link) => (link?.lossPercent ?? 0) > 0 || link?.bytesPerSecond !== undefined,
       );
     const outcomes: Outcome[] = [];
-    const mayGoOn = (): boolean =>
-      !options.stopsAtFault || outcomes.every(({ faults }) => faults.length === 0);
+
+    !options.stopsAtFault || outcomes.every(({ faults }) => faults.length === 0);
 
     const playDrowsy =
       drowsy === "no"
@@ -113,7 +113,7 @@ export const runSwarm = (options: SwarmOptions): Promise<Outcome> =>
     for (const isGroup of [false, true]) {
       const own = freezes.filter((name) => (name === "group") === isGroup);
       const hasControl = !isGroup && controlMs > 0;
-      if ((own.length === 0 && !hasControl) || !mayGoOn()) continue;
+      if ((own.length === 0 && !hasControl) || !mayGoOn(outcomes, options)) continue;
       await using cast = await startCast(cluster, client, { ...options, isLossy }, { isGroup, root });
       beside ??= playDrowsy?.(options);
       void besideIsOver();
@@ -123,7 +123,7 @@ export const runSwarm = (options: SwarmOptions): Promise<Outcome> =>
         );
       const scene = { cluster, random, subjects: cast.subjects, members: cast.members };
       if (hasControl) await play("control", freezing(scene, [], { ...options, warmUpMs: controlMs }));
-      if (own.length > 0 && mayGoOn())
+      if (own.length > 0 && mayGoOn(outcomes, options))
         await play(isGroup ? "group" : "freezes", freezing(scene, own, options, before));
     }
     return [...outcomes, ...((await (beside ?? playDrowsy?.(options))) ?? [])];
