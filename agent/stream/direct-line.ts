@@ -8,6 +8,8 @@ import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
+import type { Logger } from "pino";
+
 import { messageOf } from "../../shared/error.ts";
 import { type DirectOffer, TICKET_BYTES } from "./frames.ts";
 import {
@@ -16,6 +18,7 @@ import {
   MAX_MESSAGE_BYTES,
   readingInto,
   readOrEnd,
+  widen,
   writeTogether,
 } from "./line.ts";
 import { MessageReader } from "./message-reader.ts";
@@ -27,6 +30,7 @@ export const CONNECT_WITHIN_MS = 3_000;
 const MAX_UNPROVEN = 32;
 
 export interface DirectLineUser extends LineListener {
+  readonly logger: Pick<Logger, "warn">;
   /** Called once, unless the user has closed the line itself. */
   broken(why: string): void;
 }
@@ -65,6 +69,7 @@ export class DirectLine implements Disposable {
       onread,
       timeout: CONNECT_WITHIN_MS,
     });
+    socket.once("connectionAttempt", () => widen(socket, "receive", user.logger));
     socket.once("timeout", () => socket.destroy(new Error(`${peer} does not answer on TCP port ${port}`)));
     socket.once("connect", () => socket.setTimeout(0));
     socket.write(ticket);
@@ -74,6 +79,7 @@ export class DirectLine implements Disposable {
   /** Opens the sender's end, which receives only credits. */
   static accept(socket: Socket, user: DirectLineUser): DirectLine {
     const reader = readerFor(user);
+    widen(socket, "send", user.logger);
     socket.on("data", (bytes: Buffer) => readOrEnd(socket, () => reader.take(bytes)));
     return new DirectLine(socket, user);
   }

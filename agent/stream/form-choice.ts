@@ -30,7 +30,7 @@ export interface Outlook {
   readonly threads: number;
   /** Time that the link takes for a byte; undefined means not known yet. */
   readonly linkMsPerByte: number | undefined;
-  /** Bytes handed to the link before this chunk and not yet acknowledged. */
+  /** Bytes that queue for the link ahead of this chunk. */
   readonly backlogBytes: number;
   readonly before: Form;
   /** The container is frozen, so only the chunk's arrival time counts, not its size. */

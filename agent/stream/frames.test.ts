@@ -65,8 +65,13 @@ test("a data chunk is encoded as a Chunk of stream.proto", () => {
 
 test("a probe, an abort and a farewell are decoded as they were encoded", () => {
   for (const probe of [
-    { sequence: 0, urgent: false },
-    { sequence: 2 ** 40, urgent: true, offer: { port: 4223, ticket: new Uint8Array(32).fill(5) } },
+    { sequence: 0, urgent: false, window: 0 },
+    {
+      sequence: 2 ** 40,
+      urgent: true,
+      window: 192,
+      offer: { port: 4223, ticket: new Uint8Array(32).fill(5) },
+    },
   ])
     expect(decodeChunk(encodeProbe(probe))).toEqual({ kind: "probe", ...probe });
   expect(decodeChunk(encodeAbort("no room"))).toEqual({ kind: "abort", reason: "no room" });

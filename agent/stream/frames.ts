@@ -31,6 +31,8 @@ export interface Probe {
   /** The stream carries a blackout's bytes. */
   readonly urgent?: boolean;
   readonly offer?: DirectOffer | undefined;
+  /** Number of chunks that the sender asks the receiver to allow; 0 from a sender that does not ask. */
+  readonly window?: number;
 }
 
 /** Tells the receiver how it can connect to the sender's host. */
@@ -77,10 +79,11 @@ export function encodeChunkFields({ checksum, digest, last, rawLength }: ChunkFi
   return writer.finish();
 }
 
-export function encodeProbe({ offer, sequence, urgent = false }: Probe): Uint8Array {
+export function encodeProbe({ offer, sequence, urgent = false, window = 0 }: Probe): Uint8Array {
   writer.uint32(8).uint64(sequence);
   if (urgent) writer.uint32(80).bool(true);
   if (offer !== undefined) writer.uint32(88).uint32(offer.port).uint32(98).bytes(offer.ticket);
+  if (window > 0) writer.uint32(320).uint32(window);
   return writer.finish();
 }
 
@@ -108,6 +111,7 @@ export function decodeChunk(bytes: Uint8Array): Frame {
   let farewell = false;
   let urgent = false;
   let port = 0;
+  let window = 0;
   let ticket: Uint8Array = EMPTY;
   let zeroMap: Uint8Array | undefined;
   try {
@@ -126,6 +130,7 @@ export function decodeChunk(bytes: Uint8Array): Frame {
       else if (field === 10 && wireType === WireType.Varint) urgent = reader.bool();
       else if (field === 11 && wireType === WireType.Varint) port = reader.uint32();
       else if (field === 12 && wireType === WireType.LengthDelimited) ticket = reader.bytes();
+      else if (field === 40 && wireType === WireType.Varint) window = reader.uint32();
       else reader.skip(wireType);
     }
   } catch (error) {
@@ -139,7 +144,7 @@ export function decodeChunk(bytes: Uint8Array): Frame {
     if (farewell) return { kind: "farewell" };
     if (port > 0xffff || ticket.byteLength !== (port === 0 ? 0 : TICKET_BYTES))
       throw corrupt("the offer of a direct link is malformed");
-    return { kind: "probe", sequence, urgent, offer: port === 0 ? undefined : { port, ticket } };
+    return { kind: "probe", sequence, urgent, window, offer: port === 0 ? undefined : { port, ticket } };
   }
   if (rawLength > MAX_CHUNK_BYTES) throw corrupt("a chunk is larger than 1 MiB");
   if (zeroMap !== undefined && zeroMap.byteLength !== zeroMapBytes(rawLength))

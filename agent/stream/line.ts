@@ -2,8 +2,13 @@
 
 import type { OnReadOpts, Socket } from "node:net";
 
-import { MAX_CHUNK_BYTES } from "./frames.ts";
+import type { Logger } from "pino";
+
+import { messageOf } from "../../shared/error.ts";
+import { forceBuffer } from "../native/forced-buffers.ts";
+import { CHUNK_BYTES, MAX_CHUNK_BYTES } from "./frames.ts";
 import type { MessageReader } from "./message-reader.ts";
+import { MOST_CHUNKS } from "./window-size.ts";
 
 /** No message of a stream is longer. */
 export const MAX_MESSAGE_BYTES = MAX_CHUNK_BYTES + 1024;
@@ -32,6 +37,18 @@ export const readingInto = (reader: MessageReader, socket: () => Socket): OnRead
   buffer: () => reader.buffer,
   callback: (count) => readOrEnd(socket(), () => reader.took(count)),
 });
+
+/**
+ * Lets a socket have the largest window in flight. By default Linux allows 4 MiB, which 1 Gbit/s exceeds at 35 ms. A socket
+ * that connects must have a `localAddress`, or it has no descriptor until it is too late for its receive buffer.
+ */
+export function widen(socket: Socket, which: "send" | "receive", logger: Pick<Logger, "warn">): void {
+  try {
+    forceBuffer(socket, which, MOST_CHUNKS * CHUNK_BYTES);
+  } catch (error) {
+    logger.warn({ why: messageOf(error) }, "the host's TCP buffers limit a stream over a long distance");
+  }
+}
 
 /** Writes the parts with one system call and without copying them. They must not change until they have arrived. */
 export function writeTogether(socket: Socket, ...parts: (string | Uint8Array)[]): void {

@@ -20,7 +20,6 @@ const MIN_MS_PER_BYTE = 1000 / 1e9;
  * the window, or until it no longer matters.
  */
 export class LinkRate {
-  readonly #capacity: number;
   readonly #capMsPerByte: number;
   #sinceMs = 0;
   #chunks = 0;
@@ -29,12 +28,8 @@ export class LinkRate {
   #msPerByte: number | undefined;
   #isCapped = true;
 
-  /**
-   * @param capacity number of chunks that may be in flight
-   * @param capBytesPerSecond rate limit of the stream; 0 means no limit
-   */
-  constructor(capacity: number, capBytesPerSecond = 0) {
-    this.#capacity = capacity;
+  /** @param capBytesPerSecond rate limit of the stream; 0 means no limit */
+  constructor(capBytesPerSecond = 0) {
     this.#capMsPerByte = capBytesPerSecond === 0 ? 0 : 1000 / capBytesPerSecond;
   }
 
@@ -52,9 +47,9 @@ export class LinkRate {
     return Math.max(MIN_MS_PER_BYTE, this.#isCapped ? this.#capMsPerByte : 0);
   }
 
-  /** Bytes handed to the link and not yet acknowledged. */
-  get backlogBytes(): number {
-    return this.#bytes;
+  /** Returns the bytes that queue for the link: those that are not acknowledged, without what the link itself holds. */
+  backlogBytes(roundTripMs = 0): number {
+    return Math.max(0, this.#bytes - roundTripMs / (this.#msPerByte ?? Infinity));
   }
 
   entered(bytes: number, nowMs: number): void {
@@ -63,9 +58,9 @@ export class LinkRate {
     this.#bytes += bytes;
   }
 
-  acknowledged(chunks: number, bytes: number, nowMs: number): void {
+  /** @param isFull whether the window was nearly full */
+  acknowledged(chunks: number, bytes: number, nowMs: number, isFull: boolean): void {
     if (chunks === 0 || bytes === 0) return;
-    const isFull = this.#chunks >= this.#capacity * 0.75;
     const sample = Math.max(this.#least, (nowMs - this.#sinceMs) / bytes);
     const known = this.#msPerByte;
     if (known === undefined) this.#msPerByte = sample;

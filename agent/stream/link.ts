@@ -9,6 +9,7 @@ import type { Clock } from "./clock.ts";
 import { CONNECT_WITHIN_MS, DirectLine, type DirectLineUser } from "./direct-line.ts";
 import type { DirectOffer } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
+import { NATS_WINDOW_BYTES } from "./nats-line.ts";
 import type { LentLine, StreamHost } from "./stream-host.ts";
 
 /** A sender probes a direct line that has been silent for this long. */
@@ -26,6 +27,8 @@ export interface LinkListener {
   message(bytes: Buffer, line: Line): void;
   /** Messages may have been lost, or a direct line is to be offered: the two ends must exchange their state. */
   interrupted(): void;
+  /** A sender's messages take the other line from now on. */
+  changedLine(): void;
   closed(error: GodwitError): void;
 }
 
@@ -62,6 +65,10 @@ export class Link implements Disposable {
   get way(): Way {
     if (this.#ends.peerAddress === undefined) return "nats";
     return this.#state === "direct" ? "direct" : "fallback";
+  }
+
+  get mostBytesInFlight(): number {
+    return this.#state === "direct" ? Infinity : NATS_WINDOW_BYTES;
   }
 
   publish(bytes: Uint8Array): void {
@@ -112,6 +119,7 @@ export class Link implements Disposable {
 
   get #directUser(): DirectLineUser {
     return {
+      logger: this.#host.logger,
       room: (bytes) => this.#listener.room(bytes),
       message: (bytes) => this.#listener.message(bytes, "direct"),
       broken: (why) => this.#fallBack(why),
@@ -148,6 +156,7 @@ export class Link implements Disposable {
   }
 
   #endStage(next: "direct" | "over"): void {
+    if (next === "direct" || this.#state === "direct") this.#listener.changedLine();
     this.#state = next;
     this.offer = undefined;
     this.#stage.dispose();

@@ -6,7 +6,7 @@
  */
 
 import { readFileSync } from "node:fs";
-import { connect, type OnReadOpts, type Socket } from "node:net";
+import { connect, isIP, type OnReadOpts, type Socket } from "node:net";
 import { checkServerIdentity, type ConnectionOptions, connect as connectTls } from "node:tls";
 
 import type { NatsConnection } from "@nats-io/transport-node";
@@ -21,10 +21,18 @@ import {
   MAX_MESSAGE_BYTES,
   readingInto,
   readOrEnd,
+  widen,
   writeTogether,
 } from "./line.ts";
 import { type Head, MessageReader } from "./message-reader.ts";
 
+/**
+ * A stream has at most this much in flight through NATS. All of it piles up in nats-server if the receiver stalls. With its
+ * default `max_pending`, the server holds up publishers from 48 MiB on, and drops the receiver as a slow consumer at 64 MiB.
+ */
+export const NATS_WINDOW_BYTES = 40 * 1024 * 1024;
+/** Local addresses that leave the choice to the kernel, by the version of IP. */
+const ANY_ADDRESS: Readonly<Record<number, string>> = { 4: "0.0.0.0", 6: "::" };
 const PING_EVERY_MS = 2_000;
 /** A connection is dropped when the server has been silent for this many ping intervals. */
 const SILENT_PERIODS = 6;
@@ -132,18 +140,23 @@ export class NatsLine implements Disposable {
           : checkServerIdentity(host, certificate),
     };
     const onread: OnReadOpts = readingInto(reader, () => socket);
+    const localAddress = ANY_ADDRESS[isIP(host)];
+    const place = { host, port, ...(localAddress !== undefined && { localAddress }) };
     let socket: Socket;
     if (tls !== undefined) {
       const [cert, key, ca] = [tls.certFile, tls.keyFile, tls.caFile].map((path) => readFileSync(path));
-      const options = { ...secure, port, cert, key, ca, onread };
+      const options = { ...secure, ...place, cert, key, ca, onread };
       socket = connectTls(options, () => this.#logIn());
     } else if (connection.info?.tls_required === true || connection.info?.tls_available === true) {
       // This server sends its INFO line before the TLS handshake.
-      socket = connect({ host, port }).once("data", () => {
+      socket = connect(place).once("data", () => {
         const upgraded = connectTls({ ...secure, socket }, () => this.#logIn());
         this.#adopt(upgraded.on("data", (bytes: Buffer) => readOrEnd(upgraded, () => reader.take(bytes))));
       });
-    } else socket = connect({ host, port, onread }, () => this.#logIn());
+    } else socket = connect({ ...place, onread }, () => this.#logIn());
+    if (localAddress !== undefined)
+      socket.once("connectionAttempt", () => widen(socket, "receive", this.#logger));
+    socket.once("connect", () => widen(socket, "send", this.#logger));
     this.#adopt(socket);
   }
 

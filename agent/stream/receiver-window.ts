@@ -1,6 +1,7 @@
 /** Flow control of a migration stream on the receiving side. */
 
 import type { CreditFigures } from "./sender-window.ts";
+import { CREDIT_CHUNKS } from "./window-size.ts";
 
 /** Tells the caller how to treat a chunk that has arrived. */
 export type Verdict =
@@ -13,7 +14,8 @@ export type Verdict =
  * `limit` lets at most `capacity` of them wait for the consumer.
  */
 export class ReceiverWindow {
-  readonly #capacity: number;
+  /** It may change at any time. A limit that has been published stays in force. */
+  capacity: number;
   #expected = 0;
   #consumed = 0;
   #ended = false;
@@ -28,7 +30,7 @@ export class ReceiverWindow {
   #isAwaited = false;
 
   constructor(capacity: number) {
-    this.#capacity = capacity;
+    this.capacity = capacity;
   }
 
   get expected(): number {
@@ -38,6 +40,10 @@ export class ReceiverWindow {
   /** Number of chunks accepted and not yet consumed. Consuming the last one confirms that the digest was right. */
   get waiting(): number {
     return this.#expected - this.#consumed;
+  }
+
+  get #limit(): number {
+    return Math.max(this.#published.limit, this.#consumed + this.capacity);
   }
 
   /** True when everything up to the last chunk has been consumed. */
@@ -54,7 +60,7 @@ export class ReceiverWindow {
   offer(sequence: number): Verdict {
     if (this.#ended) return "ask";
     if (sequence < this.#expected) return "ignore";
-    if (sequence >= this.#consumed + this.#capacity) return "ignore";
+    if (sequence >= this.#limit) return "ignore";
     if (sequence === this.#expected) return "next";
     const asks = this.#gapSeen < 0 || sequence <= this.#gapSeen;
     this.#gapSeen = asks ? sequence : Math.max(this.#gapSeen, sequence);
@@ -91,10 +97,9 @@ export class ReceiverWindow {
   /** Whether enough has changed that the sender should get a credit without having asked. */
   get creditDue(): boolean {
     if (this.complete || (this.#isAwaited && this.waiting === 0)) return true;
-    const step = Math.max(1, this.#capacity >> 2);
+    const step = Math.max(1, Math.min(CREDIT_CHUNKS, this.capacity >> 2));
     return (
-      this.#consumed + this.#capacity - this.#published.limit >= step ||
-      this.#expected - this.#published.acknowledged >= step
+      this.#limit - this.#published.limit >= step || this.#expected - this.#published.acknowledged >= step
     );
   }
 
@@ -104,7 +109,7 @@ export class ReceiverWindow {
     const credit = {
       acknowledged: this.#expected,
       consumed: this.#consumed,
-      limit: this.#consumed + this.#capacity,
+      limit: this.#limit,
       resend: this.#resend,
       complete: this.complete,
     };

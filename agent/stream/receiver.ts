@@ -6,14 +6,16 @@ import { BULK_THREADS, type BulkThreads, WORTH_A_THREAD_BYTES } from "../native/
 import { Checksums } from "./checksums.ts";
 import { systemClock, tickPeriodMs, type Clock } from "./clock.ts";
 import { isPlain, unpackChunk } from "./compression.ts";
-import { CHUNK_BYTES, decodeChunk, type DataChunk, type Frame, type Probe } from "./frames.ts";
+import { decodeChunk, type DataChunk, type Frame, type Probe } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
 import { InOrder } from "./in-order.ts";
 import { ReceiverWindow } from "./receiver-window.ts";
 import { type Opener, SealedKind, type SealedMessage } from "./sealing.ts";
 import { SecureLink } from "./secure-link.ts";
-import { type Abilities, DEFAULT_IDLE_TIMEOUT_MS, DEFAULT_WINDOW_BYTES } from "./sender.ts";
+import { type Abilities, DEFAULT_IDLE_TIMEOUT_MS } from "./sender.ts";
 import type { StreamHost } from "./stream-host.ts";
+import type { WindowShare } from "./window-shares.ts";
+import { LEAST_CHUNKS } from "./window-size.ts";
 
 export interface ReceiverOptions extends Omit<
   Abilities,
@@ -22,7 +24,6 @@ export interface ReceiverOptions extends Omit<
   readonly streams: StreamHost;
   readonly ends: StreamEnds;
   readonly signal: AbortSignal;
-  readonly windowBytes?: number;
   /** How long the sender may be silent, also at the start. */
   readonly idleTimeoutMs?: number;
   readonly clock?: Clock;
@@ -73,7 +74,8 @@ class StreamReceiver implements ImageReceiver {
   readonly #host: StreamHost;
   readonly #link: SecureLink;
   readonly #checksums: Checksums;
-  readonly #window: ReceiverWindow;
+  readonly #window = new ReceiverWindow(LEAST_CHUNKS);
+  readonly #share: WindowShare;
   readonly #threads: BulkThreads;
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
@@ -89,6 +91,7 @@ class StreamReceiver implements ImageReceiver {
   #blackout: Disposable | undefined;
   #isPreparing: boolean;
   #isUrgent = false;
+  #askedChunks = 0;
   #failure: GodwitError | undefined;
   #closed = false;
   #heardAtMs: number;
@@ -98,9 +101,7 @@ class StreamReceiver implements ImageReceiver {
     this.#host = options.streams;
     this.#isPreparing = options.isPreparing === true;
     this.#checksums = checksums;
-    this.#window = new ReceiverWindow(
-      Math.max(2, Math.floor((options.windowBytes ?? DEFAULT_WINDOW_BYTES) / CHUNK_BYTES)),
-    );
+    this.#share = this.#held.use(this.#host.windows.receiving.join());
     this.#threads = options.threads ?? BULK_THREADS;
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
@@ -176,10 +177,11 @@ class StreamReceiver implements ImageReceiver {
     } else if (frame.kind === "abort") this.#giveUp(abortError(frame.reason));
   }
 
-  #hearProbe({ offer, sequence, urgent = false }: Probe): void {
+  #hearProbe({ offer, sequence, urgent = false, window = 0 }: Probe): void {
     if (this.#closed) return;
     if (offer !== undefined) this.#link.link.takeOffer(offer);
     this.#setUrgent(urgent && !this.#window.complete);
+    this.#askedChunks = window;
     this.#window.probe(sequence);
     this.#publishCredit();
   }
@@ -277,6 +279,7 @@ class StreamReceiver implements ImageReceiver {
   }
 
   #publishCredit(): void {
+    this.#window.capacity = this.#share.claim(this.#window.complete ? 0 : this.#askedChunks);
     const giveWay = this.#host.hasBlackout && !this.#isUrgent;
     const figures = {
       ...this.#window.credit(),

@@ -24,6 +24,7 @@ interface SecureLinkListener {
   small(kind: SealedKind, content: Uint8Array): void;
   /** See LinkListener. */
   interrupted(): void;
+  changedLine?(): void;
   closed(error: GodwitError): void;
 }
 
@@ -59,6 +60,7 @@ export class SecureLink implements Disposable {
       room: (bytes) => this.buffers.take(bytes),
       message: (bytes, line) => this.#hear(bytes, line),
       interrupted: () => (this.established ? listener.interrupted() : this.#greet()),
+      changedLine: () => listener.changedLine?.(),
       closed: (error) => listener.closed(error),
     });
     this.#greet();

@@ -1,5 +1,8 @@
 /** Flow control of a migration stream on the sending side. */
 
+import { CHUNK_BYTES } from "./frames.ts";
+import { type Amount, type Departure, LEAST_CHUNKS, MOST_CHUNKS, WindowSize } from "./window-size.ts";
+
 /** The numbers of a Credit, not yet validated. */
 export interface CreditFigures {
   readonly acknowledged: number;
@@ -15,17 +18,31 @@ export interface CreditFigures {
  * traffic, and what it cannot take yet would fill this process's memory.
  */
 const AFTER_LOSS = 4;
+/** The receiver is asked for this multiple of the window, because a request takes a round trip, in which the window grows. */
+const ASK_AHEAD = 1.5;
+
+interface Held<T> {
+  readonly chunk: T;
+  /** The number of bytes of all chunks before it. */
+  readonly offset: number;
+  /** Undefined unless it was transmitted exactly once, and on the present way. */
+  departure?: Departure | undefined;
+}
 
 /**
  * The sender's half of the flow control; does no I/O and has no clock. It tracks which chunks are held, which
  * may be transmitted next, and what a credit changes. Chunks are held from `add` until they are acknowledged,
- * at most `capacity` at a time. After a loss the sender goes back to the first chunk that was not
+ * as many as window-size.ts says. After a loss the sender goes back to the first chunk that was not
  * acknowledged: NATS keeps the order of one connection, so a gap means that everything in flight behind it
  * was dropped too or will be asked for again.
  */
 export class SenderWindow<T> {
-  readonly #capacity: number;
-  readonly #held = new Map<number, T>();
+  readonly #least: number;
+  readonly #size: WindowSize;
+  readonly #held = new Map<number, Held<T>>();
+  /** The limit that the host and the way set to the window's growth. */
+  most: Amount = { chunks: MOST_CHUNKS, bytes: Infinity };
+  #addedBytes = 0;
   #acknowledged = 0;
   #consumed = 0;
   #limit = 0;
@@ -36,12 +53,29 @@ export class SenderWindow<T> {
   #added = 0;
   #ended = false;
   #complete = false;
-  /** Number of chunks that may be in flight at present. */
-  #pace: number;
+  /** Number of chunks that may be in flight since the last loss. */
+  #pace = Infinity;
 
-  constructor(capacity: number) {
-    this.#capacity = capacity;
-    this.#pace = capacity;
+  constructor(leastChunks: number) {
+    this.#least = leastChunks;
+    this.#size = new WindowSize(leastChunks);
+  }
+
+  get roundTripMs(): number | undefined {
+    return this.#size.roundTripMs;
+  }
+
+  /** Number of chunks that would fill the link. */
+  get wantedChunks(): number {
+    return this.#size.wanted.chunks;
+  }
+
+  /** Number of chunks that the receiver is to allow. It changes in large steps, because each takes a probe. */
+  get askedChunks(): number {
+    const chunks = Math.min(this.wantedChunks, this.most.chunks);
+    return chunks <= LEAST_CHUNKS
+      ? LEAST_CHUNKS
+      : Math.ceil((chunks * ASK_AHEAD) / LEAST_CHUNKS) * LEAST_CHUNKS;
   }
 
   /** Sequence that the next added chunk will get. */
@@ -65,7 +99,28 @@ export class SenderWindow<T> {
 
   /** Number of chunks that may be added now. */
   get room(): number {
-    return this.#ended ? 0 : this.#capacity - (this.#added - this.#acknowledged);
+    return this.#ended ? 0 : this.#roomAt(this.#added);
+  }
+
+  /** True when the link or the receiver sets the pace, and not the sender. */
+  get isNearlyFull(): boolean {
+    return 3 * this.#roomAt(this.#added) <= this.#added - this.#acknowledged;
+  }
+
+  /** Returns how many chunks fit into the window from this sequence on, even if they do not compress. */
+  #roomAt(sequence: number): number {
+    const { wanted } = this.#size;
+    const chunks = sequence - this.#acknowledged;
+    const bytes = this.#offsetOf(sequence) - this.#offsetOf(this.#acknowledged);
+    const grown = Math.min(
+      Math.min(wanted.chunks, this.most.chunks) - chunks,
+      Math.floor((Math.min(wanted.bytes, this.most.bytes) - bytes) / CHUNK_BYTES),
+    );
+    return Math.max(0, this.#least - chunks, grown);
+  }
+
+  #offsetOf(sequence: number): number {
+    return this.#held.get(sequence)?.offset ?? this.#addedBytes;
   }
 
   /** True when everything that was added has been transmitted. */
@@ -73,13 +128,13 @@ export class SenderWindow<T> {
     return this.#cursor === this.#added;
   }
 
-  /** True when the receiver would take more, but the limit after a loss requires an acknowledgement first. */
+  /** True when the receiver would take more, but a loss or a shrunken window requires an acknowledgement first. */
   get isHeldBack(): boolean {
     return this.#cursor < this.#added && this.#cursor < this.#limit && this.#isPaced;
   }
 
   get #isPaced(): boolean {
-    return this.#cursor >= this.#acknowledged + this.#pace;
+    return this.#cursor >= this.#acknowledged + this.#pace || this.#roomAt(this.#cursor) === 0;
   }
 
   /** True when the receiver has taken all chunks that were added; it may still be processing the last one. */
@@ -87,40 +142,51 @@ export class SenderWindow<T> {
     return this.#acknowledged === this.#added && this.#consumed === this.#added;
   }
 
-  add(chunk: T, last: boolean): void {
-    if (this.room === 0) throw new RangeError("no room in the sender's window");
-    this.#held.set(this.#added++, chunk);
+  /** Call this only for a chunk that had `room` when it was begun. The window may have shrunk since. */
+  add(chunk: T, bytes: number, last: boolean): void {
+    if (this.#ended) throw new RangeError("a chunk after the last one");
+    this.#held.set(this.#added++, { chunk, offset: this.#addedBytes });
+    this.#addedBytes += bytes;
     this.#ended = last;
   }
 
   /** Returns the next chunk that may be transmitted now, if any, and advances past it. */
-  take(): { readonly chunk: T; readonly again: boolean } | undefined {
+  take(nowMs: number): { readonly chunk: T; readonly again: boolean } | undefined {
     if (this.#cursor >= this.#added || this.#cursor >= this.#limit || this.#isPaced) return undefined;
-    const chunk = this.#held.get(this.#cursor);
-    if (chunk === undefined) throw new RangeError(`chunk ${this.#cursor} is not held`);
+    const held = this.#held.get(this.#cursor);
+    if (held === undefined) throw new RangeError(`chunk ${this.#cursor} is not held`);
     const again = this.#cursor < this.#transmitted;
+    held.departure = again ? undefined : this.#size.departure(nowMs, this.isNearlyFull);
     this.#cursor++;
     this.#transmitted = Math.max(this.#transmitted, this.#cursor);
-    return { chunk, again };
+    return { chunk: held.chunk, again };
+  }
+
+  /** Call this when the stream takes another way, whose rate and delay are not known yet. */
+  changedWay(): void {
+    this.#size.forget();
+    for (const held of this.#held.values()) held.departure = undefined;
   }
 
   /**
    * Applies a credit and returns the chunks that need no longer be held. Credits may be lost, repeated or
    * late: an old one changes nothing, and one that this stream cannot have caused is ignored.
    */
-  credit(credit: CreditFigures): T[] {
+  credit(credit: CreditFigures, nowMs: number): T[] {
     const { acknowledged, limit } = credit;
     if (!Number.isSafeInteger(acknowledged) || !Number.isSafeInteger(limit)) return [];
     if (acknowledged < this.#acknowledged || acknowledged > this.#transmitted || limit < acknowledged)
       return [];
+    const bytes = this.#offsetOf(acknowledged) - this.#offsetOf(this.#acknowledged);
+    const newest = this.#held.get(acknowledged - 1)?.departure;
+    this.#size.delivered({ chunks: acknowledged - this.#acknowledged, bytes }, newest, nowMs);
     const released: T[] = [];
     for (let sequence = this.#acknowledged; sequence < acknowledged; sequence++) {
-      const chunk = this.#held.get(sequence);
-      if (chunk !== undefined) released.push(chunk);
+      const held = this.#held.get(sequence);
+      if (held !== undefined) released.push(held.chunk);
       this.#held.delete(sequence);
     }
-    const pace = credit.resend ? AFTER_LOSS : this.#pace + acknowledged - this.#acknowledged;
-    this.#pace = Math.min(this.#capacity, pace);
+    this.#pace = credit.resend ? AFTER_LOSS : this.#pace + acknowledged - this.#acknowledged;
     this.#acknowledged = acknowledged;
     this.#consumed = Math.min(acknowledged, Math.max(this.#consumed, credit.consumed ?? acknowledged));
     this.#limit = Math.max(this.#limit, limit);

@@ -19,10 +19,11 @@ import { SealedKind } from "./sealing.ts";
 import { SecureLink } from "./secure-link.ts";
 import { SenderWindow } from "./sender-window.ts";
 import type { StreamHost } from "./stream-host.ts";
+import type { WindowShare } from "./window-shares.ts";
+import { LEAST_CHUNKS } from "./window-size.ts";
 
-export const DEFAULT_WINDOW_BYTES = 8 * 1024 * 1024;
 export const DEFAULT_IDLE_TIMEOUT_MS = 30_000;
-/** Shortest time between two resends that begin with the same chunk. */
+/** Shortest time between two resends that begin with the same chunk, beyond a round trip. */
 const BACK_AGAIN_MS = 50;
 /** Compressing blocks the event loop, so it gets a turn to serve sockets after this many chunks. */
 const CHUNKS_PER_TURN = 4;
@@ -35,7 +36,8 @@ export interface SenderOptions {
   readonly streams: StreamHost;
   readonly ends: StreamEnds;
   readonly signal: AbortSignal;
-  readonly windowBytes?: number;
+  /** The window on a link without delay, in chunks. It grows by what the link holds. */
+  readonly leastChunks?: number;
   /** How long the receiver may be silent, also at the start. */
   readonly idleTimeoutMs?: number;
   /** Rate limit of the stream outside blackouts; 0 or absent means no limit. */
@@ -76,6 +78,8 @@ export interface ImageSender extends AsyncDisposable {
   readonly sentBytes: number;
   readonly rawBytes: number;
   readonly peer: Abilities;
+  /** The shortest round trip to the receiver so far. Undefined if that is no other host, or has confirmed nothing yet. */
+  readonly roundTripMs?: number | undefined;
 }
 
 /** A sender whose other end is another host. */
@@ -113,6 +117,7 @@ class StreamSender implements LinkedSender {
   readonly #link: SecureLink;
   readonly #checksums: Checksums;
   readonly #window: SenderWindow<HeldFrame>;
+  readonly #share: WindowShare;
   readonly #clock: Clock;
   readonly #idleTimeoutMs: number;
   readonly #signal: AbortSignal;
@@ -152,6 +157,8 @@ class StreamSender implements LinkedSender {
   #sentSinceTick = false;
   /** True when chunks were sent since the last probe. */
   #hasNews = false;
+  /** The window that the last probe has asked for. */
+  #askedChunks = LEAST_CHUNKS;
   #chunksThisTurn = 0;
   #progress = Promise.withResolvers<void>();
   rawBytes = 0;
@@ -172,9 +179,8 @@ class StreamSender implements LinkedSender {
       );
     this.#host = streams;
     this.#checksums = checksums;
-    const capacity = Math.max(2, Math.floor((options.windowBytes ?? DEFAULT_WINDOW_BYTES) / CHUNK_BYTES));
-    this.#window = new SenderWindow(capacity);
-    this.#rate = new LinkRate(capacity, bytesPerSecond);
+    this.#window = new SenderWindow(options.leastChunks ?? LEAST_CHUNKS);
+    this.#rate = new LinkRate(bytesPerSecond);
     this.#pace = new Pace(bytesPerSecond);
     this.#clock = options.clock ?? systemClock;
     // Chunks that are made on this thread wait behind those that other threads are still making.
@@ -195,8 +201,10 @@ class StreamSender implements LinkedSender {
         if (kind === SealedKind.credit) this.#hear(content);
       },
       interrupted: () => this.#probe(),
+      changedLine: () => this.#window.changedWay(),
       closed: (error) => this.#giveUp(error),
     });
+    this.#share = this.#held.use(streams.windows.sending.join());
   }
 
   get sentBytes(): number {
@@ -209,6 +217,10 @@ class StreamSender implements LinkedSender {
 
   get way(): Way {
     return this.#link.link.way;
+  }
+
+  get roundTripMs(): number | undefined {
+    return this.#window.roundTripMs;
   }
 
   async open(): Promise<void> {
@@ -330,7 +342,7 @@ class StreamSender implements LinkedSender {
     const fields = { checksum, rawLength, last, digest: last ? this.#checksums.digest() : undefined };
     const made = this.#maker.make(buffer, fields, {
       linkMsPerByte: this.#rate.msPerByte,
-      backlogBytes: this.#rate.backlogBytes,
+      backlogBytes: this.#rate.backlogBytes(this.roundTripMs),
       urgent: this.#blackout !== undefined,
       isAwaited: why !== "full",
       isShort: this.rawBytes < SHORT_BYTES,
@@ -338,7 +350,7 @@ class StreamSender implements LinkedSender {
     this.#coming.add(made, (message) => {
       if (this.#settled) return;
       // Each chunk is sealed once; a resend repeats the same bytes.
-      this.#window.add({ message, shared: false }, last);
+      this.#window.add({ message, shared: false }, message.byteLength, last);
       this.#rate.entered(message.byteLength, this.#clock.nowMs());
       this.rawBytes += rawLength;
       this.#transmit();
@@ -357,7 +369,7 @@ class StreamSender implements LinkedSender {
         });
         return;
       }
-      const taken = this.#window.take();
+      const taken = this.#window.take(this.#clock.nowMs());
       if (taken === undefined) {
         // The receiver rarely sends credits unasked. Send one probe each time everything has been sent: a
         // probe in answer to every credit would turn each credit caused by a loss into an endless exchange.
@@ -379,7 +391,8 @@ class StreamSender implements LinkedSender {
     if (this.#settled) return;
     this.#sentSinceTick = true;
     this.#hasNews = false;
-    const probe = { sequence: this.#window.cursor, urgent: this.#blackout !== undefined };
+    const window = (this.#askedChunks = this.#window.askedChunks);
+    const probe = { sequence: this.#window.cursor, urgent: this.#blackout !== undefined, window };
     this.#link.publishSmall(SealedKind.control, encodeProbe({ ...probe, offer: this.#link.link.offer }));
   }
 
@@ -411,10 +424,14 @@ class StreamSender implements LinkedSender {
       return;
     }
     this.#said = credit;
-    const released = this.#window.credit(this.#onceForEachLoss(credit));
+    const wasFull = this.#window.isNearlyFull;
+    const released = this.#window.credit(this.#onceForEachLoss(credit), this.#heardAtMs);
     const bytes = released.reduce((sum, { message }) => sum + message.byteLength, 0);
-    this.#rate.acknowledged(released.length, bytes, this.#heardAtMs);
+    this.#rate.acknowledged(released.length, bytes, this.#heardAtMs, wasFull);
     for (const frame of released) if (!frame.shared) this.#link.buffers.giveBack(frame.message);
+    const chunks = this.#share.claim(this.#window.wantedChunks);
+    this.#window.most = { chunks, bytes: this.#link.link.mostBytesInFlight };
+    if (this.#window.askedChunks !== this.#askedChunks) this.#probe();
     this.#setPace();
     this.#wake();
   }
@@ -429,12 +446,13 @@ class StreamSender implements LinkedSender {
     if (!resend) return credit;
     const nowMs = this.#clock.nowMs();
     const { atMs, to } = this.#wentBack;
-    if (acknowledged !== to || nowMs - atMs >= BACK_AGAIN_MS) {
+    const againAtMs = atMs + BACK_AGAIN_MS + (this.roundTripMs ?? 0);
+    if (acknowledged !== to || nowMs >= againAtMs) {
       this.#wentBack = { to: acknowledged, atMs: nowMs };
       return credit;
     }
     // The chunks of the last resend may have been lost as well.
-    this.#backAgain ??= this.#clock.after(atMs + BACK_AGAIN_MS - nowMs, () => {
+    this.#backAgain ??= this.#clock.after(againAtMs - nowMs, () => {
       this.#backAgain = undefined;
       if (!this.#settled && this.#window.acknowledged === this.#wentBack.to) this.#probe();
     });

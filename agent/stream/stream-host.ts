@@ -5,6 +5,7 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { DirectPort } from "./direct-line.ts";
 import { type NatsAccess, NatsLine, type NatsLineUser } from "./nats-line.ts";
+import { WindowShares } from "./window-shares.ts";
 
 /** Number of idle connections that are pooled for later streams. A post-copy has three streams. */
 const IDLE_LINES = 3;
@@ -27,6 +28,7 @@ export class StreamHost implements Disposable {
   readonly address: string;
   readonly logger: Pick<Logger, "warn">;
   readonly directPort: DirectPort;
+  readonly windows = { sending: new WindowShares(), receiving: new WindowShares() };
   readonly #nats: NatsAccess;
   readonly #idle: NatsLine[] = [];
   readonly #users = new Set<NatsLineUser>();

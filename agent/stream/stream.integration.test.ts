@@ -4,15 +4,17 @@ import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { BulkThreads } from "../native/bulk-threads.ts";
+import { systemClock } from "./clock.ts";
 import { CHUNK_BYTES } from "./frames.ts";
 import { findCollect } from "./garbage.ts";
 import type { StreamEnds } from "./handshake.ts";
-import type { NatsLineUser } from "./nats-line.ts";
+import { NATS_WINDOW_BYTES, type NatsLineUser } from "./nats-line.ts";
 import { openReceiver, type ImageReceiver } from "./receiver.ts";
 import { type ImageSender, openSender } from "./sender.ts";
 import type { LentLine } from "./stream-host.ts";
 import { pairOfEnds } from "./testing/ends.ts";
 import { accessTo, TestHost } from "./testing/host.ts";
+import { LEAST_CHUNKS } from "./window-size.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 
 let server: NatsServer;
@@ -233,32 +235,63 @@ test("the receiver waits no longer than its idle timeout, unless the sender mere
 
 test("a slow consumer slows the sender down: it never holds more than the window", async () => {
   const ends = nextEnds();
-  const windowBytes = 2 * 1024 * 1024;
-  await using receiver = await openReceiver({
-    streams: target,
-    ends: ends.target,
-    signal: never,
-    windowBytes,
-  });
-  await using sender = await openSender({
-    streams: source,
-    ends: ends.source,
-    signal: never,
-    windowBytes,
-  });
+  const windowBytes = LEAST_CHUNKS * CHUNK_BYTES;
+  // By a clock that stands still, the link has no delay, however busy this machine is.
+  const clock = { ...systemClock, nowMs: () => 0 };
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
+  await using sender = await openSender({ streams: source, ends: ends.source, signal: never, clock });
   const sending = (async () => {
-    for (let turn = 0; turn < 40; turn++) await sender.write(randomBytes(256 * 1024));
+    for (let turn = 0; turn < 160; turn++) await sender.write(randomBytes(256 * 1024));
     await sender.finish();
   })();
   let taken = 0;
   for await (const chunk of receiver.chunks()) {
     taken += chunk.byteLength;
-    await delay(1);
+    await delay(10);
     // The data in between is in the sender's window, the receiver's window, and the chunk being filled.
     expect(sender.rawBytes - taken).toBeLessThanOrEqual(2 * windowBytes + CHUNK_BYTES);
   }
   await sending;
-  expect(taken).toBe(40 * 256 * 1024);
+  expect(taken).toBe(160 * 256 * 1024);
+});
+
+/** Delays what it publishes, and notes how many chunks were under way at once. */
+class DistantHost extends TestHost {
+  static readonly DELAY_MS = 300;
+  mostChunks = 0;
+  #chunks = 0;
+
+  override lendLine(user: NatsLineUser): LentLine {
+    const line = super.lendLine(user);
+    const publish = (bytes: Uint8Array): void => {
+      const count = Number(bytes.byteLength > CHUNK_BYTES);
+      this.mostChunks = Math.max(this.mostChunks, (this.#chunks += count));
+      setTimeout(() => {
+        this.#chunks -= count;
+        line.publish(bytes);
+      }, DistantHost.DELAY_MS);
+    };
+    return { ...line, publish };
+  }
+}
+
+test("over a distance the window grows, and stays within what nats-server may have to hold", async () => {
+  const ends = nextEnds();
+  using distant = new DistantHost(server.port);
+  await using receiver = await openReceiver({ streams: target, ends: ends.target, signal: never });
+  await using sender = await openSender({ streams: distant, ends: ends.source, signal: never });
+  const received = digestOf(receiver);
+  const [piece, hash] = [randomBytes(CHUNK_BYTES), createHash("sha256")];
+  for (let turn = 0; turn < 400; turn++) {
+    hash.update(piece);
+    await sender.write(piece);
+  }
+  await sender.finish();
+  expect(await received).toBe(hash.digest("hex"));
+  expect(sender.roundTripMs).toBeGreaterThan(DistantHost.DELAY_MS - 2);
+  expect(distant.mostChunks).toBeGreaterThan(LEAST_CHUNKS);
+  expect(distant.mostChunks * CHUNK_BYTES).toBeLessThanOrEqual(NATS_WINDOW_BYTES);
+  expect([...distant.warnings, ...target.warnings]).toEqual([]);
 });
 
 test("a flushed part arrives before the rest is written", async () => {

@@ -14,64 +14,64 @@ const credit = (acknowledged: number, limit: number, flags: Partial<CreditFigure
 
 function takeAll<T>(window: SenderWindow<T>): T[] {
   const taken: T[] = [];
-  for (let next = window.take(); next !== undefined; next = window.take()) taken.push(next.chunk);
+  for (let next = window.take(0); next !== undefined; next = window.take(0)) taken.push(next.chunk);
   return taken;
 }
 
 test("sender: sends nothing before the first credit, and never more than the limit", () => {
   const window = new SenderWindow<string>(4);
-  for (const name of ["a", "b", "c", "d"]) window.add(name, false);
+  for (const name of ["a", "b", "c", "d"]) window.add(name, 1, false);
   expect(window.room).toBe(0);
   expect(takeAll(window)).toEqual([]);
-  expect(window.credit(credit(0, 3))).toEqual([]);
+  expect(window.credit(credit(0, 3), 0)).toEqual([]);
   expect(takeAll(window)).toEqual(["a", "b", "c"]);
-  expect(window.credit(credit(2, 5))).toEqual(["a", "b"]);
+  expect(window.credit(credit(2, 5), 0)).toEqual(["a", "b"]);
   expect(takeAll(window)).toEqual(["d"]);
   expect(window.room).toBeGreaterThan(0);
 });
 
 test("sender: goes back when asked to resend, and ignores credits that are late or impossible", () => {
   const window = new SenderWindow<string>(4);
-  for (const name of ["a", "b", "c"]) window.add(name, false);
-  window.credit(credit(0, 9));
+  for (const name of ["a", "b", "c"]) window.add(name, 1, false);
+  window.credit(credit(0, 9), 0);
   expect(takeAll(window)).toEqual(["a", "b", "c"]);
-  expect(window.credit(credit(1, 9, { resend: true }))).toEqual(["a"]);
+  expect(window.credit(credit(1, 9, { resend: true }), 0)).toEqual(["a"]);
   expect(takeAll(window)).toEqual(["b", "c"]);
   for (const odd of [credit(0, 9, { resend: true }), credit(4, 9), credit(2, 1), credit(Number.NaN, 9)]) {
-    expect(window.credit(odd)).toEqual([]);
+    expect(window.credit(odd, 0)).toEqual([]);
     expect(takeAll(window)).toEqual([]);
   }
 });
 
 test("sender: sends few chunks at a time after a loss, and more again as they arrive", () => {
   const window = new SenderWindow<number>(16);
-  for (let number = 0; number < 16; number += 1) window.add(number, false);
-  window.credit(credit(0, 16));
+  for (let number = 0; number < 16; number += 1) window.add(number, 1, false);
+  window.credit(credit(0, 16), 0);
   expect(takeAll(window)).toHaveLength(16);
   expect(window.isHeldBack).toBe(false);
-  window.credit(credit(2, 18, { resend: true }));
+  window.credit(credit(2, 18, { resend: true }), 0);
   expect(takeAll(window)).toEqual([2, 3, 4, 5]);
   expect(window.isHeldBack).toBe(true);
-  window.credit(credit(6, 22));
+  window.credit(credit(6, 22), 0);
   expect(takeAll(window)).toEqual([6, 7, 8, 9, 10, 11, 12, 13]);
   expect(window.isHeldBack).toBe(true);
-  window.credit(credit(14, 30));
+  window.credit(credit(14, 30), 0);
   expect(takeAll(window)).toEqual([14, 15]);
   expect(window.isHeldBack).toBe(false);
 });
 
 test("sender: is complete only once the last chunk is acknowledged", () => {
   const window = new SenderWindow<string>(4);
-  window.add("a", false);
-  window.credit(credit(0, 4, { complete: true }));
+  window.add("a", 1, false);
+  window.credit(credit(0, 4, { complete: true }), 0);
   expect(window.complete).toBe(false);
   takeAll(window);
-  window.add("b", true);
+  window.add("b", 1, true);
   expect(window.room).toBe(0);
   takeAll(window);
-  window.credit(credit(1, 4, { complete: true }));
+  window.credit(credit(1, 4, { complete: true }), 0);
   expect(window.complete).toBe(false);
-  window.credit(credit(2, 4, { complete: true }));
+  window.credit(credit(2, 4, { complete: true }), 0);
   expect(window.complete).toBe(true);
 });
 
@@ -98,6 +98,18 @@ test("receiver: holds no more than its capacity, and asks after a probe that is 
   expect(window.credit()).toMatchObject({ acknowledged: 2, limit: 3, resend: false });
   window.probe(3);
   expect(window.credit()).toMatchObject({ acknowledged: 2, resend: true });
+});
+
+test("receiver: keeps to a limit that it has published when its capacity shrinks", () => {
+  const window = new ReceiverWindow(3);
+  expect(window.credit().limit).toBe(3);
+  window.capacity = 1;
+  for (const sequence of [0, 1, 2]) {
+    expect(window.offer(sequence)).toBe("next");
+    window.accept(false);
+    window.consume();
+  }
+  expect(window.credit().limit).toBe(4);
 });
 
 test("receiver: answers everything with `complete` after the end", () => {
@@ -155,7 +167,7 @@ test("both: every chunk arrives once and in order, within the window limits, wha
         };
         const publishCredit = (): void => send({ to: "sender", credit: receiver.credit() });
         const transmit = (): void => {
-          for (let taken = sender.take(); taken !== undefined; taken = sender.take()) {
+          for (let taken = sender.take(0); taken !== undefined; taken = sender.take(0)) {
             send({ to: "receiver", sequence: taken.chunk, probe: false });
           }
         };
@@ -163,7 +175,7 @@ test("both: every chunk arrives once and in order, within the window limits, wha
         let consumed = 0;
         const deliver = ({ message, damaged }: { message: Message; damaged: boolean }): void => {
           if (message.to === "sender") {
-            if (!damaged) sender.credit(message.credit);
+            if (!damaged) sender.credit(message.credit, 0);
             transmit();
             return;
           }
@@ -184,7 +196,8 @@ test("both: every chunk arrives once and in order, within the window limits, wha
         };
         for (let round = 0; !sender.complete; round++) {
           if (round > 3000) throw new Error("no end in sight");
-          while (sender.room > 0 && sender.next < chunks) sender.add(sender.next, sender.next === chunks - 1);
+          while (sender.room > 0 && sender.next < chunks)
+            sender.add(sender.next, 1, sender.next === chunks - 1);
           transmit();
           const batch = wire.splice(0);
           if (batch.length === 0) {

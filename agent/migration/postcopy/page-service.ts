@@ -22,10 +22,10 @@ import { SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
 import { decodeWanted, MAX_WANTED_BYTES } from "./wanted-pages.ts";
 
 /**
- * Limits the data that is on its way to the target. When a process there needs a page, it has to wait until
- * all of that data has arrived.
+ * Limits the chunks that queue for the link, to half of the usual number. When a process on the target needs a page, it has
+ * to wait until all of them have arrived.
  */
-const WINDOW_BYTES = 4 * 1024 * 1024;
+const QUEUED_CHUNKS = 8;
 /** Pages sent before looking again whether a process waits for others. */
 const BLOCK_PAGES = 64;
 const TELL_EVERY_MS = 1_000;
@@ -60,7 +60,7 @@ export async function servePages(options: PageServiceOptions): Promise<void> {
   await using sender = await openSender({
     ...common,
     ends: ends.pages,
-    windowBytes: WINDOW_BYTES,
+    leastChunks: QUEUED_CHUNKS,
     bytesPerSecond: bandwidthOf(options),
   });
   // The pages that the restore waits for are part of the blackout.

@@ -366,7 +366,11 @@ export interface Chunk {
     | undefined;
   /** In a probe: the offer of a direct link. The ticket has 32 bytes. */
   directPort?: number | undefined;
-  directTicket?: Buffer | undefined;
+  directTicket?:
+    | Buffer
+    | undefined;
+  /** In a probe: the number of chunks beyond `consumed` that would let the source fill the link. The target may allow fewer. */
+  window?: number | undefined;
 }
 
 export interface Credit {
@@ -613,6 +617,7 @@ function createBaseChunk(): Chunk {
     urgent: undefined,
     directPort: undefined,
     directTicket: undefined,
+    window: undefined,
   };
 }
 
@@ -653,6 +658,9 @@ export const Chunk: MessageFns<Chunk> = {
     }
     if (message.directTicket !== undefined) {
       writer.uint32(98).bytes(message.directTicket);
+    }
+    if (message.window !== undefined) {
+      writer.uint32(320).uint32(message.window);
     }
     return writer;
   },
@@ -766,6 +774,14 @@ export const Chunk: MessageFns<Chunk> = {
             message.directTicket = Buffer.from(reader.bytes());
             continue;
           }
+          case 40: {
+            if (tag !== 320) {
+              break;
+            }
+
+            message.window = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -808,6 +824,7 @@ export const Chunk: MessageFns<Chunk> = {
         : isSet(object.direct_ticket)
         ? Buffer.from(bytesFromBase64(object.direct_ticket))
         : undefined,
+      window: isSet(object.window) ? globalThis.Number(object.window) : undefined,
     };
   },
 
@@ -849,6 +866,9 @@ export const Chunk: MessageFns<Chunk> = {
     if (message.directTicket !== undefined) {
       obj.directTicket = base64FromBytes(message.directTicket);
     }
+    if (message.window !== undefined) {
+      obj.window = Math.round(message.window);
+    }
     return obj;
   },
 
@@ -869,6 +889,7 @@ export const Chunk: MessageFns<Chunk> = {
     message.urgent = object.urgent ?? undefined;
     message.directPort = object.directPort ?? undefined;
     message.directTicket = object.directTicket ?? undefined;
+    message.window = object.window ?? undefined;
     return message;
   },
 };
