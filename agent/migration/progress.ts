@@ -8,7 +8,7 @@ import {
   type MigrationForecast,
   MigrationFigures,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import type { Step } from "./steps.ts";
+import type { RoundTrips, Step } from "./steps.ts";
 
 /** Phase, figures and error of one migration on this host. Changes of phase or progress wake the reporter. */
 export class MigrationProgress {
@@ -27,6 +27,7 @@ export class MigrationProgress {
   #steps: BlackoutStep[] = [];
   #stepsBefore: BlackoutStep[] = [];
   #tracedUntil = 0;
+  #roundTripsMs = 0;
 
   constructor(id: string, containerId: string, role: Role, phase: MigrationPhase, changed = (): void => {}) {
     this.id = id;
@@ -54,6 +55,11 @@ export class MigrationProgress {
     return this.#tracedUntil;
   }
 
+  /** The time of the steps that `ofWhich` has added. */
+  get roundTripsMs(): number {
+    return this.#roundTripsMs;
+  }
+
   enter(phase: MigrationPhase): void {
     this.#phase = phase;
     this.#changed();
@@ -78,6 +84,7 @@ export class MigrationProgress {
   beginTrace(at: number): void {
     if (this.#role === Role.SOURCE) this.#stepsBefore = this.#steps;
     this.#steps = [];
+    this.#roundTripsMs = 0;
     this.#tracedUntil = at;
   }
 
@@ -92,6 +99,25 @@ export class MigrationProgress {
     const at = performance.now();
     this.#steps.push({ name, ms: at - this.#tracedUntil });
     this.#tracedUntil = at;
+  }
+
+  /** Shows this much of the last step as a step of its own. */
+  ofWhich(name: RoundTrips, ms: number): void {
+    const taken = this.#shortenLast(ms);
+    this.#steps.push({ name, ms: taken });
+    this.#roundTripsMs += taken;
+  }
+
+  /** Says that the last step had ended this long before this host heard of it. */
+  endedEarlier(ms: number): void {
+    this.#tracedUntil -= this.#shortenLast(ms);
+  }
+
+  #shortenLast(ms: number): number {
+    const last = this.#steps.pop();
+    if (last === undefined) return 0;
+    this.#steps.push({ name: last.name, ms: Math.max(0, last.ms - ms) });
+    return Math.min(ms, last.ms);
   }
 
   /** Records a forecast. It rests on samples and earlier moves, and on nothing that this copy has measured. */

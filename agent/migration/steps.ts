@@ -65,6 +65,12 @@ export const WAKE_STEPS = [
 /** This follows "CRIU restores" in the wake of a container with much anonymous shared memory. */
 export const SHARING_STEP = "leave shared memory to the pager";
 
+/** The trace shows these apart from the steps that have waited for them. */
+export type RoundTrips =
+  | "half a round trip to the target"
+  | "a round trip to the leader"
+  | `round trips to the source for pages: ${number}`;
+
 export type Step =
   | (typeof SOURCE_STEPS | typeof TARGET_STEPS | typeof SLEEP_STEPS | typeof WAKE_STEPS)[number]
   | typeof SHARING_STEP

@@ -122,3 +122,14 @@ test("a verification takes as long for files in a volume or a replica as for tho
   expect(msWith({ xfsFiles: 25_000, btrfsFiles: 25_000 })).toBe(msWith({ files: 50_000 }));
   expect(msWith({ replicatedBytes: 1e9 })).toBe(msWith({ filesystemBytes: 1e9 }));
 });
+
+test("distance adds half a round trip to the blackout of a pre-copy, and several to those of the other modes", () => {
+  const trips = (mode: MoveToForecast["mode"]): number => {
+    const blackoutAt = (roundTripMs: number): number =>
+      forecastMove(terms(100, 0, { mode, roundTripMs })).blackoutMs;
+    return (blackoutAt(40) - blackoutAt(0)) / 40;
+  };
+  expect(trips("precopy")).toBeCloseTo(0.5);
+  expect(Math.round(trips("postcopy"))).toBe(5);
+  expect(Math.round(trips("stop-and-copy"))).toBe(10);
+});

@@ -19,6 +19,7 @@ import {
   HOT_AFTER_MS,
   WORTH_A_PASS_BYTES,
 } from "./freeze-rule.ts";
+import { BLACKOUT_TRIPS, COPY_TRIPS, ORDER_TRIPS, POSTCOPY_TRIPS, slowStartMs } from "./round-trips.ts";
 
 /** Upper limit for simulated rounds; the stop rule always ends a move earlier. */
 const MAX_ROUNDS = 100;
@@ -30,6 +31,8 @@ const BUSY_PROCESS_MS = 20;
 const AROUND_COPY = 0.3;
 /** If files keep changing, the steps "catch up" and "settle" each end with one more round. */
 const CLOSING_ROUNDS = 2;
+/** A post-copy sends about this much for each process in its freeze, after compression: the pages that a restore needs. */
+const POSTCOPY_DUMP_BYTES = 100_000;
 
 /** Measurements of a running container. */
 export interface MoveSubject extends StoredSize {
@@ -73,6 +76,8 @@ export interface MoveToForecast {
   readonly costs: MoveCosts;
   /** Milliseconds from the last byte to the first instruction, as the target expects them. */
   readonly arrivalMs: number;
+  /** Round-trip time between the two hosts. */
+  readonly roundTripMs?: number;
   /** Rate at which the source gets memory to the target, in bytes before compression. */
   readonly bytesPerSecond: number;
   /** The same rate during the freeze, when the bandwidth cap is lifted. Defaults to `bytesPerSecond`. */
@@ -136,12 +141,13 @@ export function freezeCosts(
     costs,
     arrivalMs,
     bytesPerSecond,
+    roundTripMs = 0,
     verifyMs = 0,
-  }: Pick<MoveToForecast, "costs" | "arrivalMs" | "bytesPerSecond" | "verifyMs">,
+  }: Pick<MoveToForecast, "costs" | "arrivalMs" | "bytesPerSecond" | "roundTripMs" | "verifyMs">,
 ): FreezeCosts {
   const standstill = departureMs(costs, size, 0, bytesPerSecond);
   return {
-    standstillMs: standstill + arrivalMs + verifyMs,
+    standstillMs: standstill + BLACKOUT_TRIPS * roundTripMs + arrivalMs + verifyMs,
     pageMs: (departureMs(costs, size, 1000 * PAGE_BYTES, bytesPerSecond) - standstill) / 1000,
   };
 }
@@ -213,8 +219,20 @@ class FilePasses {
   }
 }
 
+/**
+ * Returns the time that TCP's slow start adds to the first copy of memory. A pre-copy has that behind it when it freezes the
+ * container, and the other modes have not.
+ */
+export function firstMemoryDelayMs(terms: MoveToForecast): number {
+  const { bytesPerSecond, linkBytesPerSecond = bytesPerSecond, mode, roundTripMs = 0, subject } = terms;
+  const memoryBytes = subject.memoryPages * PAGE_BYTES * subject.compressedShare;
+  const bytes =
+    mode === "postcopy" ? Math.min(memoryBytes, POSTCOPY_DUMP_BYTES * subject.processes) : memoryBytes;
+  return slowStartMs(bytes, linkBytesPerSecond, roundTripMs);
+}
+
 export function forecastMove(terms: MoveToForecast): Forecast {
-  const { subject, costs, bytesPerSecond, budgetMs } = terms;
+  const { subject, costs, bytesPerSecond, budgetMs, roundTripMs = 0 } = terms;
   const { memoryPages, dirty } = subject;
   const memoryBytes = memoryPages * PAGE_BYTES;
   const storedBytes = subject.filesystemBytes + (subject.logBytes ?? 0);
@@ -230,9 +248,13 @@ export function forecastMove(terms: MoveToForecast): Forecast {
   passes.run(firstFilesMs);
   let cpuPercent = 100;
   const isPostcopy = terms.mode === "postcopy";
+  const frozenDelayMs =
+    terms.mode === "precopy"
+      ? 0
+      : firstMemoryDelayMs(terms) + (isPostcopy ? POSTCOPY_TRIPS * roundTripMs : 0);
   let decision: CopyDecision = {
     kind: "freeze",
-    expectedMs: freeze.standstillMs + (isPostcopy ? 0 : memoryPages * freeze.pageMs),
+    expectedMs: freeze.standstillMs + frozenDelayMs + (isPostcopy ? 0 : memoryPages * freeze.pageMs),
   };
   if (terms.mode === "precopy") {
     const decide = (): CopyDecision =>
@@ -246,8 +268,12 @@ export function forecastMove(terms: MoveToForecast): Forecast {
         before === undefined
           ? memoryPages - hotPages
           : curve.pagesAfter(((before.tookMs + passes.catchUp()) * (before.cpuPercent ?? 100)) / 100);
+      const delayMs = roundTripMs + (before === undefined ? firstMemoryDelayMs(terms) : 0);
       const tookMs =
-        scanMs(costs, memoryBytes) + lookingMs + ((changedPages * PAGE_BYTES) / bytesPerSecond) * 1000;
+        scanMs(costs, memoryBytes) +
+        lookingMs +
+        delayMs +
+        ((changedPages * PAGE_BYTES) / bytesPerSecond) * 1000;
       rounds.push({ pages: memoryPages, changedPages, hotPages, tookMs, cpuPercent });
       passes.run((tookMs * cpuPercent) / 100);
     }
@@ -258,7 +284,7 @@ export function forecastMove(terms: MoveToForecast): Forecast {
   const unsentPages = isPostcopy ? 0 : memoryPages;
   const frozenPages =
     last === undefined ? unsentPages : curve.pagesAfter((last.tookMs * (last.cpuPercent ?? 100)) / 100);
-  const blackoutMs = freeze.standstillMs + frozenPages * freeze.pageMs;
+  const blackoutMs = freeze.standstillMs + frozenDelayMs + frozenPages * freeze.pageMs;
   const followingPages = isPostcopy ? memoryPages : 0;
   const copiedPages = rounds.reduce((sum, round) => sum + round.changedPages, frozenPages + followingPages);
   return {
@@ -266,6 +292,7 @@ export function forecastMove(terms: MoveToForecast): Forecast {
     blackoutMs,
     totalMs:
       overheadMs(costs) +
+      (ORDER_TRIPS + COPY_TRIPS) * roundTripMs +
       aroundCopyMs(costs, subject) +
       firstFilesMs +
       passes.ms +

@@ -81,8 +81,8 @@ export function filledLater(memoryBytes: number, ownMemoryBytes = 0, sharedBytes
 const isFilledLater = ({ memoryBytes }: MoveSize): boolean => filledLater(memoryBytes) !== "nothing";
 
 /**
- * Milliseconds from the freeze to the acknowledgement of the last byte, without the time that changed pages
- * take on the link.
+ * Milliseconds from the freeze to the arrival of the last byte, without the time that changed pages
+ * take on the link, and without its delay.
  */
 const DEPARTURE_PRIOR: Prior = [
   { weight: 50, deviation: 55 },
@@ -98,7 +98,7 @@ const DEPARTURE_PRIOR: Prior = [
   { weight: 0.08, deviation: 0.08 }, // each MB that is hashed
   { weight: 25, deviation: 25 }, // each volume
 ];
-/** Milliseconds from the last byte to the first instruction, including the switch. */
+/** Milliseconds from the last byte to the first instruction, including the switch but not its round trip. */
 const ARRIVAL_PRIOR: Prior = [
   { weight: 50, deviation: 55 },
   { weight: 5, deviation: 4 },
@@ -195,7 +195,7 @@ const arrivalMeasures = (costs: MoveCosts, size: MoveSize): number[] => {
   ];
 };
 
-/** Milliseconds from the freeze to the acknowledgement of the last byte, over a link with this rate for memory. */
+/** Milliseconds from the freeze to the arrival of the last byte, over a link without delay and with this rate for memory. */
 export const departureMs = (
   costs: MoveCosts,
   size: MoveSize,
@@ -281,7 +281,7 @@ export const learnDeparture = (
 export const learnArrival = (costs: MoveCosts, size: MoveSize, measuredMs: number): MoveCosts => ({
   ...costs,
   hasReceived: true,
-  arrival: learn(costs.arrival, arrivalMeasures(costs, size), measuredMs, ARRIVAL_PRIOR),
+  arrival: learn(costs.arrival, arrivalMeasures(costs, size), Math.max(0, measuredMs), ARRIVAL_PRIOR),
 });
 
 /** Smaller scans are not learned from: their time is mostly waiting, which would add seconds to a forecast for gigabytes. */

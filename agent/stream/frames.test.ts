@@ -70,6 +70,7 @@ test("a probe, an abort and a farewell are decoded as they were encoded", () => 
       sequence: 2 ** 40,
       urgent: true,
       window: 192,
+      stamp: 1234.5,
       offer: { port: 4223, ticket: new Uint8Array(32).fill(5) },
     },
   ])

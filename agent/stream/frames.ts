@@ -33,6 +33,8 @@ export interface Probe {
   readonly offer?: DirectOffer | undefined;
   /** Number of chunks that the sender asks the receiver to allow; 0 from a sender that does not ask. */
   readonly window?: number;
+  /** The sender's clock, which the receiver echoes. */
+  readonly stamp?: number | undefined;
 }
 
 /** Tells the receiver how it can connect to the sender's host. */
@@ -79,11 +81,12 @@ export function encodeChunkFields({ checksum, digest, last, rawLength }: ChunkFi
   return writer.finish();
 }
 
-export function encodeProbe({ offer, sequence, urgent = false, window = 0 }: Probe): Uint8Array {
+export function encodeProbe({ offer, sequence, stamp, urgent = false, window = 0 }: Probe): Uint8Array {
   writer.uint32(8).uint64(sequence);
   if (urgent) writer.uint32(80).bool(true);
   if (offer !== undefined) writer.uint32(88).uint32(offer.port).uint32(98).bytes(offer.ticket);
   if (window > 0) writer.uint32(320).uint32(window);
+  if (stamp !== undefined) writer.uint32(329).double(stamp);
   return writer.finish();
 }
 
@@ -112,6 +115,7 @@ export function decodeChunk(bytes: Uint8Array): Frame {
   let urgent = false;
   let port = 0;
   let window = 0;
+  let stamp: number | undefined;
   let ticket: Uint8Array = EMPTY;
   let zeroMap: Uint8Array | undefined;
   try {
@@ -131,6 +135,7 @@ export function decodeChunk(bytes: Uint8Array): Frame {
       else if (field === 11 && wireType === WireType.Varint) port = reader.uint32();
       else if (field === 12 && wireType === WireType.LengthDelimited) ticket = reader.bytes();
       else if (field === 40 && wireType === WireType.Varint) window = reader.uint32();
+      else if (field === 41 && wireType === WireType.Bit64) stamp = reader.double();
       else reader.skip(wireType);
     }
   } catch (error) {
@@ -144,7 +149,14 @@ export function decodeChunk(bytes: Uint8Array): Frame {
     if (farewell) return { kind: "farewell" };
     if (port > 0xffff || ticket.byteLength !== (port === 0 ? 0 : TICKET_BYTES))
       throw corrupt("the offer of a direct link is malformed");
-    return { kind: "probe", sequence, urgent, window, offer: port === 0 ? undefined : { port, ticket } };
+    return {
+      kind: "probe",
+      sequence,
+      urgent,
+      window,
+      stamp,
+      offer: port === 0 ? undefined : { port, ticket },
+    };
   }
   if (rawLength > MAX_CHUNK_BYTES) throw corrupt("a chunk is larger than 1 MiB");
   if (zeroMap !== undefined && zeroMap.byteLength !== zeroMapBytes(rawLength))

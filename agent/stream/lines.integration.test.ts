@@ -4,9 +4,11 @@ import { once } from "node:events";
 import { mkdtempDisposableSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 
+import { systemClock } from "./clock.ts";
 import { DirectPort } from "./direct-line.ts";
 import { openReceiver, type ReceiverOptions } from "./receiver.ts";
 import { openSender, type SenderOptions } from "./sender.ts";
@@ -28,6 +30,31 @@ function hostAt(port = server.port, options: ConstructorParameters<typeof TestHo
   onTestFinished(() => host[Symbol.dispose]());
   return host;
 }
+
+test.each(["source", "target"] as const)(
+  "a %s that waits for its peer outlasts the timeout",
+  async (first) => {
+    const { source, target } = pairOfEnds(`lines-${++migrations}`);
+    const common = { streams: hostAt(), signal: new AbortController().signal, waitsForPeer: true };
+    // The clock stops before the peer comes, so that a busy machine cannot make the stream time out afterwards.
+    const endMs = performance.now() + 450;
+    const clock = { ...systemClock, nowMs: () => Math.min(endMs, performance.now()) };
+    const early = { ...common, clock, idleTimeoutMs: 200 };
+    const peerComes = delay(500);
+    const [sender, receiver] = await Promise.all(
+      first === "source"
+        ? [
+            openSender({ ...early, ends: source }),
+            peerComes.then(() => openReceiver({ ...common, ends: target })),
+          ]
+        : [
+            peerComes.then(() => openSender({ ...common, ends: source })),
+            openReceiver({ ...early, ends: target }),
+          ],
+    );
+    expect(await Promise.all([sender.finish(), Array.fromAsync(receiver.chunks())])).toEqual([undefined, []]);
+  },
+);
 
 /** Opens both ends. Each address is where that end expects the other. */
 async function open(

@@ -16,6 +16,8 @@ import type { LentLine, StreamHost } from "./stream-host.ts";
 const WATCH_EVERY_MS = 250;
 /** After this many silent periods in a row, the line counts as broken, since dropped packets cause no socket error. */
 const SILENT_PERIODS = 6;
+/** It may be silent for this many round trips more: TCP's slow start takes about nine for the chunks of the first credit. */
+const SILENT_TRIPS = 12;
 const NOT_CONNECTED = "the other host has not connected";
 
 export type Line = "nats" | "direct";
@@ -45,6 +47,8 @@ export class Link implements Disposable {
   #silentPeriods = 0;
   /** The offer that the sender passes to the receiver while it waits for the direct line. */
   offer: DirectOffer | undefined;
+  /** The sender sets this when it has measured it. */
+  roundTripMs = 0;
 
   constructor(host: StreamHost, ends: StreamEnds, clock: Clock, listener: LinkListener) {
     this.#host = host;
@@ -132,7 +136,10 @@ export class Link implements Disposable {
     this.#stage.use(
       this.#clock.every(WATCH_EVERY_MS, () => {
         this.#silentPeriods += 1;
-        if (this.#silentPeriods > SILENT_PERIODS)
+        if (
+          this.#silentPeriods >
+          SILENT_PERIODS + Math.round((SILENT_TRIPS * this.roundTripMs) / WATCH_EVERY_MS)
+        )
           this.#fallBack("the other host has stopped answering on it");
         else if (this.#silentPeriods > 1) this.#listener.interrupted();
       }),

@@ -26,6 +26,8 @@ export interface ReceiverOptions extends Omit<
   readonly signal: AbortSignal;
   /** How long the sender may be silent, also at the start. */
   readonly idleTimeoutMs?: number;
+  /** The timeout begins only when the sender is there. */
+  readonly waitsForPeer?: boolean;
   readonly clock?: Clock;
   /** Threads that decrypt and decompress besides this one. */
   readonly threads?: BulkThreads;
@@ -108,7 +110,7 @@ class StreamReceiver implements ImageReceiver {
     this.#signal = options.signal;
     const { offersPages = false, takesArchive, takesCrowd, takesInherited, takesSegments } = options;
     this.#offers = { offersPages, takesArchive, takesCrowd, takesInherited, takesSegments };
-    this.#heardAtMs = this.#clock.nowMs();
+    this.#heardAtMs = options.waitsForPeer === true ? Infinity : this.#clock.nowMs();
     this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {
         this.#heardAtMs = this.#clock.nowMs();
@@ -177,13 +179,13 @@ class StreamReceiver implements ImageReceiver {
     } else if (frame.kind === "abort") this.#giveUp(abortError(frame.reason));
   }
 
-  #hearProbe({ offer, sequence, urgent = false, window = 0 }: Probe): void {
+  #hearProbe({ offer, sequence, stamp, urgent = false, window = 0 }: Probe): void {
     if (this.#closed) return;
     if (offer !== undefined) this.#link.link.takeOffer(offer);
     this.#setUrgent(urgent && !this.#window.complete);
     this.#askedChunks = window;
     this.#window.probe(sequence);
-    this.#publishCredit();
+    this.#publishCredit(stamp);
   }
 
   #setUrgent(isUrgent: boolean): void {
@@ -278,7 +280,7 @@ class StreamReceiver implements ImageReceiver {
     return content;
   }
 
-  #publishCredit(): void {
+  #publishCredit(echo?: number): void {
     this.#window.capacity = this.#share.claim(this.#window.complete ? 0 : this.#askedChunks);
     const giveWay = this.#host.hasBlackout && !this.#isUrgent;
     const figures = {
@@ -290,6 +292,7 @@ class StreamReceiver implements ImageReceiver {
       takesConnections: true,
       isPreparing: this.#isPreparing || undefined,
       giveWay,
+      echo,
     };
     this.#link.publishSmall(SealedKind.credit, Credit.encode(Credit.fromPartial(figures)).finish());
   }

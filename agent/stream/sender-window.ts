@@ -10,6 +10,8 @@ export interface CreditFigures {
   readonly resend: boolean;
   readonly complete: boolean;
   readonly consumed?: number | undefined;
+  /** When the probe was sent that this credit answers. */
+  readonly echo?: number | undefined;
 }
 
 /**
@@ -53,6 +55,7 @@ export class SenderWindow<T> {
   #added = 0;
   #ended = false;
   #complete = false;
+  #hasEcho = false;
   /** Number of chunks that may be in flight since the last loss. */
   #pace = Infinity;
 
@@ -61,8 +64,9 @@ export class SenderWindow<T> {
     this.#size = new WindowSize(leastChunks);
   }
 
+  /** Undefined until a probe has been echoed. A chunk may take much longer than a round trip, on a slow link. */
   get roundTripMs(): number | undefined {
-    return this.#size.roundTripMs;
+    return this.#hasEcho ? this.#size.roundTripMs : undefined;
   }
 
   /** Number of chunks that would fill the link. */
@@ -165,6 +169,7 @@ export class SenderWindow<T> {
   /** Call this when the stream takes another way, whose rate and delay are not known yet. */
   changedWay(): void {
     this.#size.forget();
+    this.#hasEcho = false;
     for (const held of this.#held.values()) held.departure = undefined;
   }
 
@@ -173,7 +178,11 @@ export class SenderWindow<T> {
    * late: an old one changes nothing, and one that this stream cannot have caused is ignored.
    */
   credit(credit: CreditFigures, nowMs: number): T[] {
-    const { acknowledged, limit } = credit;
+    const { acknowledged, echo = NaN, limit } = credit;
+    if (echo >= 0 && echo < nowMs) {
+      this.#size.answered(nowMs - echo);
+      this.#hasEcho = true;
+    }
     if (!Number.isSafeInteger(acknowledged) || !Number.isSafeInteger(limit)) return [];
     if (acknowledged < this.#acknowledged || acknowledged > this.#transmitted || limit < acknowledged)
       return [];

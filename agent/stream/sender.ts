@@ -40,6 +40,8 @@ export interface SenderOptions {
   readonly leastChunks?: number;
   /** How long the receiver may be silent, also at the start. */
   readonly idleTimeoutMs?: number;
+  /** The timeout begins only when the receiver is there. */
+  readonly waitsForPeer?: boolean;
   /** Rate limit of the stream outside blackouts; 0 or absent means no limit. */
   readonly bytesPerSecond?: number;
   readonly clock?: Clock;
@@ -78,7 +80,7 @@ export interface ImageSender extends AsyncDisposable {
   readonly sentBytes: number;
   readonly rawBytes: number;
   readonly peer: Abilities;
-  /** The shortest round trip to the receiver so far. Undefined if that is no other host, or has confirmed nothing yet. */
+  /** The shortest round trip to the receiver so far. Undefined if that is no other host, or an agent of 0.4. */
   readonly roundTripMs?: number | undefined;
 }
 
@@ -187,7 +189,7 @@ class StreamSender implements LinkedSender {
     this.#mostComing = 4 * (1 + threads.count);
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    this.#heardAtMs = this.#clock.nowMs();
+    this.#heardAtMs = options.waitsForPeer === true ? Infinity : this.#clock.nowMs();
     this.#link = new SecureLink(streams, options.ends, this.#clock, {
       established: (sealer) => {
         this.#maker = new ChunkMaker(sealer, () => this.#clock.nowMs(), threads);
@@ -393,7 +395,8 @@ class StreamSender implements LinkedSender {
     this.#hasNews = false;
     const window = (this.#askedChunks = this.#window.askedChunks);
     const probe = { sequence: this.#window.cursor, urgent: this.#blackout !== undefined, window };
-    this.#link.publishSmall(SealedKind.control, encodeProbe({ ...probe, offer: this.#link.link.offer }));
+    const [offer, stamp] = [this.#link.link.offer, this.#clock.nowMs()];
+    this.#link.publishSmall(SealedKind.control, encodeProbe({ ...probe, offer, stamp }));
   }
 
   #publish(message: Uint8Array): void {
@@ -429,6 +432,7 @@ class StreamSender implements LinkedSender {
     const bytes = released.reduce((sum, { message }) => sum + message.byteLength, 0);
     this.#rate.acknowledged(released.length, bytes, this.#heardAtMs, wasFull);
     for (const frame of released) if (!frame.shared) this.#link.buffers.giveBack(frame.message);
+    this.#link.link.roundTripMs = this.roundTripMs ?? 0;
     const chunks = this.#share.claim(this.#window.wantedChunks);
     this.#window.most = { chunks, bytes: this.#link.link.mostBytesInFlight };
     if (this.#window.askedChunks !== this.#askedChunks) this.#probe();

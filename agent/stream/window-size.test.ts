@@ -40,8 +40,7 @@ test.each([
   const stream = new SimulatedStream(link);
   link.run(turns * turnMs(link));
   expect(filled(link, [stream])).toBeGreaterThan(0.99);
-  expect(stream.sender.roundTripMs).toBeGreaterThan(roundTripMs);
-  expect(stream.sender.roundTripMs).toBeLessThan(roundTripMs + (5 * CHUNK_BYTES) / link.bytesPerMs);
+  expect(stream.sender.roundTripMs).toBeCloseTo(roundTripMs);
 });
 
 test("a stream fills any link, also with compressed chunks or a post-copy's window, and the queue stays short", () => {

@@ -2,7 +2,7 @@
 
 import { CHUNK_BYTES } from "./frames.ts";
 
-/** Every stream may have this many chunks in flight. That fills a link without delay, and up to 0.4 no window is larger. */
+/** Every stream may have this many chunks in flight. That fills a link without delay, and an agent of 0.4 allows no more. */
 export const LEAST_CHUNKS = 16;
 /** The windows of a host's streams in one direction grow to this many chunks together. 10 Gbit/s at 40 ms take half of it. */
 export const MOST_CHUNKS = 256;
@@ -46,9 +46,13 @@ export class WindowSize {
     this.#least = leastChunks;
   }
 
-  /** The shortest time from a chunk's transmission to its credit. Undefined before the first. */
+  /** The shortest time from a chunk or a probe to its credit. Undefined before the first. */
   get roundTripMs(): number | undefined {
     return this.#roundTripMs;
+  }
+
+  answered(tookMs: number): number {
+    return (this.#roundTripMs = Math.min(this.#roundTripMs ?? Infinity, tookMs));
   }
 
   get wanted(): Amount {
@@ -67,8 +71,7 @@ export class WindowSize {
     this.#delivered = { chunks: this.#delivered.chunks + chunks, bytes: this.#delivered.bytes + bytes };
     if (newest === undefined || nowMs <= newest.atMs) return;
     const tookMs = nowMs - newest.atMs;
-    this.#roundTripMs = Math.min(this.#roundTripMs ?? Infinity, tookMs);
-    const share = Math.min(this.#roundTripMs, LONGEST_ROUND_TRIP_MS) / tookMs;
+    const share = Math.min(this.answered(tookMs), LONGEST_ROUND_TRIP_MS) / tookMs;
     // The estimate rises at once, and falls in the course of a window, so that one late credit changes little.
     const fall = newest.wasFull
       ? Math.min(1, Math.max(chunks / this.wanted.chunks, bytes / this.wanted.bytes))

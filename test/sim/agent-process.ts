@@ -164,7 +164,7 @@ const hostOf = (
       expectDirectory: () => undefined,
       report: () => ({}),
     },
-    costs: { learn: () => undefined },
+    costs: { learn: () => undefined, distances: { reported: () => undefined } },
     limits: undefined,
     blackouts: new Blackouts(),
     runc: { adoptInit: done },

@@ -16,6 +16,7 @@ import {
   usualCosts,
 } from "../../model/move-costs.ts";
 import { replaceFileSync } from "../../../shared/files/replace-file.ts";
+import { Distances } from "./distances.ts";
 
 const PROBE_HOLDS_MS = 600_000;
 /** Forecasts and moves reuse a probe's result for this long, because a probe sends more bytes than a small container has. */
@@ -29,6 +30,8 @@ const PROBE_SHORTFALL = 3;
 const SLOW_SPELL_MS = 600_000;
 
 export class CostBook {
+  /** The learned costs leave out the round trips, which differ from peer to peer. */
+  readonly distances = new Distances();
   readonly #path: string;
   readonly #logger: Logger;
   readonly #probes = new Map<string, { readonly bytesPerSecond: number; readonly atMs: number }>();

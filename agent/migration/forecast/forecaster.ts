@@ -20,7 +20,7 @@ import {
   unmeasuredRate,
 } from "../../model/move-costs.ts";
 import type { CostBook } from "./cost-book.ts";
-import { askArrivalMs, measureLink } from "./peer-probe.ts";
+import { askArrival, measureLink } from "./peer-probe.ts";
 
 /** Modes that are not listed here are forecast as pre-copy. */
 const WORDS: ReadonlyMap<MigrationMode, MoveToForecast["mode"]> = new Map([
@@ -57,16 +57,22 @@ export async function moveToForecast(
   const subject = mode === "precopy" ? question.subject : { ...question.subject, comparedBytes: 0 };
   const size = sizeOf(subject);
   const measured = bytesPerSecondTo(book.costs, to);
-  const peerMs = await askArrivalMs(connection, to, size);
+  const peer = await askArrival(connection, to, size);
   const probe = () => measureLink(connection, to);
   // The measured rate is that of memory before compression, so it says little about files.
   const needsProbe = measured === undefined || subject.filesystemBytes >= WORTH_A_PROBE_BYTES;
-  const probed = peerMs !== undefined && needsProbe ? await book.probe(to, probe) : undefined;
+  const probed = peer !== undefined && needsProbe ? await book.probe(to, probe) : undefined;
   const uncapped = measured ?? unmeasuredRate(probed, subject.compressedShare);
   return {
     subject,
     costs: book.costs,
-    arrivalMs: peerMs ?? arrivalMs(book.costs, size),
+    // A silent peer is taken to be like this host.
+    arrivalMs: peer?.arrivalMs ?? arrivalMs(book.costs, size) + book.distances.leaderMs,
+    roundTripMs: book.distances.peerMs(
+      to,
+      peer ?? { tookMs: 2 * book.distances.leaderMs },
+      performance.now(),
+    ),
     bytesPerSecond: cappedRate(
       rateWhenBusy(book.costs, uncapped, subject.slowdown),
       bandwidthBytesPerSecond,

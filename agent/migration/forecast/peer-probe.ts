@@ -21,17 +21,20 @@ const FILLER_BYTES = 512 * 1024;
 const BURSTS = 3;
 /** No further burst is sent after this time, so a slow link is measured by a single one. */
 const ENOUGH_MS = 300;
+/** Over a distance, the first burst takes up to this many round trips more, in which TCP speeds up. */
+const SLOW_START_TRIPS = 12;
 
 /** Returns undefined when the peer does not answer: it may run an older version, or be busy. */
 async function ask(
   connection: NatsConnection,
   peer: string,
   probe: Partial<PeerProbe>,
+  patienceMs = 0,
 ): Promise<PeerProbeReply | undefined> {
   try {
     const question = PeerProbe.encode(PeerProbe.fromPartial(probe)).finish();
     const answer = await connection.request(probeSubject(peer), question, {
-      timeout: ANSWER_WITHIN_MS,
+      timeout: ANSWER_WITHIN_MS + Math.ceil(patienceMs),
       noMux: true,
       reply: probeAnswerSubject(randomBytes(12).toString("hex")),
     });
@@ -41,14 +44,28 @@ async function ask(
   }
 }
 
-/** Returns the time that the peer expects from the last byte of such a container until it runs there. */
-export async function askArrivalMs(
+interface Arrival {
+  /** The time that the peer expects from the last byte of such a container until it runs there. */
+  readonly arrivalMs: number;
+  /** The peer's round-trip time to the leader. An agent of 0.4 does not tell it. */
+  readonly leaderMs: number | undefined;
+  /** The time from the question to the answer. */
+  readonly tookMs: number;
+}
+
+const valid = (ms = NaN): number | undefined => (Number.isFinite(ms) && ms >= 0 ? ms : undefined);
+
+export async function askArrival(
   connection: NatsConnection,
   peer: string,
   size: MoveSize,
-): Promise<number | undefined> {
-  const expectedMs = (await ask(connection, peer, size))?.arrivalMs ?? NaN;
-  return Number.isFinite(expectedMs) && expectedMs >= 0 ? expectedMs : undefined;
+): Promise<Arrival | undefined> {
+  const askedAt = performance.now();
+  const reply = await ask(connection, peer, size);
+  const [expectedMs, tookMs] = [valid(reply?.arrivalMs), performance.now() - askedAt];
+  return expectedMs === undefined
+    ? undefined
+    : { arrivalMs: expectedMs, leaderMs: valid(reply?.leaderMs), tookMs };
 }
 
 /** Returns the rate of the link in bytes per second. */
@@ -59,10 +76,12 @@ export async function measureLink(connection: NatsConnection, peer: string): Pro
   // Nothing on the way can compress random bytes.
   const filler = randomBytes(FILLER_BYTES);
   let fastestMs = Infinity;
-  const begunAt = performance.now();
-  for (let burst = 0; burst < BURSTS && performance.now() - begunAt < ENOUGH_MS; burst += 1) {
+  const [begunAt, patienceMs] = [performance.now(), SLOW_START_TRIPS * roundTripMs];
+  for (let burst = 0; burst < BURSTS && performance.now() - begunAt < ENOUGH_MS + patienceMs; burst += 1) {
     const filledAt = performance.now();
-    const asked = Array.from({ length: FILLERS_IN_BURST }, () => ask(connection, peer, { filler }));
+    const asked = Array.from({ length: FILLERS_IN_BURST }, () =>
+      ask(connection, peer, { filler }, patienceMs),
+    );
     if ((await Promise.all(asked)).includes(undefined)) return undefined;
     fastestMs = Math.min(fastestMs, Math.max(1, performance.now() - filledAt - roundTripMs));
   }
@@ -76,7 +95,10 @@ export function serveProbes(connection: NatsConnection, node: string, book: Cost
       if (error !== null) return; // the connection logs its errors itself
       const probe = orUndefined(() => PeerProbe.decode(message.data));
       if (probe === undefined) return; // a malformed probe gets no answer
-      message.respond(PeerProbeReply.encode({ arrivalMs: arrivalMs(book.costs, probe) }).finish());
+      const { leaderMs } = book.distances;
+      message.respond(
+        PeerProbeReply.encode({ arrivalMs: arrivalMs(book.costs, probe) + leaderMs, leaderMs }).finish(),
+      );
     },
   });
   return { [Symbol.dispose]: () => subscription.unsubscribe() };

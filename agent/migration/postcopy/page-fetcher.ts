@@ -14,14 +14,13 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { PageMessage } from "../../pager/page-messages.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { openReceiver } from "../../stream/receiver.ts";
 import { encodeRecordHeader, readRecords, type StreamRecord } from "../../stream/records.ts";
-import { type ImageSender, type LinkedSender, openSender } from "../../stream/sender.ts";
+import type { ImageSender, LinkedSender } from "../../stream/sender.ts";
 import { PagerConnection } from "./pager-connection.ts";
 import { ArrivingPages } from "./arriving-pages.ts";
 import { decodePageRun, MAX_RUN_PAGES, PAGE_RUN_HEAD_BYTES } from "../pages/page-run.ts";
 import { PageSet } from "../pages/page-set.ts";
-import { SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
+import { PageSession } from "./page-session.ts";
 import { untilAborted } from "../until-aborted.ts";
 import { encodeWanted, MAX_WANTED_RUNS } from "./wanted-pages.ts";
 import { spaceOfProcess } from "../../model/address-space.ts";
@@ -44,6 +43,9 @@ export class PageFetcher implements AsyncDisposable {
   readonly #runs = Promise.withResolvers<void>();
   #session: number;
   #ended: Promise<void> | undefined;
+  #prepared: PageSession | undefined;
+  /** The round trips in which processes have waited for pages so far, and when the last one ends. */
+  readonly waits = { count: 0, roundTripMs: 0, untilMs: 0 };
 
   /** @param session 0 for the first session, which the source expects; another number after a restart of the agent */
   constructor(options: PageFetcherOptions, session: number) {
@@ -54,6 +56,12 @@ export class PageFetcher implements AsyncDisposable {
 
   get session(): number {
     return this.#session;
+  }
+
+  /** Connects to the source ahead of the blackout. */
+  prepare(): void {
+    const { host, order } = this.#options;
+    this.#prepared ??= new PageSession(host, "target", order, this.#session);
   }
 
   /**
@@ -94,6 +102,8 @@ export class PageFetcher implements AsyncDisposable {
     const { host, order, runtime } = this.#options;
     const over = new AbortController();
     const signal = AbortSignal.any([moves, over.signal]);
+    using prepared = this.#prepared;
+    this.#prepared = undefined;
     try {
       using files = new ArrivingPages(runtime.paths.images);
       // The container was so small that all of it was sent at once. There is no pager to talk to.
@@ -101,10 +111,8 @@ export class PageFetcher implements AsyncDisposable {
       using pager = await PagerConnection.open(runtime.paths.images, signal);
       const lacking = await pager.lacking();
       if (lacking.length === 0) return;
-      const ends = sessionEnds(host, "target", order, this.#session);
-      const common = { streams: host.streams, signal, idleTimeoutMs: SESSION_IDLE_MS };
-      await using receiver = await openReceiver({ ...common, ends: ends.pages });
-      await using sender = await openSender({ ...common, ends: ends.wanted });
+      using session = prepared ?? new PageSession(host, "target", order, this.#session);
+      const { receiver, sender } = await session.streams(signal);
       // The restore waits for pages, so requests are part of the blackout until the container runs.
       sender.hurry();
       await sendRequest(sender, RecordKind.MISSING_PAGES, lacking);
@@ -142,15 +150,24 @@ export class PageFetcher implements AsyncDisposable {
         await sender.write(encodeRecordHeader({ kind: RecordKind.ROUND_END }));
       } else {
         awaited = listen();
+        this.#countWait(sender.roundTripMs);
         await sendRequest(sender, RecordKind.AWAITED_PAGES, next);
       }
       await sender.flush();
     }
   }
 
+  /** Requests that are under way at the same time count once. */
+  #countWait(roundTripMs: number | undefined): void {
+    const nowMs = performance.now();
+    if (roundTripMs === undefined || nowMs < this.waits.untilMs) return;
+    Object.assign(this.waits, { count: this.waits.count + 1, roundTripMs, untilMs: nowMs + roundTripMs });
+  }
+
   /** Ends the present session, whatever its state. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#over.abort(new GodwitError("cancelled", "no more pages are needed"));
+    this.#prepared?.[Symbol.dispose]();
     await this.#ended;
   }
 }

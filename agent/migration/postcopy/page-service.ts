@@ -11,21 +11,14 @@ import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import { fairTurns } from "../../../shared/async/fair-turns.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { openReceiver } from "../../stream/receiver.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";
-import { type ImageSender, openSender } from "../../stream/sender.ts";
-import { bandwidthOf } from "../source/copy-pilot.ts";
+import type { ImageSender } from "../../stream/sender.ts";
 import { pageBuffers, spaceOf } from "../pages/page-copier.ts";
 import { PageSet } from "../pages/page-set.ts";
 import { PageWriter } from "../pages/page-writer.ts";
-import { SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
+import { PageSession } from "./page-session.ts";
 import { decodeWanted, MAX_WANTED_BYTES } from "./wanted-pages.ts";
 
-/**
- * Limits the chunks that queue for the link, to half of the usual number. When a process on the target needs a page, it has
- * to wait until all of them have arrived.
- */
-const QUEUED_CHUNKS = 8;
 /** Pages sent before looking again whether a process waits for others. */
 const BLOCK_PAGES = 64;
 const TELL_EVERY_MS = 1_000;
@@ -35,6 +28,8 @@ export interface PageServiceOptions {
   readonly runtime: ContainerRuntime;
   readonly order: MigrationOrder;
   readonly session: number;
+  /** That session, if it was opened ahead. */
+  readonly prepared?: PageSession | undefined;
   /** Called with the number of bytes sent so far, after and before compression. */
   readonly told: (sentBytes: number, rawBytes: number) => void;
   readonly signal: AbortSignal;
@@ -54,15 +49,8 @@ export async function servePages(options: PageServiceOptions): Promise<void> {
   const { host, order, session } = options;
   const over = new AbortController();
   const signal = AbortSignal.any([options.signal, over.signal]);
-  const ends = sessionEnds(host, "source", order, session);
-  const common = { streams: host.streams, signal, idleTimeoutMs: SESSION_IDLE_MS };
-  await using receiver = await openReceiver({ ...common, ends: ends.wanted });
-  await using sender = await openSender({
-    ...common,
-    ends: ends.pages,
-    leastChunks: QUEUED_CHUNKS,
-    bytesPerSecond: bandwidthOf(options),
-  });
+  using opened = options.prepared ?? new PageSession(host, "source", order, session);
+  const { receiver, sender } = await opened.streams(signal);
   // The pages that the restore waits for are part of the blackout.
   sender.hurry();
   const requests = new PageRequests(() => sender.relax());

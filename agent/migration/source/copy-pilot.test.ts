@@ -21,7 +21,7 @@ const moveWith = (costs: CostBook): OutgoingMove =>
     record: { spec: {} },
     runtime: { cgroup: { cpuUsageUsec: () => 0, limitCpu: nothing } },
     sampler: { first: Promise.resolve(), subject: nothing, [Symbol.dispose]: nothing },
-    progress: { copying: nothing },
+    progress: { copying: nothing, figures: nothing, sent: nothing },
     signal: new AbortController().signal,
   }) as unknown as OutgoingMove;
 
@@ -40,4 +40,18 @@ test("a host learns the freeze of a busy container, whose late rounds are much s
   const share = departureMs(book.costs, size, changedPages * PAGE_BYTES, rate) / frozenMs;
   expect(share).toBeGreaterThan(0.9);
   expect(share).toBeLessThan(1.1);
+});
+
+test("a move to a distant host teaches nothing that would raise the forecast for a near one", async () => {
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-costs-`);
+  const learned = async (roundTripMs: number): Promise<number[]> => {
+    const book = CostBook.open(`${folder.path}/${roundTripMs}.json`, pino({ level: "silent" }));
+    using pilot = await CopyPilot.begin(moveWith(book));
+    pilot.follow({ rawBytes: 0, sentBytes: 0, roundTripMs });
+    pilot.add({ pages: 10_000, changedPages: 10_000, heldPages: 0, tookMs: 400 + roundTripMs });
+    pilot.sent({ changedPages: 0, hashedPages: 0 }, 30 + roundTripMs / 2);
+    const size = { memoryBytes: 10_000 * PAGE_BYTES, processes: 1 };
+    return [departureMs(book.costs, size, 0, Infinity), bytesPerSecondTo(book.costs, "n2") ?? NaN];
+  };
+  expect(await learned(200)).toEqual(await learned(0));
 });

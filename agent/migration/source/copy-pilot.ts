@@ -12,6 +12,7 @@ import { forecastMessage, moveToForecast } from "../forecast/forecaster.ts";
 import { DirtyCurve } from "../../model/dirty-curve.ts";
 import {
   budgetRefusal,
+  firstMemoryDelayMs,
   type Forecast,
   forecastMove,
   freezeCosts,
@@ -38,6 +39,7 @@ import {
   leastCpuPercent,
 } from "../../model/freeze-rule.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
+import { BLACKOUT_TRIPS, ORDER_TRIPS } from "../../model/round-trips.ts";
 import type { ImageSender } from "../../stream/sender.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
 import type { OutgoingMove } from "./copy-job.ts";
@@ -54,6 +56,8 @@ const MEASURES_LINK_BYTES = 8 * 1024 * 1024;
 const MIN_SENDING = 0.25;
 /** The link has set the pace of a copy if it needs more than this share of its time. */
 const LINK_BOUND = 0.7;
+/** Costs are not learned from a freeze in which TCP's slow start may have taken longer than this. */
+const SLOW_START_NOISE_MS = 10;
 const TELL_EVERY_MS = 250;
 /**
  * A freeze is given up when the dump is not complete after this many times its budget, and at least
@@ -85,6 +89,7 @@ export class CopyPilot implements Disposable {
   #unsentFileBytes = 0;
   #busyProcesses = 0;
   #usedCpuMillis = 0;
+  #sender: Pick<ImageSender, "roundTripMs"> | undefined;
   #ticker: NodeJS.Timeout | undefined;
   #overrunTimer: NodeJS.Timeout | undefined;
 
@@ -150,13 +155,18 @@ export class CopyPilot implements Disposable {
     return performance.now() - this.#beganAtMs;
   }
 
-  /** How long the target expects the restore to take, from the last byte until the container runs. */
-  get arrivalMs(): number {
-    return this.#move?.arrivalMs ?? 0;
+  /** The time that the forecast expects outside the copy, besides the overhead: the restore, and the round trips of orders. */
+  get outsideMs(): number {
+    return (this.#move?.arrivalMs ?? 0) + ORDER_TRIPS * this.#roundTripMs;
+  }
+
+  get #roundTripMs(): number {
+    return this.#sender?.roundTripMs ?? this.#move?.roundTripMs ?? 0;
   }
 
   /** Reports the progress of the copy from now on, several times a second. */
-  follow(sender: Pick<ImageSender, "rawBytes" | "sentBytes">): void {
+  follow(sender: Pick<ImageSender, "rawBytes" | "roundTripMs" | "sentBytes">): void {
+    this.#sender = sender;
     const tell = (): void => {
       this.#inputs.progress.figures({ sentBytes: sender.sentBytes });
       this.#inputs.progress.sent(sender.rawBytes);
@@ -196,8 +206,9 @@ export class CopyPilot implements Disposable {
   }
 
   /** Learns from the first copy of files and volumes, unless the link has set its pace or the target had most of them. */
-  copiedFiles(bytes: number, tookMs: number): void {
+  copiedFiles(bytes: number, wholeMs: number): void {
     if (this.#move === undefined) return;
+    const tookMs = Math.max(wholeMs - this.#roundTripMs, wholeMs * MIN_SENDING);
     const { linkBytesPerSecond = Infinity, subject } = this.#move;
     const { host, order } = this.#inputs;
     if (bytes < subject.filesystemBytes / 4) return;
@@ -237,17 +248,20 @@ export class CopyPilot implements Disposable {
     const scannedBytes = Math.max(0, size.memoryBytes - skippedPages * PAGE_BYTES) + (size.sharedBytes ?? 0);
     // The learned cost depends on bytes alone, and is far too low for many small processes.
     const looking = Math.max(askingMs, scanMs(host.costs.costs, scannedBytes));
+    const isFirst = this.#rounds.length === 1;
+    const delayMs = this.#roundTripMs + (isFirst && this.#move ? firstMemoryDelayMs(this.#move) : 0);
     if (heldPages > 0) {
       // A round that refers to held pages measures neither the link nor the scan.
     } else if (changedBytes >= MEASURES_LINK_BYTES) {
-      const measured = changedBytes / (Math.max(tookMs - trackingMs - looking, tookMs * MIN_SENDING) / 1000);
+      const measured =
+        changedBytes / (Math.max(tookMs - trackingMs - looking - delayMs, tookMs * MIN_SENDING) / 1000);
       this.#bytesPerSecond = measured;
       // A move with a bandwidth cap does not show what the link can do, and neither do the scattered pages of a later round.
       if (bandwidthOf(this.#inputs) === 0 && changedPages >= pages / 4)
         host.costs.learn((costs) => learnRate(costs, order.peerNode, measured));
-    } else if (this.#rounds.length > 1) {
+    } else if (!isFirst) {
       const sendingMs = (changedBytes / this.#rate()) * 1000;
-      host.costs.learn((costs) => learnScan(costs, scannedBytes, tookMs - trackingMs - sendingMs));
+      host.costs.learn((costs) => learnScan(costs, scannedBytes, tookMs - trackingMs - sendingMs - delayMs));
     }
     this.#tell();
   }
@@ -287,12 +301,18 @@ export class CopyPilot implements Disposable {
    */
   sent({ changedPages, hashedPages }: { changedPages: number; hashedPages: number }, frozenMs: number): void {
     const size = { ...this.#size(), hashedBytes: hashedPages * PAGE_BYTES };
+    const move = this.#move;
     if (size.memoryBytes === 0) return;
+    if (move !== undefined && move.mode !== "precopy" && firstMemoryDelayMs(move) > SLOW_START_NOISE_MS)
+      return;
+    // Unless the stream has measured the round trip, the acknowledgement's way back is still part of this time.
+    const ownMs =
+      frozenMs - (this.#sender?.roundTripMs === undefined ? 1 : BLACKOUT_TRIPS) * this.#roundTripMs;
     const { host, order } = this.#inputs;
     // The late rounds of a busy container are much slower than the link. At their rate the changed pages would explain
     // the whole freeze, and the host would learn that the rest costs nothing.
     const rate = Math.max(this.#frozenRate(), bytesPerSecondTo(host.costs.costs, order.peerNode) ?? 0);
-    host.costs.learn((costs) => learnDeparture(costs, size, changedPages * PAGE_BYTES, rate, frozenMs));
+    host.costs.learn((costs) => learnDeparture(costs, size, changedPages * PAGE_BYTES, rate, ownMs));
   }
 
   [Symbol.dispose](): void {
@@ -332,7 +352,8 @@ export class CopyPilot implements Disposable {
 
   #freezeCosts(): { standstillMs: number; pageMs: number } {
     if (this.#move === undefined) return { standstillMs: 0, pageMs: (PAGE_BYTES / this.#rate()) * 1000 };
-    return freezeCosts(this.#size(), { ...this.#move, bytesPerSecond: this.#frozenRate() });
+    const link = { bytesPerSecond: this.#frozenRate(), roundTripMs: this.#roundTripMs };
+    return freezeCosts(this.#size(), { ...this.#move, ...link });
   }
 
   /** The bandwidth cap is lifted during the freeze. But if rounds stay far below the cap, the link is the limit. */

@@ -71,6 +71,11 @@ export async function copyContainer(job: CopyJob): Promise<CompleteCopy> {
     if (order.verify)
       await step("read all memory and files for the verification", () => frozen.sendDigests());
     await step("wait for the target to have everything", () => frozen.commit());
+    if (job.purpose.kind === "move" && sender.roundTripMs !== undefined) {
+      // The target restores the container while its acknowledgement travels back.
+      progress.endedEarlier(sender.roundTripMs / 2);
+      progress.ofWhich("half a round trip to the target", sender.roundTripMs / 2);
+    }
     await frozen.end(live.figures());
   } catch (error) {
     frozen.abort(error);

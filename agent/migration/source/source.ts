@@ -12,6 +12,7 @@ import { copyContainer } from "./copy.ts";
 import type { CrowdHistory, OutgoingMove } from "./copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { linkRateOf } from "../held-memory/offer.ts";
+import { PageSession } from "../postcopy/page-session.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
 import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
@@ -34,6 +35,8 @@ export interface CopyOutcome {
   readonly recording: Recording | undefined;
   /** The write tracking of the container's memory; see copyContainer. */
   readonly tracking: Disposable;
+  /** The first session in which the target of a post-copy asks for pages. */
+  readonly pageSession?: PageSession | undefined;
 }
 
 /**
@@ -56,6 +59,8 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   // when that is thawed: freeing its memory now would take CPU time that the target may need.
   await using failed = new AsyncDisposableStack();
   failed.defer(() => unmountAndRemove(runtime.paths.images));
+  const isPostcopy = inputs.order.mode === MigrationMode.POSTCOPY;
+  const pageSession = isPostcopy ? failed.use(new PageSession(host, "source", inputs.order, 0)) : undefined;
   const pilot = undo.use(await progress.step("make the forecast", () => CopyPilot.begin(inputs)));
   const { signal } = pilot;
   const sender = await openSender({
@@ -102,6 +107,8 @@ export async function copyToTarget(inputs: OutgoingMove, crowd: CrowdHistory): P
   progress.sent(sender.rawBytes);
   progress.figures(figuresOfWay(sender));
   progress.enter(MigrationPhase.DUMPED);
+  const directMs = sender.way === "direct" ? sender.roundTripMs : undefined;
+  host.costs.distances.moved(inputs.order.peerNode, directMs, performance.now());
   failed.move();
-  return { forecastMs: pilot.elapsedMs + pilot.arrivalMs, recording, tracking };
+  return { forecastMs: pilot.elapsedMs + pilot.outsideMs, recording, tracking, pageSession };
 }

@@ -41,6 +41,7 @@ export async function openReception(
   const volumes = undo.use(await receiveVolumes({ host, record, order }, signal));
   const lazyPages = undo.use(new LazyPages(runtime.paths.images));
   if (isPostcopy) lazyPages.begin();
+  inputs.following?.prepare();
   const segments = undo.use(segmentsOf(inputs, () => preparation.result.place));
   const loan = undo.use(host.heldMemory.lend(runtime.id, linkRateOf(host, order)));
   const receiver = undo.use(

@@ -330,7 +330,8 @@ export class Restoration implements AsyncDisposable {
     const blackoutMs = progress.tracedUntil - received.receivedAt;
     progress.figures({ resumeMs: progress.tracedUntil - this.#switchedAt, blackoutMs });
     // Other restores say nothing about the duration of moves.
-    if (origin.kind === "move") learnFrom(this.#job, blackoutMs - (this.check?.tookMs ?? 0));
+    if (origin.kind === "move")
+      learnFrom(this.#job, blackoutMs - progress.roundTripsMs - (this.check?.tookMs ?? 0));
     host.logger.info(
       { migration: migrationId, heldPackets: this.#heldPackets },
       "the container is running here",

@@ -83,17 +83,18 @@ export class SimulatedStream {
 
   probe(): void {
     const [sequence, asked] = [this.sender.cursor, (this.#asked.sent = this.sender.askedChunks)];
+    const stamp = this.#link.nowMs;
     this.#link.send(0, () => {
       if (this.#terms.isReceiverOld !== true) this.#asked.heard = asked;
       this.receiver.probe(sequence);
-      this.#credit();
+      this.#credit(this.#terms.isReceiverOld === true ? undefined : stamp);
     });
   }
 
-  #credit(): void {
+  #credit(echo?: number): void {
     const [link, sender] = [this.#link, this.sender];
     this.receiver.capacity = this.#shares.receiving.claim(this.#asked.heard);
-    const credit = this.receiver.credit();
+    const credit = { ...this.receiver.credit(), echo };
     link.at(link.nowMs + link.roundTripMs / 2, () => {
       sender.credit(credit, link.nowMs);
       const chunks = this.#shares.sending.claim(sender.wantedChunks);

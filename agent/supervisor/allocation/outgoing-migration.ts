@@ -80,12 +80,15 @@ export class OutgoingMigration implements Disposable {
     const { pageSession: session } = order;
     const before = progress.report();
     const [sentBefore, rawBefore] = [before.figures?.sentBytes ?? 0, before.bytesDone];
+    const first = this.#copied?.migrationId === order.id ? this.#copied.pageSession : undefined;
+    if (first?.number !== session) first?.[Symbol.dispose]();
     try {
       const served = servePages({
         host,
         runtime,
         order,
         session,
+        prepared: first?.number === session ? first : undefined,
         signal,
         told: (sentBytes, rawBytes) => {
           progress.figures({ sentBytes: sentBefore + sentBytes });
@@ -97,7 +100,9 @@ export class OutgoingMigration implements Disposable {
     } catch (error) {
       if (signal.aborted) return;
       const failure = GodwitError.from(error);
-      logger.warn({ err: failure, migration: order.id, session }, "stopped sending pages");
+      // The target also ends the session if the container was so small that it lacks no page.
+      const level = failure.code === "cancelled" ? "info" : "warn";
+      logger[level]({ err: failure, migration: order.id, session }, "stopped sending pages");
       // Any other failure may be transient: the target retries.
       if (failure.code === "not-found") progress.fail(failure);
     }
@@ -203,6 +208,7 @@ export class OutgoingMigration implements Disposable {
       () => this.#company.isAlone && host.costs.learn((costs) => learnOverhead(costs, overheadMs)),
       () => copied.recording && host.heldMemory.keep(copied.recording),
       () => copied.tracking[Symbol.dispose](),
+      () => copied.pageSession?.[Symbol.dispose](),
     ]);
   }
 
@@ -213,6 +219,7 @@ export class OutgoingMigration implements Disposable {
     attemptAllSync([
       () => copied?.recording && this.#container.host.heldMemory.drop(copied.recording),
       () => copied?.tracking[Symbol.dispose](),
+      () => copied?.pageSession?.[Symbol.dispose](),
     ]);
   }
 

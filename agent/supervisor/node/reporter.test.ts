@@ -5,6 +5,7 @@ import { MigrationPhase, MigrationReport, ReportReply } from "../../../proto/gen
 import { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { Blackouts } from "../../migration/blackouts.ts";
+import { Distances } from "../../migration/forecast/distances.ts";
 import type { Node } from "./node.ts";
 import { Reporter } from "./reporter.ts";
 
@@ -16,6 +17,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
   ({
     config: { node: "n1", dataDir: "/" },
     blackouts: new Blackouts(),
+    costs: { distances: new Distances() },
     cgroups: { v2Root: undefined, container: () => ({ residentBytes: () => 0 }) },
     connection: {
       request: async (subject: string) => {
@@ -146,6 +148,27 @@ test.each([
   reporter.wake();
   await vi.advanceTimersByTimeAsync(500);
   expect(reportedAt.slice(1)).toEqual([changedAt + afterMs]);
+});
+
+test.each([
+  ["a restored container", MigrationPhase.RESTORED, 50],
+  ["anything else", MigrationPhase.FAILED, 200],
+])("while a report takes 200 ms, %s (%s) is reported after %i ms", async (_, phase, afterMs) => {
+  const reportedAt: number[] = [];
+  const host = hostThat(() => {
+    reportedAt.push(performance.now());
+    return new Promise((resolve) => setTimeout(resolve, 200, accepted(0)));
+  });
+  let migration = MigrationReport.fromPartial({ id: "m", phase: MigrationPhase.RECEIVING });
+  await using reporter = new Reporter(host, NodeInfo.fromPartial({ name: "n1" }), "i");
+  const beganAt = performance.now();
+  reporter.start(Object.create(node, { migrationReports: { value: () => [migration] } }) as Node);
+  await vi.advanceTimersByTimeAsync(50);
+  migration = { ...migration, phase };
+  reporter.wake();
+  await vi.advanceTimersByTimeAsync(900);
+  expect(reportedAt.map((at) => at - beganAt)).toEqual([0, afterMs]);
+  expect(host.costs.distances.leaderMs).toBe(200);
 });
 
 test("a reporter that holds a report back closes without waiting", async () => {

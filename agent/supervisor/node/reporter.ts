@@ -58,9 +58,13 @@ const stagesOf = (migrations: readonly MigrationReport[]): string[] =>
     .filter(({ pageSession, phase }) => !PASSING.has(phase) || pageSession > 0)
     .map(({ id, pageSession, phase }) => `${id} ${pageSession} ${phase}`);
 
+const restoredIn = (node: Node): string[] =>
+  node.migrationReports().flatMap(({ id, phase }) => (phase === MigrationPhase.RESTORED ? id : []));
+
 /**
  * Reports every second, or less often if the leader of many nodes asks for that, and at once when something
  * has changed. Only one report is under way at a time; changes in the meantime are part of the next one.
+ * The exception is a report that asks for a switch, because the wait would add up to a round trip to the blackout.
  * During a move or another blackout, reports that no move needs wait for up to QUIET_MS.
  */
 export class Reporter implements AsyncDisposable {
@@ -72,6 +76,8 @@ export class Reporter implements AsyncDisposable {
   readonly #retired: string | undefined;
   #wake: PromiseWithResolvers<void> = Promise.withResolvers();
   #loop: Promise<void> = Promise.resolve();
+  /** Resolves when the answers to all reports so far have been followed. */
+  #followed: Promise<unknown> = Promise.resolve();
   #closed = false;
   #images: string[] = [];
   #imagesAtMs = 0;
@@ -116,13 +122,32 @@ export class Reporter implements AsyncDisposable {
       try {
         await this.#listImages();
         if (this.#mayWait(node)) await this.#keepQuiet(node);
-        // The leader lacks the state that this report builds upon, so it gets a full report at once.
-        if ((await this.#report(node)) === "anew") await this.#report(node);
+        await this.#reportUntilOvertaken(node);
       } catch (error) {
         // Reading the host's state failed, for example on a faulty disk. The report loop must keep running.
         this.#tell(false, `could not read this host's state: ${GodwitError.from(error).message}`);
       }
       if (!this.#closed) await this.#sleep(this.#intervalMs);
+    }
+  }
+
+  /** Returns when the answer has been followed, or as soon as another container waits for its switch. */
+  async #reportUntilOvertaken(node: Node): Promise<void> {
+    const [told, earlier] = [restoredIn(node), this.#followed];
+    // The leader may lack the state that this report builds upon. It then gets a full report at once.
+    const done = this.#report(node, earlier).then((next) =>
+      next === "anew" ? this.#report(node, earlier) : next,
+    );
+    this.#followed = Promise.allSettled([earlier, done]).then(() => undefined);
+    let hasNews = false;
+    try {
+      while ((await Promise.race([done, this.#wake.promise])) === undefined) {
+        hasNews = true;
+        this.#wake = Promise.withResolvers();
+        if (restoredIn(node).some((id) => !told.includes(id))) return;
+      }
+    } finally {
+      if (hasNews) this.wake();
     }
   }
 
@@ -161,7 +186,8 @@ export class Reporter implements AsyncDisposable {
     this.#imagesAtMs = Date.now();
   }
 
-  async #report(node: Node): Promise<"anew" | "done"> {
+  /** @param earlier answers are followed in order, so this one waits for it */
+  async #report(node: Node, earlier: Promise<unknown>): Promise<"anew" | "done"> {
     const fenceMs = this.#host.fence.armedMs;
     const { cpuMillis, pressure } = this.#use(node);
     const report = Report.fromPartial({
@@ -204,6 +230,8 @@ export class Reporter implements AsyncDisposable {
           timeout: ANSWER_WITHIN_MS,
         },
       );
+      this.#host.costs.distances.reported(performance.now() - sentAtMs);
+      await earlier;
       const reply = ReportReply.decode(message.data);
       if (reply.fullWanted) {
         this.#book.startAnew();
@@ -287,5 +315,6 @@ export class Reporter implements AsyncDisposable {
     this.#closed = true;
     this.#wake.resolve();
     await this.#loop;
+    await this.#followed;
   }
 }

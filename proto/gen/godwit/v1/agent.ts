@@ -880,6 +880,8 @@ export interface PeerProbeReply {
    * instruction.
    */
   arrivalMs: number;
+  /** Round-trip time from the target to the leader. The switch takes one, which is part of `arrival_ms`. */
+  leaderMs?: number | undefined;
 }
 
 /**
@@ -6108,13 +6110,16 @@ export const PeerProbe: MessageFns<PeerProbe> = {
 };
 
 function createBasePeerProbeReply(): PeerProbeReply {
-  return { arrivalMs: 0 };
+  return { arrivalMs: 0, leaderMs: undefined };
 }
 
 export const PeerProbeReply: MessageFns<PeerProbeReply> = {
   encode(message: PeerProbeReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.arrivalMs !== 0) {
       writer.uint32(9).double(message.arrivalMs);
+    }
+    if (message.leaderMs !== undefined) {
+      writer.uint32(241).double(message.leaderMs);
     }
     return writer;
   },
@@ -6140,6 +6145,14 @@ export const PeerProbeReply: MessageFns<PeerProbeReply> = {
             message.arrivalMs = reader.double();
             continue;
           }
+          case 30: {
+            if (tag !== 241) {
+              break;
+            }
+
+            message.leaderMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6159,6 +6172,11 @@ export const PeerProbeReply: MessageFns<PeerProbeReply> = {
         : isSet(object.arrival_ms)
         ? globalThis.Number(object.arrival_ms)
         : 0,
+      leaderMs: isSet(object.leaderMs)
+        ? globalThis.Number(object.leaderMs)
+        : isSet(object.leader_ms)
+        ? globalThis.Number(object.leader_ms)
+        : undefined,
     };
   },
 
@@ -6166,6 +6184,9 @@ export const PeerProbeReply: MessageFns<PeerProbeReply> = {
     const obj: any = {};
     if (message.arrivalMs !== 0) {
       obj.arrivalMs = floatToJson(message.arrivalMs);
+    }
+    if (message.leaderMs !== undefined) {
+      obj.leaderMs = floatToJson(message.leaderMs);
     }
     return obj;
   },
@@ -6176,6 +6197,7 @@ export const PeerProbeReply: MessageFns<PeerProbeReply> = {
   fromPartial(object: DeepPartial<PeerProbeReply>): PeerProbeReply {
     const message = createBasePeerProbeReply();
     message.arrivalMs = object.arrivalMs ?? 0;
+    message.leaderMs = object.leaderMs ?? undefined;
     return message;
   },
 };

@@ -370,7 +370,11 @@ export interface Chunk {
     | Buffer
     | undefined;
   /** In a probe: the number of chunks beyond `consumed` that would let the source fill the link. The target may allow fewer. */
-  window?: number | undefined;
+  window?:
+    | number
+    | undefined;
+  /** In a probe: the source's clock, in milliseconds. The credit that answers the probe repeats it. */
+  stamp?: number | undefined;
 }
 
 export interface Credit {
@@ -437,7 +441,11 @@ export interface Credit {
     | boolean
     | undefined;
   /** The target still fetches the image. It takes files and volumes, and the container must keep running. */
-  isPreparing?: boolean | undefined;
+  isPreparing?:
+    | boolean
+    | undefined;
+  /** The `stamp` of the probe that this credit answers. */
+  echo?: number | undefined;
 }
 
 /**
@@ -618,6 +626,7 @@ function createBaseChunk(): Chunk {
     directPort: undefined,
     directTicket: undefined,
     window: undefined,
+    stamp: undefined,
   };
 }
 
@@ -661,6 +670,9 @@ export const Chunk: MessageFns<Chunk> = {
     }
     if (message.window !== undefined) {
       writer.uint32(320).uint32(message.window);
+    }
+    if (message.stamp !== undefined) {
+      writer.uint32(329).double(message.stamp);
     }
     return writer;
   },
@@ -782,6 +794,14 @@ export const Chunk: MessageFns<Chunk> = {
             message.window = reader.uint32();
             continue;
           }
+          case 41: {
+            if (tag !== 329) {
+              break;
+            }
+
+            message.stamp = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -825,6 +845,7 @@ export const Chunk: MessageFns<Chunk> = {
         ? Buffer.from(bytesFromBase64(object.direct_ticket))
         : undefined,
       window: isSet(object.window) ? globalThis.Number(object.window) : undefined,
+      stamp: isSet(object.stamp) ? globalThis.Number(object.stamp) : undefined,
     };
   },
 
@@ -869,6 +890,9 @@ export const Chunk: MessageFns<Chunk> = {
     if (message.window !== undefined) {
       obj.window = Math.round(message.window);
     }
+    if (message.stamp !== undefined) {
+      obj.stamp = floatToJson(message.stamp);
+    }
     return obj;
   },
 
@@ -890,6 +914,7 @@ export const Chunk: MessageFns<Chunk> = {
     message.directPort = object.directPort ?? undefined;
     message.directTicket = object.directTicket ?? undefined;
     message.window = object.window ?? undefined;
+    message.stamp = object.stamp ?? undefined;
     return message;
   },
 };
@@ -914,6 +939,7 @@ function createBaseCredit(): Credit {
     giveWay: undefined,
     takesBatches: undefined,
     isPreparing: undefined,
+    echo: undefined,
   };
 }
 
@@ -972,6 +998,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.isPreparing !== undefined) {
       writer.uint32(5200).bool(message.isPreparing);
+    }
+    if (message.echo !== undefined) {
+      writer.uint32(59041).double(message.echo);
     }
     return writer;
   },
@@ -1133,6 +1162,14 @@ export const Credit: MessageFns<Credit> = {
             message.isPreparing = reader.bool();
             continue;
           }
+          case 7380: {
+            if (tag !== 59041) {
+              break;
+            }
+
+            message.echo = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1213,6 +1250,7 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.is_preparing)
         ? globalThis.Boolean(object.is_preparing)
         : undefined,
+      echo: isSet(object.echo) ? globalThis.Number(object.echo) : undefined,
     };
   },
 
@@ -1272,6 +1310,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.isPreparing !== undefined) {
       obj.isPreparing = message.isPreparing;
     }
+    if (message.echo !== undefined) {
+      obj.echo = floatToJson(message.echo);
+    }
     return obj;
   },
 
@@ -1298,6 +1339,7 @@ export const Credit: MessageFns<Credit> = {
     message.giveWay = object.giveWay ?? undefined;
     message.takesBatches = object.takesBatches ?? undefined;
     message.isPreparing = object.isPreparing ?? undefined;
+    message.echo = object.echo ?? undefined;
     return message;
   },
 };
@@ -3323,6 +3365,10 @@ function bytesFromBase64(b64: string): Uint8Array {
 
 function base64FromBytes(arr: Uint8Array): string {
   return globalThis.Buffer.from(arr).toString("base64");
+}
+
+function floatToJson(value: number | null | undefined): number | string | null | undefined {
+  return typeof value === "number" && !globalThis.Number.isFinite(value) ? globalThis.String(value) : value;
 }
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;
