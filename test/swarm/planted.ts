@@ -30,7 +30,9 @@ const SEARCH: SwarmOptions = {
 async function isFound(bug: Planted): Promise<boolean> {
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-swarm-`);
   const agentMain = agentWith(bug, folder.path, import.meta.resolve("./fixture/planted-agent.ts"));
-  const [fault] = (await runSwarm({ ...SEARCH, ...bug.search, agentMain })).faults;
+  const { faults } = await runSwarm({ ...SEARCH, ...bug.search, agentMain });
+  // A round that breaks off shows only that the bug has spoilt something.
+  const fault = faults.find(({ kind }) => kind !== "round");
   if (fault === undefined) {
     say(`${bug.name}: NOT FOUND`);
     return false;

@@ -93,8 +93,6 @@ export const runSwarm = (options: SwarmOptions): Promise<Outcome> =>
       );
     const outcomes: Outcome[] = [];
 
-    !options.stopsAtFault || outcomes.every(({ faults }) => faults.length === 0);
-
     const playDrowsy =
       drowsy === "no"
         ? undefined
