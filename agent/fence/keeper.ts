@@ -115,10 +115,10 @@ export class LeaseKeeper implements AsyncDisposable {
    * @param sentAtNs when the report was sent, by bootTimeNs: the lease begins then, not with the reply
    */
   async granted(sentAtNs: bigint, reply: ReportReply): Promise<boolean> {
-    const { fencing, lease, leaderEpoch, leaseMs } = reply;
+    const { answeredAt, fencing, lease, leaderEpoch, leaseMs } = reply;
     this.#standstills.recorded(lease?.recordedStandstills ?? []);
     const sentMs = Number(sentAtNs) / NS_PER_MS;
-    const grant = { fencing, lease, leaderEpoch, leaseMs };
+    const grant = { answeredAt, fencing, lease, leaderEpoch, leaseMs };
     return (await this.#ask((id) => ({ kind: "granted", id, sentMs, grant }))) ?? true;
   }
 

@@ -69,7 +69,7 @@ interface WithheldHosts extends ListVersion {
 }
 
 /** A leader's answer to an accepted report or beat. */
-export type Grant = Pick<ReportReply, "fencing" | "lease" | "leaderEpoch" | "leaseMs">;
+export type Grant = Pick<ReportReply, "answeredAt" | "fencing" | "lease" | "leaderEpoch" | "leaseMs">;
 
 export interface Question {
   readonly round: number;

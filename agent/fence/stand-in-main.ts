@@ -8,6 +8,7 @@ import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { LeaderClock } from "../../proto/contract/leader-clock.ts";
 import { recordedProcess } from "../../shared/linux/process.ts";
 import { IMPATIENT } from "../../shared/net/nats-patience.ts";
 import { connectToNats } from "../nats/connection.ts";
@@ -56,9 +57,10 @@ const connection = await connectToNats(
   { info: () => undefined, warn: () => undefined },
   IMPATIENT,
 );
+const clock = new LeaderClock();
 while (deadlineNs !== undefined) {
   const sentNs = bootTimeNs();
-  const reply = await sendBeat(connection, nats.node, { incarnation, known: undefined });
+  const { reply } = (await sendBeat(connection, nats.node, { incarnation, known: undefined }, clock)) ?? {};
   // Another deadline shows that the next agent has taken over.
   if ((await tell(Order.query)) !== deadlineNs || reply?.fencing === false || leaseMs === 0) break;
   if (reply !== undefined && reply.leaderEpoch >= leaderEpoch)

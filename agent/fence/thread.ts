@@ -10,6 +10,7 @@ import { parentPort, workerData } from "node:worker_threads";
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
+import { LeaderClock } from "../../proto/contract/leader-clock.ts";
 import { messageOf } from "../../shared/error.ts";
 import { CgroupTree } from "../runtime/container/cgroup.ts";
 import { CONTAINERS_CGROUP } from "../runtime/container/paths.ts";
@@ -64,6 +65,7 @@ class LeaseThread {
   readonly #file: LeaseFile;
   readonly #peersFile: PeersFile;
   readonly #lease: Lease;
+  readonly #leaderClock = new LeaderClock();
   readonly #line: LeaseLine;
   readonly #fence: HostFence;
   readonly #mainLoop: MainLoopWatch;
@@ -181,6 +183,7 @@ class LeaseThread {
   }
 
   async #grant(sentMs: number, grant: Grant): Promise<boolean> {
+    this.#leaderClock.set(sentMs, grant.answeredAt);
     const isTaken = this.#lease.granted(sentMs, grant);
     await this.#arm();
     void this.#store();
@@ -198,13 +201,14 @@ class LeaseThread {
   }
 
   /** Sends a beat, which renews the lease while none of the main loop's reports is answered. */
-  async #beat(sentMs: number): Promise<void> {
+  async #beat(atMs: number): Promise<void> {
     const connection = this.#connection;
     if (connection === undefined) return;
-    this.#beatenMs = sentMs;
+    this.#beatenMs = atMs;
     const { incarnation, nats } = this.#options;
-    const reply = await sendBeat(connection, nats.node, { incarnation, known: this.#lease.known });
-    if (reply !== undefined) await this.#grant(sentMs, reply);
+    const beat = { incarnation, known: this.#lease.known };
+    const renewal = await sendBeat(connection, nats.node, beat, this.#leaderClock);
+    if (renewal !== undefined) await this.#grant(renewal.sentMs, renewal.reply);
   }
 
   /**

@@ -23,8 +23,8 @@ import { STOPPED_FOR_SHUTDOWN } from "../../proto/contract/leaving.ts";
 const MAX_MESSAGE = 1024;
 
 /**
- * Marks nodes as lost when their lease ends, and as ready when they are back. Only accepted reports renew a
- * lease, so a lost node with a valid lease is back.
+ * Marks nodes as lost when their lease ends, and as ready when they are back. A lost node is back if a report or
+ * beat of it was accepted while the log was being told of its loss.
  * @param names the nodes to check: without news of a node, only time changes anything
  */
 export const planLeases = (
@@ -46,7 +46,7 @@ export const planLeases = (
         }),
       );
     const mayBeBack = state === NodeState.LOST && !isStolen(cluster.state, name);
-    if (mayBeBack && leftMs > 0 && observed.nodes.has(name))
+    if (mayBeBack && observed.isHeard(name, nowMs) && observed.nodes.has(name))
       commands.push(command("nodeStateChanged", { node: name, state: NodeState.READY, reason: "" }));
   }
   return commands;

@@ -30,6 +30,8 @@ export interface ObservedCluster {
   readonly migrations: ReadonlyMap<string, MigrationSeen>;
   /** When the node's lease ends. */
   leaseUntilMs(node: string): number;
+  /** Whether the node has renewed its lease itself. After an outage of the leader, even a dead one gets more time. */
+  isHeard(node: string, nowMs: number): boolean;
   /** When the last lease of a silent node has certainly ended, if its fence closes after `fenceMs`. */
   fencedFromMs(node: string, fenceMs: number): number;
   /**

@@ -250,6 +250,7 @@ export class DeltaWorld {
       leaderSinceMs,
       balancer,
       leaseUntilMs: () => 0,
+      isHeard: () => false,
       fencedFromMs: () => 0,
       withheldFromMs: () => 0,
       votersKnownTo: () => 0,

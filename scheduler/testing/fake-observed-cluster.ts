@@ -20,6 +20,9 @@ export class FakeObservedCluster implements ObservedCluster {
   leaseUntilMs(node: string): number {
     return this.leases.get(node) ?? Infinity;
   }
+  isHeard(node: string, nowMs: number): boolean {
+    return this.leaseUntilMs(node) > nowMs;
+  }
   fencedFromMs(node: string, fenceMs: number): number {
     return this.leaseUntilMs(node) + fenceMs;
   }

@@ -121,6 +121,8 @@ export class Link {
   deaf = false;
   /** True once the client has noticed that the connection is lost. It then queues what it sends. */
   noticed = false;
+  /** If set, what the process sends while it is cut off waits here, as in a socket that retransmits. */
+  stuck: { readonly sentMs: number; readonly outgoing: Outgoing }[] | undefined;
 }
 
 export class SimConnection {
@@ -296,8 +298,20 @@ export class Bus {
         this.#world.after(this.#random.between(0, withinMs), undefined, () => this.heal(connection));
   }
 
-  send(from: SimConnection, { subject, data, reply, headers }: Outgoing): void {
-    if (from.link.cut) return;
+  send(from: SimConnection, outgoing: Outgoing): void {
+    if (from.link.cut) from.link.stuck?.push({ sentMs: this.#world.nowMs, outgoing });
+    else this.#route(from, outgoing);
+  }
+
+  /** Lets the stuck messages through that are older than this, and returns their number. The link stays cut. */
+  leak(from: SimConnection, ageMs: number): number {
+    const stuck = from.link.stuck ?? [];
+    const old = stuck.splice(0, stuck.filter(({ sentMs }) => this.#world.nowMs - sentMs > ageMs).length);
+    for (const { outgoing } of old) this.#route(from, outgoing);
+    return old.length;
+  }
+
+  #route(from: SimConnection, { subject, data, reply, headers }: Outgoing): void {
     // Copy the data, because the sender may reuse its buffer.
     const bytes = Buffer.from(data);
     const kind = kindOf(subject);

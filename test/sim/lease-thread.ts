@@ -4,11 +4,10 @@
  * order.
  */
 
-import { beatEveryMs } from "../../agent/fence/beat.ts";
+import { beatEveryMs, sendBeat } from "../../agent/fence/beat.ts";
 import { Lease, type LeaseMemory } from "../../agent/fence/lease.ts";
-import { encodeBeat } from "../../proto/contract/lease-beat.ts";
-import { reportSubject } from "../../proto/contract/subjects.ts";
-import { ReportReply, type LeaseKnown } from "../../proto/gen/godwit/v1/agent.ts";
+import { LeaderClock } from "../../proto/contract/leader-clock.ts";
+import type { LeaseKnown, ReportReply } from "../../proto/gen/godwit/v1/agent.ts";
 import { context } from "./context.ts";
 import { watchFence } from "./fence.ts";
 import type { Packet } from "./host-network.ts";
@@ -21,13 +20,13 @@ import type { Process } from "./world.ts";
  * simulation slower.
  */
 const TURN_PART = 1 / 30;
-const BEAT_ANSWER_WITHIN_MS = 2_000;
 const STORE_AGAIN_MS = 2_000;
 
 export class LeaseThread {
   readonly #machine: Machine;
   readonly #owner: Process;
   readonly #lease: Lease;
+  readonly #leaderClock = new LeaderClock();
   readonly #changed: () => void;
   #beatenMs = -Infinity;
   #storing: Promise<boolean> | undefined;
@@ -70,6 +69,7 @@ export class LeaseThread {
   }
 
   granted(sentMs: number, reply: ReportReply): boolean {
+    this.#leaderClock.set(sentMs, reply.answeredAt);
     const isTaken = this.#lease.granted(sentMs, reply);
     this.#arm();
     void this.#store();
@@ -122,22 +122,13 @@ export class LeaseThread {
     }
   }
 
-  async #beat(sentMs: number): Promise<void> {
-    this.#beatenMs = sentMs;
-    const { bus } = context();
-    try {
-      const answer = await bus
-        .of(this.#owner)
-        ?.request(
-          reportSubject(this.#machine.name),
-          encodeBeat({ incarnation: this.#machine.bootedAs, known: this.known }),
-          { timeout: BEAT_ANSWER_WITHIN_MS },
-        );
-      const reply = answer === undefined ? undefined : ReportReply.decode(answer.data);
-      if (reply?.accepted === true) this.granted(sentMs, reply);
-    } catch {
-      // There is no leader or no server; the voters are asked as well.
-    }
+  async #beat(atMs: number): Promise<void> {
+    this.#beatenMs = atMs;
+    const connection = context().bus.of(this.#owner)?.asNats();
+    if (connection === undefined) return;
+    const beat = { incarnation: this.#machine.bootedAs, known: this.known };
+    const renewal = await sendBeat(connection, this.#machine.name, beat, this.#leaderClock);
+    if (renewal !== undefined) this.granted(renewal.sentMs, renewal.reply);
   }
 
   async #store(): Promise<void> {

@@ -259,6 +259,38 @@ export const PLANTED: readonly Planted[] = [
     ],
   },
   {
+    name: "late-report-counts",
+    what: "A report renews a lease however old it is",
+    seeds: "splits",
+    rewrites: [
+      {
+        file: "scheduler/leader/hosts/report-service.ts",
+        line: "if (isUnproven || this.#mayBeLate(report)) {",
+        instead: "if (isUnproven) {",
+      },
+    ],
+  },
+  {
+    name: "late-beat-counts",
+    what: "A beat renews a lease however old it is",
+    seeds: "splits",
+    rewrites: [
+      {
+        file: "scheduler/leader/hosts/report-service.ts",
+        line: "if (this.#mayBeLate(beat)) {",
+        instead: "if (false) {",
+      },
+    ],
+  },
+  {
+    name: "grace-revives",
+    what: "The extra time that hosts get after a pause of the leader makes lost ones ready",
+    seeds: "splits",
+    rewrites: [
+      { file: "scheduler/plan/observe.ts", line: "observed.isHeard(name, nowMs)", instead: "leftMs > 0" },
+    ],
+  },
+  {
     name: "no-quorum",
     what: "A host goes on when any one voter vouches for it",
     rewrites: [

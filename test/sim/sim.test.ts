@@ -35,7 +35,7 @@ const RESTART_SEED = 2_500_145;
 /** The seeds are arbitrary but fixed, so that a failure is caused by the change under test. */
 const FIRST_SEED = 50_001;
 /** Only one seed in hundreds stops a restore. If a change of timing takes that from this one, look for another. */
-const RARE_SEED = 50_321;
+const RARE_SEED = 50_162;
 
 /** Number of seeds that are run again, in a new thread and in another order. */
 const AGAIN = 2;
@@ -89,6 +89,7 @@ describe("simulation", () => {
     ["outage after a clearance", 1],
     ["stop of a restore", 1],
     ["hosts are cut off over and over", 10],
+    ["old reports arrive", 10],
     ["nodeFenced", 10],
     ["nodeStoodStill", 10],
     ["dump rehearsed", 50],

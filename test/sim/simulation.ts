@@ -4,13 +4,14 @@ import { SimCluster } from "./cluster.ts";
 import { shuffleGroup } from "./everything/sleeping-group.ts";
 import { scheduleFaults } from "./faults.ts";
 import { scheduleInterruptions } from "./interruptions.ts";
+import { leakLateReports } from "./late-reports.ts";
 import { Operator } from "./operator.ts";
 import { scheduleOutage } from "./outage.ts";
 import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
 import { scheduleSleep } from "./sleep/events.ts";
 import { loseSleeper } from "./sleep/lost-sleeper.ts";
-import { hasEverything, hasShutdowns } from "./seed-kind.ts";
+import { hasEverything, hasShutdowns, POWER_OFFSET } from "./seed-kind.ts";
 import { scheduleShutdowns } from "./shutdowns.ts";
 import { scheduleSplits } from "./splits.ts";
 import { scheduleDeafLeaders } from "./deaf-leaders.ts";
@@ -87,6 +88,10 @@ export const simulate = async (
   cluster.heal();
   const checkNobodyWaited = await cluster.power?.end(operator);
   let open = await settle(cluster);
+  if (open === undefined && cluster.kind === "splits" && seed < POWER_OFFSET) {
+    await leakLateReports(cluster);
+    open = await settle(cluster);
+  }
   if (open === undefined && cluster.hasSleep && (await loseSleeper(cluster, operator)))
     open = await settle(cluster);
   if (open === undefined && hasEverything(seed) && hasSharers(seed)) {

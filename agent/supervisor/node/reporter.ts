@@ -5,6 +5,7 @@ import type { Logger } from "pino";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { expiriesOf } from "../../../shared/net/certificate-expiry.ts";
+import { ANSWER_WITHIN_MS, LeaderClock } from "../../../proto/contract/leader-clock.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { ReportBook } from "../../../proto/contract/report-book.ts";
 import { reportSubject } from "../../../proto/contract/subjects.ts";
@@ -14,6 +15,7 @@ import {
   Report,
   ReportReply,
 } from "../../../proto/gen/godwit/v1/agent.ts";
+import { NS_PER_MS } from "../../fence/messages.ts";
 import { tellable } from "../../model/tellable.ts";
 import { bootTimeNs } from "../../native/clocks.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
@@ -32,7 +34,6 @@ import { groupPressure, hostPressure } from "../pressure.ts";
 const INTERVAL_MS = 1_000;
 /** Minimum number of reports per lease, whatever the leader asks for: the lease must survive a lost report. */
 const REPORTS_PER_LEASE = 3;
-const ANSWER_WITHIN_MS = 3_000;
 /** A move delays a report for no longer than this. */
 const QUIET_MS = 200;
 /** The host's usage is cached for this long: measuring reads every container's cgroup, and a move causes a dozen reports. */
@@ -86,6 +87,7 @@ export class Reporter implements AsyncDisposable {
   #knownStages: readonly string[] = [];
   #intervalMs = INTERVAL_MS;
   readonly #book: ReportBook;
+  readonly #leaderClock = new LeaderClock();
   readonly #ownLimits = new OwnLimits();
   readonly #rights: NatsRights;
   /** Labels in the configuration that are ignored, and why. */
@@ -134,7 +136,7 @@ export class Reporter implements AsyncDisposable {
   /** Returns when the answer has been followed, or as soon as another container waits for its switch. */
   async #reportUntilOvertaken(node: Node): Promise<void> {
     const [told, earlier] = [restoredIn(node), this.#followed];
-    // The leader may lack the state that this report builds upon. It then gets a full report at once.
+    // The leader may lack the state that this report builds upon, or proof that it is recent. It then gets a full one at once.
     const done = this.#report(node, earlier).then((next) =>
       next === "anew" ? this.#report(node, earlier) : next,
     );
@@ -221,6 +223,9 @@ export class Reporter implements AsyncDisposable {
     // scheduler expects.
     const sentAtNs = bootTimeNs();
     const sentAtMs = performance.now();
+    // The boot clock also counts the time in which this machine was suspended.
+    const bootMs = Number(sentAtNs) / NS_PER_MS;
+    report.sentAt = this.#leaderClock.at(bootMs);
     this.#intervalMs = INTERVAL_MS;
     try {
       const message = await this.#connection.request(
@@ -233,6 +238,7 @@ export class Reporter implements AsyncDisposable {
       this.#host.costs.distances.reported(performance.now() - sentAtMs);
       await earlier;
       const reply = ReportReply.decode(message.data);
+      this.#leaderClock.set(bootMs, reply.answeredAt);
       if (reply.fullWanted) {
         this.#book.startAnew();
         return "anew";

@@ -6,10 +6,12 @@ import { encoded } from "../../../proto/encoded.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { checkLabels } from "../../../proto/contract/node-labels.ts";
 import { ALL_REPORTS_SUBJECT, nodeOfReport, reportSubject } from "../../../proto/contract/subjects.ts";
+import { isRecent } from "../../../proto/contract/leader-clock.ts";
 import { decodeBeat } from "../../../proto/contract/lease-beat.ts";
 import {
   Report,
   ReportReply,
+  type LeaderTime,
   type LeaseBeat,
   type LeaseKnown,
   type LeaseTerms,
@@ -144,7 +146,7 @@ export class ReportService implements Disposable {
    * and another leader may answer.
    */
   async #answer(message: Incoming): Promise<void> {
-    const { leading, logger, reports } = this.#options;
+    const { cluster, leading, logger, reports } = this.#options;
     if (!leading()) {
       this.#hear(message);
       return;
@@ -160,6 +162,13 @@ export class ReportService implements Disposable {
       return;
     }
     const name = report.info?.name ?? nodeOfReport(message.subject);
+    // Agents before 0.5 date nothing. A lost one proves that it is back by sending the full report that it is asked for.
+    const isUnproven =
+      report.sentAt === undefined && report.base !== 0 && cluster.state.nodes[name]?.state === NodeState.LOST;
+    if (isUnproven || this.#mayBeLate(report)) {
+      this.#reply(message, { accepted: false, fullWanted: true });
+      return;
+    }
     const known = reports.nodes.get(name);
     // A report of changes omits an unchanged NodeInfo. If this leader does not have it, the agent must send a full report.
     const isSame = known?.place.incarnation === report.incarnation;
@@ -181,6 +190,16 @@ export class ReportService implements Disposable {
     else this.#receiveReport(message, name, report);
   }
 
+  get #now(): LeaderTime {
+    const { cluster, machine } = this.#options;
+    return { leaderEpoch: cluster.state.epoch, ms: machine.monotonicMs() };
+  }
+
+  /** TCP repeats a message for minutes, also when its sender has long given up or died. Such a one is no sign of life. */
+  #mayBeLate({ sentAt }: Report | LeaseBeat): boolean {
+    return sentAt !== undefined && !isRecent(sentAt, this.#now, this.#options.leaseMs);
+  }
+
   /**
    * Notes that a host has spoken, even when it gets no answer. Otherwise a host whose messages all arrive while
    * this leader briefly doubts that it leads would be called lost.
@@ -189,19 +208,22 @@ export class ReportService implements Disposable {
     const { cluster, nowMs, reports } = this.#options;
     const name = nodeOfReport(message.subject);
     const node = cluster.state.nodes[name];
-    const beat = beatIn(message);
-    const report = beat === undefined ? this.#decode(message) : undefined;
-    if (typeof report === "string") return;
-    const incarnation = beat?.incarnation ?? report?.incarnation;
-    if (node?.state === NodeState.READY && node.incarnation === incarnation)
-      reports.hear(name, beat?.known ?? report?.lease, nowMs());
+    const said = beatIn(message) ?? this.#decode(message);
+    if (typeof said === "string" || this.#mayBeLate(said)) return;
+    if (node?.state === NodeState.READY && node.incarnation === said.incarnation)
+      reports.hear(name, "known" in said ? said.known : said.lease, nowMs());
   }
 
   /**
    * Renews the lease of a host whose agent may be too busy to report. A host that the log calls lost has to
    * report: only the answer to that says which of its containers are still its own.
    */
-  #answerBeat(message: Incoming, { incarnation, known }: LeaseBeat): void {
+  #answerBeat(message: Incoming, beat: LeaseBeat): void {
+    if (this.#mayBeLate(beat)) {
+      this.#reply(message, { accepted: false, fullWanted: true });
+      return;
+    }
+    const { incarnation, known } = beat;
     const { cluster, leaseMs, nowMs, reports } = this.#options;
     const name = nodeOfReport(message.subject);
     const node = cluster.state.nodes[name];
@@ -302,7 +324,7 @@ export class ReportService implements Disposable {
   /** @param desired the encoded orders, if there are any for this answer */
   #reply(message: Incoming, reply: Partial<ReportReply>, desired?: Uint8Array): void {
     const parts = desired === undefined ? [] : [{ tag: DESIRED_TAG, bytes: desired }];
-    message.respond(encoded(ReportReply, { ...NO_REPLY, ...reply }, parts));
+    message.respond(encoded(ReportReply, { ...NO_REPLY, ...reply, answeredAt: this.#now }, parts));
   }
 
   #decode(message: Incoming): Report | string {

@@ -58,6 +58,9 @@ export class Reports implements ObservedCluster {
   leaseUntilMs(node: string): number {
     return this.#heardMs(node) + this.#leaseMs;
   }
+  isHeard(node: string, nowMs: number): boolean {
+    return nowMs - (this.#lastHeardMs.get(node) ?? -Infinity) < this.#leaseMs;
+  }
   /**
    * Returns the rest of the lease as it is shown to operators. It leaves out the extra time for which a new
    * leader waits, in case an earlier one has renewed leases.
@@ -87,8 +90,7 @@ export class Reports implements ObservedCluster {
    */
   mutedForMs(node: string, nowMs: number): number {
     const silentMs = nowMs - Math.max(this.leaderSinceMs, this.#lastReportMs.get(node) ?? -Infinity);
-    const isHeard = nowMs - (this.#lastHeardMs.get(node) ?? -Infinity) < this.#leaseMs;
-    return isHeard && silentMs >= this.#leaseMs ? silentMs : 0;
+    return this.isHeard(node, nowMs) && silentMs >= this.#leaseMs ? silentMs : 0;
   }
   /** Marks hosts whose agents do not report. They get new containers last, until their next report. */
   findMuted(cluster: Cluster, nowMs: number): void {

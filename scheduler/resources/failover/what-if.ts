@@ -95,6 +95,7 @@ function play(copy: Cluster, { nodes }: ObservedNodes, loss: Loss): Played {
   const seen: ObservedCluster = {
     ...{ nodes, fresh: new Set(), migrations: new Map(), leaderSinceMs: nowMs },
     leaseUntilMs: () => nowMs + leaseMs,
+    isHeard: () => true,
     fencedFromMs: () => nowMs,
     withheldFromMs: () => nowMs,
     votersKnownTo: () => 0,

@@ -412,7 +412,11 @@ export interface Report {
    * An earlier incarnation of this machine that has shut down with no container running, and never reports again. If it
    * is the node's present one, its lease need not be waited for.
    */
-  retiredIncarnation?: string | undefined;
+  retiredIncarnation?:
+    | string
+    | undefined;
+  /** Absent: this agent is older than version 0.5. */
+  sentAt?: LeaderTime | undefined;
 }
 
 /**
@@ -473,7 +477,22 @@ export interface LeaseTerms {
  */
 export interface LeaseBeat {
   incarnation: string;
-  known: LeaseKnown | undefined;
+  known:
+    | LeaseKnown
+    | undefined;
+  /** See Report. */
+  sentAt?: LeaderTime | undefined;
+}
+
+/**
+ * A time by the monotonic clock of one leader. Each answer has that clock's reading, and a host counts on from
+ * there to date its next reports and beats. So a leader knows their age without synchronized clocks. One that is
+ * late, or is not dated by this leader's clock, renews nothing and is answered with full_wanted.
+ */
+export interface LeaderTime {
+  /** 0: no leader has told the host its time yet */
+  leaderEpoch: number;
+  ms: number;
 }
 
 export interface Usage {
@@ -609,8 +628,8 @@ export interface ReportReply {
    */
   acknowledged: number;
   /**
-   * The report was refused because it builds on one that this leader does not have. A full report must follow
-   * at once.
+   * The report was refused because it builds on one that this leader does not have, or may be late. A full report
+   * must follow at once; after a beat, another beat.
    */
   fullWanted: boolean;
   /** Time until the next report if nothing changes before. 0: one second. */
@@ -634,7 +653,11 @@ export interface ReportReply {
     | LeavingTerms
     | undefined;
   /** See ShutdownDrainSet. */
-  shutdownDeadlineSeconds?: number | undefined;
+  shutdownDeadlineSeconds?:
+    | number
+    | undefined;
+  /** Absent: this leader is older than version 0.5. */
+  answeredAt?: LeaderTime | undefined;
 }
 
 /**
@@ -1051,6 +1074,7 @@ function createBaseReport(): Report {
     leaving: undefined,
     hasJustBooted: undefined,
     retiredIncarnation: undefined,
+    sentAt: undefined,
   };
 }
 
@@ -1170,6 +1194,9 @@ export const Report: MessageFns<Report> = {
     }
     if (message.retiredIncarnation !== undefined) {
       writer.uint32(27202).string(message.retiredIncarnation);
+    }
+    if (message.sentAt !== undefined) {
+      LeaderTime.encode(message.sentAt, writer.uint32(28002).fork()).join();
     }
     return writer;
   },
@@ -1493,6 +1520,14 @@ export const Report: MessageFns<Report> = {
             message.retiredIncarnation = reader.string();
             continue;
           }
+          case 3500: {
+            if (tag !== 28002) {
+              break;
+            }
+
+            message.sentAt = LeaderTime.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1632,6 +1667,11 @@ export const Report: MessageFns<Report> = {
         : isSet(object.retired_incarnation)
         ? globalThis.String(object.retired_incarnation)
         : undefined,
+      sentAt: isSet(object.sentAt)
+        ? LeaderTime.fromJSON(object.sentAt)
+        : isSet(object.sent_at)
+        ? LeaderTime.fromJSON(object.sent_at)
+        : undefined,
     };
   },
 
@@ -1748,6 +1788,9 @@ export const Report: MessageFns<Report> = {
     if (message.retiredIncarnation !== undefined) {
       obj.retiredIncarnation = message.retiredIncarnation;
     }
+    if (message.sentAt !== undefined) {
+      obj.sentAt = LeaderTime.toJSON(message.sentAt);
+    }
     return obj;
   },
 
@@ -1801,6 +1844,9 @@ export const Report: MessageFns<Report> = {
       : undefined;
     message.hasJustBooted = object.hasJustBooted ?? undefined;
     message.retiredIncarnation = object.retiredIncarnation ?? undefined;
+    message.sentAt = (object.sentAt !== undefined && object.sentAt !== null)
+      ? LeaderTime.fromPartial(object.sentAt)
+      : undefined;
     return message;
   },
 };
@@ -2178,7 +2224,7 @@ export const LeaseTerms: MessageFns<LeaseTerms> = {
 };
 
 function createBaseLeaseBeat(): LeaseBeat {
-  return { incarnation: "", known: undefined };
+  return { incarnation: "", known: undefined, sentAt: undefined };
 }
 
 export const LeaseBeat: MessageFns<LeaseBeat> = {
@@ -2188,6 +2234,9 @@ export const LeaseBeat: MessageFns<LeaseBeat> = {
     }
     if (message.known !== undefined) {
       LeaseKnown.encode(message.known, writer.uint32(18).fork()).join();
+    }
+    if (message.sentAt !== undefined) {
+      LeaderTime.encode(message.sentAt, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -2221,6 +2270,14 @@ export const LeaseBeat: MessageFns<LeaseBeat> = {
             message.known = LeaseKnown.decode(reader, reader.uint32());
             continue;
           }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.sentAt = LeaderTime.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2237,6 +2294,11 @@ export const LeaseBeat: MessageFns<LeaseBeat> = {
     return {
       incarnation: isSet(object.incarnation) ? globalThis.String(object.incarnation) : "",
       known: isSet(object.known) ? LeaseKnown.fromJSON(object.known) : undefined,
+      sentAt: isSet(object.sentAt)
+        ? LeaderTime.fromJSON(object.sentAt)
+        : isSet(object.sent_at)
+        ? LeaderTime.fromJSON(object.sent_at)
+        : undefined,
     };
   },
 
@@ -2247,6 +2309,9 @@ export const LeaseBeat: MessageFns<LeaseBeat> = {
     }
     if (message.known !== undefined) {
       obj.known = LeaseKnown.toJSON(message.known);
+    }
+    if (message.sentAt !== undefined) {
+      obj.sentAt = LeaderTime.toJSON(message.sentAt);
     }
     return obj;
   },
@@ -2260,6 +2325,98 @@ export const LeaseBeat: MessageFns<LeaseBeat> = {
     message.known = (object.known !== undefined && object.known !== null)
       ? LeaseKnown.fromPartial(object.known)
       : undefined;
+    message.sentAt = (object.sentAt !== undefined && object.sentAt !== null)
+      ? LeaderTime.fromPartial(object.sentAt)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseLeaderTime(): LeaderTime {
+  return { leaderEpoch: 0, ms: 0 };
+}
+
+export const LeaderTime: MessageFns<LeaderTime> = {
+  encode(message: LeaderTime, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.leaderEpoch !== 0) {
+      writer.uint32(8).uint64(message.leaderEpoch);
+    }
+    if (message.ms !== 0) {
+      writer.uint32(17).double(message.ms);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LeaderTime {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLeaderTime();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.leaderEpoch = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.ms = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): LeaderTime {
+    return {
+      leaderEpoch: isSet(object.leaderEpoch)
+        ? globalThis.Number(object.leaderEpoch)
+        : isSet(object.leader_epoch)
+        ? globalThis.Number(object.leader_epoch)
+        : 0,
+      ms: isSet(object.ms) ? globalThis.Number(object.ms) : 0,
+    };
+  },
+
+  toJSON(message: LeaderTime): unknown {
+    const obj: any = {};
+    if (message.leaderEpoch !== 0) {
+      obj.leaderEpoch = Math.round(message.leaderEpoch);
+    }
+    if (message.ms !== 0) {
+      obj.ms = floatToJson(message.ms);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<LeaderTime>): LeaderTime {
+    return LeaderTime.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LeaderTime>): LeaderTime {
+    const message = createBaseLeaderTime();
+    message.leaderEpoch = object.leaderEpoch ?? 0;
+    message.ms = object.ms ?? 0;
     return message;
   },
 };
@@ -3505,6 +3662,7 @@ function createBaseReportReply(): ReportReply {
     volumeFates: undefined,
     leaving: undefined,
     shutdownDeadlineSeconds: undefined,
+    answeredAt: undefined,
   };
 }
 
@@ -3557,6 +3715,9 @@ export const ReportReply: MessageFns<ReportReply> = {
     }
     if (message.shutdownDeadlineSeconds !== undefined) {
       writer.uint32(22408).uint32(message.shutdownDeadlineSeconds);
+    }
+    if (message.answeredAt !== undefined) {
+      LeaderTime.encode(message.answeredAt, writer.uint32(28002).fork()).join();
     }
     return writer;
   },
@@ -3702,6 +3863,14 @@ export const ReportReply: MessageFns<ReportReply> = {
             message.shutdownDeadlineSeconds = reader.uint32();
             continue;
           }
+          case 3500: {
+            if (tag !== 28002) {
+              break;
+            }
+
+            message.answeredAt = LeaderTime.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3768,6 +3937,11 @@ export const ReportReply: MessageFns<ReportReply> = {
         : isSet(object.shutdown_deadline_seconds)
         ? globalThis.Number(object.shutdown_deadline_seconds)
         : undefined,
+      answeredAt: isSet(object.answeredAt)
+        ? LeaderTime.fromJSON(object.answeredAt)
+        : isSet(object.answered_at)
+        ? LeaderTime.fromJSON(object.answered_at)
+        : undefined,
     };
   },
 
@@ -3821,6 +3995,9 @@ export const ReportReply: MessageFns<ReportReply> = {
     if (message.shutdownDeadlineSeconds !== undefined) {
       obj.shutdownDeadlineSeconds = Math.round(message.shutdownDeadlineSeconds);
     }
+    if (message.answeredAt !== undefined) {
+      obj.answeredAt = LeaderTime.toJSON(message.answeredAt);
+    }
     return obj;
   },
 
@@ -3853,6 +4030,9 @@ export const ReportReply: MessageFns<ReportReply> = {
       ? LeavingTerms.fromPartial(object.leaving)
       : undefined;
     message.shutdownDeadlineSeconds = object.shutdownDeadlineSeconds ?? undefined;
+    message.answeredAt = (object.answeredAt !== undefined && object.answeredAt !== null)
+      ? LeaderTime.fromPartial(object.answeredAt)
+      : undefined;
     return message;
   },
 };
