@@ -13,6 +13,7 @@ import { missing } from "./spoken/missing.ts";
 import { storedFolder, unpack } from "./stored/archive.ts";
 import { contextsOf } from "./stored/contexts.ts";
 import { clusterOf, hostOf, stateOf } from "./stored/host.ts";
+import { ingressOf } from "./stored/ingress.ts";
 import {
   backupsOf,
   outliveRetention,
@@ -169,5 +170,35 @@ describe.for(releasesSince("v3"))("$name", (release) => {
   test("a user's contexts lead to the same clusters with the same credentials", async () => {
     const found = await contextsOf(REPOSITORY, await unpacked(release, "outside"));
     expect(missing(await recorded(release, "contexts.yaml"), asJson(found))).toEqual([]);
+  });
+});
+
+describe.for(releasesSince("v4"))("$name", (release) => {
+  test(
+    "the proxy has its routes, and certificates from a secret and in its volume's replica",
+    SLOW,
+    async () => {
+      const cluster = await clusterOf(REPOSITORY, await unpacked(release, "log"));
+      const [outside, replicas] = [await unpacked(release, "outside"), await unpacked(release, "replicas")];
+      const found = await ingressOf(REPOSITORY, outside, replicas, cluster);
+      expect(found).toMatchObject({ obtained: { "pages.localhost": {} }, uploaded: { "own.localhost": {} } });
+      expect(missing(await recorded(release, "ingress.yaml"), asJson(found))).toEqual([]);
+    },
+  );
+
+  // The tests above compare with these files, so they prove only what is in them.
+  test("the recording has isolated containers, XFS replicas, a built image and a followed folder", async () => {
+    const isolated = {
+      record: { spec: { sandbox: { isolated: true, idSlot: expect.any(Number) as number } } },
+    };
+    expect(await recorded(release, "host.yaml")).toMatchObject({
+      containers: { walled: isolated, dozer: isolated },
+    });
+    expect(await recorded(release, "sleepers.yaml")).toHaveProperty("dozer");
+    const onXfs = { "content.pages": { notes: { fileSystem: "xfs" } } };
+    expect(await recorded(release, "volumes.yaml")).toMatchObject({ volumes: onXfs, replicas: onXfs });
+    // No host runs, so this needs the image's record of its inputs, and the stored listing of the folder.
+    const answers = await recorded<Answers>(release, "answers.yaml");
+    expect(answers["diff pages.yaml"]).toBe("= volume content.pages: no change\n= front.pages: no change\n");
   });
 });

@@ -15,16 +15,17 @@ export interface Release {
   readonly name: string;
   readonly commit: string;
 }
-export const NEWEST: Release = { name: "v3", commit: "16aaeab6" };
-/** Later versions must support the programs, data and running clusters of each of these. */
+export const NEWEST: Release = { name: "v4", commit: "889424da" };
+/** Later versions must support the programs and data of each of these, and the running clusters of the newest. */
 export const RELEASES: readonly Release[] = [
   { name: "v1", commit: "434a5e6" },
   { name: "v2", commit: "d7223d00" },
+  { name: "v3", commit: "16aaeab6" },
   NEWEST,
 ];
 
 /** Returns this release and the later ones. */
-export const releasesSince = (name: "v2" | "v3"): Release[] =>
+export const releasesSince = (name: "v2" | "v3" | "v4"): Release[] =>
   RELEASES.slice(RELEASES.findIndex((one) => one.name === name));
 
 export interface Tree extends AsyncDisposable {

@@ -307,6 +307,35 @@ direct-moves -o json
 direct-moves on
 access revoke --force cert:anna
 audit --who cert:anna --call Run --result ok --about web
+run -d --isolated --add-host db=192.0.2.7 --group-add audio --route shop.example.org --route example.org/api,port=8080,certificate=pair --name web nginx
+update --route shop.example.org web
+update --unroute example.org web
+update --isolated --restart web
+update --no-isolated --restart web
+apply --dry-run --build --no-cache --overwrite built.yaml
+apply --dry-run --no-build -o json built.yaml
+apply --dry-run --no-build -o json routed.yaml
+diff --build --no-cache --overwrite built.yaml
+diff --no-build built.yaml
+convert --services compose.yaml
+kept ls --all -o json
+kept rm --now k1
+network share -o json back team
+network share --end back team
+ingress on -o json --acme https://ca.example.org/directory --email ops@example.org --acme-root root.pem
+ingress on --internal
+ingress show -o json
+ingress root
+ingress off
+route ls -o json --project team
+migrations --trace --whole m1
+project set --isolated --container-memory 256m --container-pids 500 --container-disk 1g --domain example.org team
+project set --no-isolated --any-domain team
+failover --lease 10s
+what-if -o json n1 rack=a
+protect -o json
+protect --copies 2 --backup-every 24h team
+protect --reset team
 context add --api unix:/nonexistent/api.sock other
 context use other
 context ls -o json

@@ -31,6 +31,8 @@ const TEXTS: { readonly [field: string]: string } = {
   "ServiceChange.action": "update",
   "Volume.moveError": "",
   "VolumeInfo.fault": "",
+  "IngressInfo.problem": "",
+  "ContainerInfo.settingsFailure": "",
   address: "10.88.0.5/16",
   container: "web",
   from: "n1",

@@ -21,7 +21,7 @@ import { tablesOf, type Tables } from "./tables.ts";
 const VERSION_FOLDER = spokenFolder(NEWEST);
 /** These commands work on machines or with other services than the API. Only their flags are recorded. */
 const WITHOUT_API =
-  /^(godwit|dev|init|join|leave|doctor|certificate|control-plane|upgrade|cluster|login|logout|access invite|image pull|node leaving --agent-config)\b/;
+  /^(godwit|dev|init|join|leave|doctor|certificate|control-plane|upgrade|cluster|login|logout|access invite|image (pull|build)|report|node leaving --agent-config)\b/;
 
 const write = (name: string, text: string): Promise<void> => writeFile(join(VERSION_FOLDER, name), text);
 const lines = (list: readonly string[]): string => `${list.join("\n")}\n`;

@@ -11,8 +11,9 @@ import { checkOut, NEWEST } from "../tree.ts";
 import { storedFolder, unpack } from "./archive.ts";
 import { contextsOf } from "./contexts.ts";
 import { clusterOf, hostOf } from "./host.ts";
+import { ingressOf } from "./ingress.ts";
 import { backupsOf, restoreCluster, secretsOf, settingsOf, USES, usesOf } from "./outside.ts";
-import { answersOf, QUESTIONS, steady } from "./questions.ts";
+import { answersOf, QUESTIONS, steady, switchedOffMs } from "./questions.ts";
 import { sleepersOf } from "./sleepers.ts";
 import { volumesOf } from "./volumes.ts";
 
@@ -37,6 +38,8 @@ export async function describe(tree: string): Promise<void> {
     volumes: await volumesOf(tree, folder("host/data/volumes"), "n1", state),
     replicas: await volumesOf(tree, folder("replicas"), "n2", state),
   });
+  await unpack(NEWEST, "replicas", folder("proxy"));
+  await write("ingress.yaml", await ingressOf(tree, outside, folder("proxy"), cluster));
   await write("outside.yaml", {
     secrets: await secretsOf(tree, outside, state),
     backups: await backupsOf(tree, outside),
@@ -44,6 +47,7 @@ export async function describe(tree: string): Promise<void> {
   });
   const interview = {
     questions: QUESTIONS,
+    clockMs: switchedOffMs(state),
     settings: await settingsOf(outside),
     more: (address: string) => usesOf(tree, outside, address, USES),
   };

@@ -36,6 +36,7 @@ export const USES = [
   "backup get db /data/plain -",
   "job logs migrate.shop",
   "diff shop.yaml",
+  "diff pages.yaml",
 ];
 
 /** Uses the token, and runs some of `USES`. */

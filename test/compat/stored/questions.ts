@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { JsonValue } from "@bufbuild/protobuf";
+import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import type { NatsServer } from "../../support/nats-server.ts";
 import { documentsOf, speak } from "../spoken/conversation.ts";
 import { withStore } from "./host.ts";
@@ -16,7 +17,9 @@ import { withStore } from "./host.ts";
 /** Questions for a new recording. Tests ask those that a recording has answers to. */
 export const QUESTIONS = [
   "ps",
-  ...["web", "files", "pinned", "moved", "guarded", "db", "sleeper"].map((name) => `inspect ${name}`),
+  ...["web", "files", "pinned", "moved", "guarded", "db", "sleeper", "walled", "dozer"].map(
+    (name) => `inspect ${name}`,
+  ),
   "service ls",
   "service inspect site",
   "project ls",
@@ -51,11 +54,20 @@ export const QUESTIONS = [
   "drain-on-shutdown",
   "verify-moves",
   "direct-moves",
+  "service inspect front.pages",
+  "volume inspect content.pages",
+  "ingress show",
+  "route ls",
+  "protect",
 ].map((line) => `${line} -o json`);
 const CLOCK = new URL("../clock.ts", import.meta.url).pathname;
 /** Number of attempts until the API leads. */
 const ATTEMPTS = 120;
 const ATTEMPT_MS = 500;
+
+/** Returns when the last move began. A scheduler whose clock is a minute later would begin further ones. */
+export const switchedOffMs = ({ migrations }: Cluster["state"]): number =>
+  Math.max(...Object.values(migrations).map(({ startedAtMs }) => startedAtMs));
 
 export interface Answers {
   readonly [question: string]: JsonValue;

@@ -3,7 +3,7 @@
  * operation on a real cluster of that version, switches it off, and packs its folders.
  */
 
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { cp, mkdir, mkdtemp, readFile, readlink, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,9 @@ import { pack, storedFolder } from "./archive.ts";
 import { backUpCluster } from "./cluster-backup.ts";
 import { storeContexts } from "./contexts.ts";
 import { describe } from "./describe.ts";
-import { answersOf } from "./questions.ts";
+import { stateOf } from "./host.ts";
+import { answersOf, switchedOffMs } from "./questions.ts";
+import { imagePath } from "../../e2e/image-path.ts";
 import { until } from "../../support/until.ts";
 
 const run = promisify(execFile);
@@ -52,6 +54,16 @@ networks: { inner: {} }
 configs: { greeting: { text: hello } }
 `;
 
+const PAGES = `
+application: pages
+services:
+  front:
+    build: { context: context, args: { MODE: production } }
+    container: { image: front, stopGrace: 1s, isolated: true, volumes: ["content:/volume"], routes: [pages.localhost] }
+volumes: { content: { from: content, follow: true, size: 256m, copies: 2 } }
+`;
+const DOCKERFILE = "FROM tiny\nARG MODE\nCOPY built /etc/built\nENV MODE=$MODE\n";
+
 // The recordings must not name this machine. restic notes the host name, and agents report the kernel's release.
 if ((await readlink("/proc/self/ns/uts")) === (await readlink(`/proc/${process.ppid}/ns/uts`)))
   throw new Error("run this with 'unshare --uts'");
@@ -61,8 +73,16 @@ await tree.patch("agent/supervisor/node/host-info.ts", "kernel: release()", 'ker
 const main = join(tree.folder, "services/cli/main.ts");
 const scratch = await mkdtemp(join(tmpdir(), "godwit-compat-"));
 const outside = join(scratch, "outside");
+const [proxyImage, proxyFiles] = [join(scratch, "ingress.tar"), join(scratch, "certificates.tar")];
+await tree.patch("services/api/ingress/proxy.ts", /`.*\/images\/ingress\.tar`/g, JSON.stringify(proxyImage));
 
-const env = { ...process.env, GODWIT_DEV_DATA: DATA, GODWIT_API: `unix:${DATA}/run/api.sock` };
+const env = {
+  ...process.env,
+  GODWIT_DEV_DATA: DATA,
+  GODWIT_API: `unix:${DATA}/run/api.sock`,
+  GODWIT_BUILDER: "buildah",
+  GODWIT_PULL: "never",
+};
 using command = new CommandProcess(tree.folder, { env });
 
 async function godwit(line: string): Promise<string> {
@@ -104,6 +124,12 @@ async function rootOf(container: string): Promise<string> {
 async function initOf(container: string): Promise<number> {
   const text = await readFile(join(await rootOf(container), "../record.json"), "utf8");
   return (JSON.parse(text) as { status: { init: { pid: number } } }).status.init.pid;
+}
+
+/** Runs the host's shell in an isolated container's files and user namespace, so that owners pass through its mapping. */
+async function runAsRootOf(container: string, script: string): Promise<void> {
+  const pid = await initOf(container);
+  await run("nsenter", ["--target", String(pid), "--user", "sh", "-ec", `cd /proc/${pid}/root; ${script}`]);
 }
 
 async function untilReplicated(volume: string): Promise<void> {
@@ -165,6 +191,87 @@ async function fillApplication(): Promise<void> {
   await godwit("backup definitions create");
 }
 
+/** Makes an isolated service with a built image and a route, whose replicated XFS volume follows a folder. */
+async function fillPages(): Promise<void> {
+  const write = (name: string, text: string): Promise<void> => writeFile(join(outside, name), text);
+  for (const folder of ["context", "content/old"]) await mkdir(join(outside, folder), { recursive: true });
+  await write("pages.yaml", PAGES);
+  await write("context/Dockerfile", DOCKERFILE);
+  await write("context/built", "of the build\n");
+  await write("content/index.html", "first\n");
+  await write("content/old/page.html", "goes\n");
+  await godwit("node cordon n2");
+  await godwit(`apply ${join(outside, "pages.yaml")}`);
+  await godwit("node uncordon n2");
+  await runAsRootOf("front-1.pages", "echo uploaded >volume/upload");
+  await write("content/index.html", "second\n");
+  await rm(join(outside, "content/old"), { recursive: true });
+  await godwit(`apply ${join(outside, "pages.yaml")}`);
+  await untilReplicated("content.pages");
+}
+
+/** Makes an isolated project with a stopped container on an XFS quota, and a sleeper. */
+async function fillIsolated(): Promise<void> {
+  await godwit(
+    "project set guests --isolated --container-memory 32m --container-pids 50 --container-disk 256m",
+  );
+  await godwit("project set guests --domain own.localhost");
+  await godwit("network share back guests");
+  await godwit("protect guests --copies 2");
+  const pair = join(scratch, "pair.pem");
+  const { stdout } = await run("openssl", [
+    ...words("req -x509 -newkey ed25519 -nodes -keyout - -days 36500 -subj /CN=Own"),
+    ...["-addext", "subjectAltName=DNS:own.localhost"],
+  ]);
+  await writeFile(pair, stdout);
+  await godwit(`secret set --project guests pair ${pair}`);
+  const start = "run --stop-grace 1s --node n1 --project guests";
+  await godwit(`${start} --route own.localhost/api,port=8080,certificate=pair walled tiny`);
+  await runAsRootOf(
+    "walled",
+    "echo root >data/root; echo user >data/user; chown 1000:1001 data/user; rm etc/goes",
+  );
+  await godwit("stop walled");
+  await godwit(`${start} --disk 64m dozer tiny`);
+  await godwit("sleep dozer");
+}
+
+/** Has the real proxy obtain a certificate, and exports its volume. Its image is too large for the recorded cluster. */
+async function obtainCertificate(): Promise<void> {
+  await cp(imagePath("ingress"), proxyImage);
+  await godwit("dev up --nodes 1 --no-announce --lease-ms 180000");
+  try {
+    await godwit(`image import redis ${imagePath("redis")}`);
+    await godwit("run --route pages.localhost first redis -- sleep 9999");
+    await godwit("ingress on --internal");
+    await until("a certificate", async () => (await godwit("route ls -o json")).includes("fingerprint"));
+    await godwit(`volume export godwit-ingress ${proxyFiles}`);
+  } finally {
+    await godwit("dev down");
+  }
+}
+
+/** Turns the ingress on with that volume, and a tiny image in the place of Caddy's. The command would wait for Caddy, so it is ended. */
+async function turnIngressOn(): Promise<void> {
+  const root = join(scratch, "root");
+  await mkdir(join(root, "bin"));
+  await cp(join(root, "pause"), join(root, "bin/sh"));
+  await run("tar", ["-C", root, "-cf", proxyImage, "."]);
+  await godwit(
+    `volume create godwit-ingress --project godwit-ingress --node n1 --size 256m --copies 2 --from ${proxyFiles}`,
+  );
+  const starting = spawn(process.execPath, [main, "ingress", "on", "--internal"], { env, stdio: "ignore" });
+  try {
+    await until("the proxy to run", async () =>
+      (await containers()).some(({ name, state }) => name === "godwit-ingress" && state === "running"),
+    );
+  } finally {
+    starting.kill();
+  }
+  await godwit("stop godwit-ingress");
+  await untilReplicated("godwit-ingress");
+}
+
 async function fillAccess(): Promise<void> {
   await writeFile(join(outside, "token"), (await godwit("token create ci --role operator:team")).trim());
   await godwit("token create former --role viewer");
@@ -188,8 +295,12 @@ async function fill(): Promise<void> {
 
   // Without n3, the volume's replica goes to n2.
   await godwit("node cordon n3");
+  // This comes before there is a repository, so that the proxy gets no scheduled backups.
+  await turnIngressOn();
   await fillDatabase();
   await fillApplication();
+  await fillPages();
+  await fillIsolated();
   await godwit("node uncordon n3");
 
   const run = (rest: string): Promise<string> => godwit(`run --stop-grace 1s ${rest}`);
@@ -260,6 +371,7 @@ const store = join(scratch, "log");
 try {
   await mkdir(outside);
   await mkdir(storedFolder(NEWEST), { recursive: true });
+  await obtainCertificate();
   process.stderr.write(
     await godwit("dev up --nodes 3 --no-announce --lease-ms 180000 --snapshot-every 1000000"),
   );
@@ -283,7 +395,8 @@ try {
     await godwit("dev down");
   }
   // Record the same cluster again, with snapshots made by the released version.
-  await answersOf(tree.folder, store, { questions: [], settings: { snapshotEvery: 1 } });
+  const clockMs = switchedOffMs(await stateOf(tree.folder, store));
+  await answersOf(tree.folder, store, { questions: [], clockMs, settings: { snapshotEvery: 1 } });
   await pack(NEWEST, store, "snapshots");
 } finally {
   await rm(scratch, { recursive: true });

@@ -8,12 +8,16 @@ import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
 import { importFrom } from "../tree.ts";
 
-/** A replica takes the place of its volume first, as it does when the volume's host is lost. */
+/**
+ * A replica takes the place of its volume first, as it does when the volume's host is lost.
+ * @param visit Is called with the folder of each volume's files, while that is mounted.
+ */
 export async function volumesOf(
   tree: string,
   folder: string,
   node: string,
   state: Cluster["state"],
+  visit?: (name: string, files: string) => Promise<void>,
 ): Promise<object> {
   type Local = typeof import("../../../agent/volumes/local-volume.ts");
   type Snapshots = typeof import("../../../agent/volumes/user-snapshots.ts");
@@ -50,6 +54,7 @@ export async function volumesOf(
           files: portrait(volume.files.pathOf(findSnapshot(volume, snapshot.name))),
         })),
       }));
+      await visit?.(name, volume.files.live);
     } finally {
       await volume.close();
     }

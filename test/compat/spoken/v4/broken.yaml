@@ -1,0 +1,3 @@
+name: web
+replicas: many
+container: { image: nginx }

@@ -1,0 +1,3 @@
+FROM scratch AS pages
+ARG MODE
+COPY index.html /
