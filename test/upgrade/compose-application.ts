@@ -1,4 +1,4 @@
-/** The next apply must keep the files that a compose application of version 0.3 wrote outside its volumes. */
+/** The next apply must leave a release's compose application alone, and bring later edits into its mounted folder. */
 
 import { match, strictEqual } from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";
@@ -30,9 +30,9 @@ export async function deployCompose(godwit: Command, scratch: string): Promise<v
 }
 
 export async function checkCompose(godwit: Command, scratch: string): Promise<void> {
-  match(await godwit("apply", "--dry-run", `${scratch}/wiki`), /wiki.wiki: .*containers replaced/);
-  await godwit("apply", `${scratch}/wiki`);
-  const kept = await godwit("exec", "wiki.wiki", "--", "cat", ...FILES.split(" "));
-  strictEqual(kept, "of-the-image\nwritten\nlocal\nwritten\nlocal\nwritten\n");
   match(await godwit("apply", `${scratch}/wiki`), /nothing to change/);
+  await writeFile(`${scratch}/wiki/pages/new`, "added\n");
+  await godwit("apply", `${scratch}/wiki`);
+  const kept = await godwit("exec", "wiki.wiki", "--", "cat", ...FILES.split(" "), "/pages/new");
+  strictEqual(kept, "of-the-image\nwritten\nlocal\nwritten\nlocal\nwritten\nadded\n");
 }

@@ -22,6 +22,8 @@ export async function setUpRelease(tree: Tree): Promise<string> {
     await mustRun("patchelf", ["--force-rpath", "--set-rpath", `${criu}/lib`, `${criu}/criu`]);
   await symlink(`${PREFIX}/images`, `${prefix}/images`);
   await tree.patch("deploy/setup.sh", '[ "$(cat "$stamp" 2>/dev/null)" != "$lock" ]', "false");
+  // The packages are shared with this checkout, whose own set-up must still find its stamp there.
+  await tree.patch("deploy/setup.sh", `printf '%s' "$lock" >"$stamp"`, "true");
   await tree.patch("deploy/setup.sh", /"\$repo\/deploy\/images\/[\w-]+\.sh"/g, "true");
   const environment = { GODWIT_PREFIX: prefix, GODWIT_BIN: `${prefix}/bin` };
   await mustRun(join(tree.folder, "deploy/setup.sh"), [], { environment, timeoutMs: 900_000 });

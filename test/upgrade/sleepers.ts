@@ -5,14 +5,15 @@ import type { ClusterUser, ContainerRow } from "../e2e/cluster-user.ts";
 import { REDIS_COMMAND } from "../e2e/cluster.ts";
 import type { Command } from "./stored-data.ts";
 
-/** The first wakes where it fell asleep, and the second is moved before that. */
-export const SLEEPERS = ["sleeper", "walker"] as const;
+/** The first wakes where it fell asleep, and the second is isolated, and is moved before that. */
+export const SLEEPERS = ["sleeper", "walker"];
 /** This is so much memory that the pager restores it. */
 const VALUE_BYTES = 64 * 2 ** 20;
 
 export async function putToSleep(released: Command): Promise<void> {
   for (const name of SLEEPERS) {
-    await released("run", "--node", "n1", "--memory", "256m", name, "redis", "--", ...REDIS_COMMAND);
+    const flags = ["--node", "n1", "--memory", "256m", ...(name === "walker" ? ["--isolated"] : [])];
+    await released("run", ...flags, name, "redis", "--", ...REDIS_COMMAND);
     const fill = `head -c ${VALUE_BYTES} /dev/zero | tr '\\0' a | redis-cli -x set letters`;
     await released("exec", name, "--", "sh", "-c", `until redis-cli ping; do sleep 1; done; ${fill}`);
     await released("sleep", name);
@@ -23,7 +24,7 @@ export async function putToSleep(released: Command): Promise<void> {
 export async function checkWakes(user: ClusterUser, client: string): Promise<void> {
   const states = async (): Promise<string[]> =>
     (await user.json<ContainerRow[]>("ps"))
-      .filter(({ name }) => SLEEPERS.some((one) => one === name))
+      .filter(({ name }) => SLEEPERS.includes(name))
       .map(({ node, restarts, state }) => `${state} on ${node} after ${restarts} restarts`)
       .sort();
   await user.must("move", "walker", "n3");

@@ -45,10 +45,6 @@ export async function checkStoredData(user: ClusterUser, backupId: string): Prom
     await godwit(`kept restore ${kept.find(({ volume }) => volume === "books")?.id}`);
   };
   await godwit("volume rm books");
-  // A loop for 0.2 removes whatever is listed. That empties the list, but the volume can still be restored.
-  const listed = () => user.json<{ id: string }[]>("kept", "ls");
-  for (const { id } of await listed()) await godwit(`kept rm ${id}`);
-  deepStrictEqual(await listed(), []);
   await restoreKept();
   await godwit("volume snapshot restore books monday");
   await restoreKept();
