@@ -203,6 +203,15 @@ export const scheduleFaults = (cluster: SimCluster, untilMs: number): void => {
   };
   const inMoves = random.chance(0.5) ? random.next() ** 2 * 0.4 : 0;
   const inSwitches = random.chance(0.3) ? random.next() * 0.6 : 0;
+  // The containers of a group begin to run so close together that the faults below hardly ever come between them.
+  const inGroups = world.random.fork("faults in groups");
+  cluster.kernel.onRunAhead = ({ name }) => {
+    if (inGroups.chance(0.5)) return;
+    strikeIn(inGroups.between(1, 5), name, (machine) => {
+      cluster.powerOff(machine);
+      world.after(inGroups.between(1, 1_000), undefined, () => cluster.powerOn(machine, false));
+    });
+  };
   cluster.referee.onMove = (from, to, isSwitched) => {
     if (world.nowMs > untilMs) return;
     // The fault follows within milliseconds, because most of what can go wrong in a move happens that fast.

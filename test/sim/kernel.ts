@@ -65,6 +65,8 @@ export class Kernel {
   onStandstill: (machine: Machine) => void = () => undefined;
   /** Called when a container begins or continues to run. */
   onRun: (machine: Machine, containerId: string) => void = () => undefined;
+  /** Called when a container runs while another of its group is restored and has not run yet. */
+  onRunAhead: (machine: Machine) => void = () => undefined;
   /** Called when a container begins to run from its sealed memory. */
   onWake: (machine: Machine) => void = () => undefined;
 
@@ -349,6 +351,8 @@ export class Kernel {
     copy.moment = undefined;
     this.#moments.set(containerId, moment + 1);
     this.onRun(machine, containerId);
+    if (this.groups.get(containerId)?.some((id) => machine.copies.get(id)?.state === "held") === true)
+      this.onRunAhead(machine);
   }
 
   freeze(machine: Machine, copy: Copy): void {
