@@ -96,6 +96,20 @@ describe("a cluster on one machine", () => {
     expect(others.stdout).toBe("ECONNREFUSED\n"); // nats-server listens on the hosts' network only
   });
 
+  test("a host that is cut off does not find the control plane when it asks for its address again", async () => {
+    const resolves = async (): Promise<boolean> => {
+      const script = "ip neigh flush dev eth0; ping -c 1 -W 1 10.77.0.1 >/dev/null; ip neigh show 10.77.0.1";
+      return (await cluster.run("n2", ["sh", "-c", script])).stdout.includes("lladdr");
+    };
+    await cluster.setSilent("n2", true);
+    try {
+      expect(await resolves()).toBe(false);
+    } finally {
+      await cluster.setSilent("n2", false);
+    }
+    expect(await resolves()).toBe(true);
+  });
+
   test("lets only root read secrets and logs", () => {
     for (const file of [
       "secrets/scheduler",

@@ -130,7 +130,8 @@ export async function setPlugged(
     "link",
     "set",
     `to-${node}`,
-    ...(isPlugged ? ["master", "underlay"] : ["nomaster"]),
+    // Off the bridge, the port would answer ARP for the control plane's addresses, and then take packets for them.
+    ...(isPlugged ? ["master", "underlay", "arp", "on"] : ["nomaster", "arp", "off"]),
   ]);
 }
 
