@@ -5,6 +5,7 @@ import { removeZone, removeZoneOffline } from "../runtime/network/firewalld/zone
 import { forwardChains, isOfFirewalld } from "../runtime/network/forward-chains.ts";
 import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "../runtime/network/names.ts";
 import { HAIRPIN_TABLE } from "../runtime/network/overlay.ts";
+import { RESET_TABLE } from "../runtime/network/resets.ts";
 import { HOST_TABLE } from "../runtime/network/rules/host-table.ts";
 import { LINK_TABLE } from "../runtime/network/rules/link-table.ts";
 import { SHARE_TABLE } from "../runtime/network/rules/share-tables.ts";
@@ -12,7 +13,13 @@ import { PORTS } from "../../proto/contract/ports.ts";
 
 /** Deleting a table, rule or link fails if it does not exist; such failures are ignored. */
 export async function removeNetwork(): Promise<void> {
-  for (const table of [`netdev ${LINK_TABLE}`, `ip ${HOST_TABLE}`, `ip6 ${HOST_TABLE}`, `ip ${SHARE_TABLE}`])
+  for (const table of [
+    `netdev ${LINK_TABLE}`,
+    `ip ${HOST_TABLE}`,
+    `ip6 ${HOST_TABLE}`,
+    `ip ${SHARE_TABLE}`,
+    `inet ${RESET_TABLE}`,
+  ])
     await runCommand("nft", [`delete table ${table}`]);
   await runCommand("ip", ["-force", "-batch", "-"], {
     input: [

@@ -49,7 +49,20 @@ export interface Flow {
   readonly tcpState: number;
 }
 
-export const TCP_ESTABLISHED = 3;
+/** The states of a TCP flow (linux/netfilter/nf_conntrack_tcp.h). The FIN of a flow in `closeWait` is acknowledged. */
+export const FlowState = {
+  synSent: 1,
+  synReceived: 2,
+  established: 3,
+  finWait: 4,
+  closeWait: 5,
+  lastAck: 6,
+  reset: 8,
+} as const;
+
+/** Whether a flow is TCP, and has not ended in both directions. */
+export const isLive = (tcpState: number): boolean =>
+  tcpState >= FlowState.synSent && tcpState <= FlowState.lastAck;
 
 /** From linux/netfilter/nfnetlink_conntrack.h and nf_conntrack_common.h. */
 const Message = { new: 0x100, get: 0x101, delete: 0x102 } as const;
@@ -91,17 +104,28 @@ function readTuple(bytes: Buffer | undefined): Tuple & { protocol: number } {
   };
 }
 
+/** Reads only the state, and allocates nothing: on a busy host most flows have ended, and are skipped by it. */
+function tcpStateIn(body: Buffer): number {
+  for (
+    let at = FAMILY.byteLength;
+    at + 4 <= body.byteLength;
+    at += Math.max(4, (body.readUInt16LE(at) + 3) & ~3)
+  )
+    // The state is the first attribute within that of TCP, which has the type 1.
+    if (body[at + 2] === Attribute.protocolInfo && body[at + 6] === 1) return body[at + 12] ?? 0;
+  return 0;
+}
+
 function readFlow(body: Buffer): Flow {
   const values = attributesOf(body.subarray(FAMILY.byteLength));
   const { protocol, ...original } = readTuple(values[Attribute.original]);
   const { protocol: _, ...reply } = readTuple(values[Attribute.reply]);
-  const [, tcp] = attributesOf(values[Attribute.protocolInfo]);
   return {
     ...{ protocol, original, reply },
     mark: values[Attribute.mark]?.readUInt32BE() ?? 0,
     timeoutSeconds: values[Attribute.timeout]?.readUInt32BE() ?? 0,
     status: (values[Attribute.status]?.readUInt32BE() ?? 0) & SEEN_REPLY_AND_ASSURED,
-    tcpState: attributesOf(tcp)[1]?.readUInt8() ?? 0,
+    tcpState: tcpStateIn(body),
   };
 }
 
@@ -161,8 +185,9 @@ function openIn(namespacePath: string | undefined): { descriptor: number } & Dis
 /**
  * Yields the flows of a network namespace. There are at most nf_conntrack_max of them.
  * @param namespacePath undefined stands for this process's own
+ * @param isWanted chooses flows by their `tcpState`
  */
-export function* flowsOf(namespacePath?: string): Generator<Flow> {
+export function* flowsOf(namespacePath?: string, isWanted?: (tcpState: number) => boolean): Generator<Flow> {
   using socket = openIn(namespacePath);
   sendNetlink(socket.descriptor, message(Message.get, NLM_F_DUMP, FAMILY));
   const buffer = Buffer.allocUnsafe(DATAGRAM_BYTES);
@@ -171,6 +196,7 @@ export function* flowsOf(namespacePath?: string): Generator<Flow> {
       if (type === NLMSG_DONE) return;
       if (type === NLMSG_ERROR)
         throw new GodwitError("internal", `cannot list tracked connections: errno ${-body.readInt32LE()}`);
+      if (isWanted?.(tcpStateIn(body)) === false) continue;
       const flow = readFlow(body);
       if (flow.protocol === IPPROTO_TCP || flow.protocol === IPPROTO_UDP) yield flow;
     }

@@ -10,6 +10,7 @@ import {
   type ListedContainer,
   type ListedService,
   type Listing,
+  type SeveredContainer,
 } from "../gen/godwit/v1/network.ts";
 
 /** Returns the lookup key of a private address, which is unique only within its network. */
@@ -92,6 +93,8 @@ export class Directory {
   readonly closedProjects = new Set<string>();
   /** Addresses of lost nodes on the container network. */
   readonly lostNodes = new Set<string>();
+  /** By id. */
+  readonly severed = new Map<string, SeveredContainer>();
   connectivity = Connectivity.create();
 
   take(listings: Iterable<Listing>): this {
@@ -115,6 +118,8 @@ export class Directory {
         return void this.closedProjects[isThere ? "add" : "delete"](item.value);
       case "lostNode":
         return void this.lostNodes[isThere ? "add" : "delete"](item.value);
+      case "severed":
+        return file(this.severed, item.value.id, item.value, isThere);
       case "connectivity":
         this.connectivity = isThere ? item.value : Connectivity.create();
     }

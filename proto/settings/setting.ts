@@ -34,7 +34,7 @@ export interface Update<V> {
   readonly apply: (before: V, given: GivenFlags) => V;
 }
 
-export type Release = "v0_1" | "v0_2" | "v0_3" | "v0_4";
+export type Release = "v0_1" | "v0_2" | "v0_3" | "v0_4" | "v0_5";
 /** The lines of `inspect` by their titles. Those without a text are left out. */
 export type Rows = Readonly<Record<string, string | undefined>>;
 

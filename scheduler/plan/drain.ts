@@ -146,6 +146,7 @@ export const movedItem = (migration: Migration): DrainItem =>
     blackoutMs: migration.figures?.blackoutMs ?? 0,
     mode: migration.mode,
     asleep: migration.asleep,
+    ...(migration.figures?.connections && { connections: migration.figures.connections }),
   });
 
 const viewAt = (
@@ -378,7 +379,7 @@ export const lingers = (
   const emptyAtMs =
     cluster.state.migrations[moved.findLast(({ migrationId }) => migrationId !== "")?.migrationId ?? ""]
       ?.endedAtMs ?? drain.startedAtMs;
-  return waitsForTraffic(cluster, seen, node, drain, nowMs - emptyAtMs);
+  return waitsForTraffic(cluster, seen, node, drain, { emptyAtMs, nowMs });
 };
 
 export interface DrainRound {

@@ -93,14 +93,19 @@ export function* listingsOf(cluster: Cluster, marks: Relisted): Generator<Listin
     for (const id of cluster.index.onNode.get(name) ?? [])
       yield { key: `container/${id}`, item: containerItem(cluster, id) };
   }
+  for (const id of marks.severed) {
+    const value = cluster.severed.get(id);
+    yield { key: `severed/${id}`, item: value && { $case: "severed", value } };
+  }
   const value = cluster.state.connectivity;
   if (marks.connectivity) yield { key: "connectivity", item: value && { $case: "connectivity", value } };
 }
 
-export const everything = ({ state }: Cluster): Relisted => ({
+export const everything = ({ severed, state }: Cluster): Relisted => ({
   containers: new Set(Object.keys(state.containers)),
   services: new Set(Object.keys(state.services)),
   projects: new Set(Object.keys(state.projects)),
   nodes: new Set(Object.keys(state.nodes)),
+  severed: new Set(severed.keys()),
   connectivity: true,
 });

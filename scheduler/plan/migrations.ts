@@ -159,7 +159,12 @@ const predictedOf = (
 const figuresOf = (report: MigrationReport | undefined): MigrationFigures => {
   const figures = MigrationFigures.fromPartial(report?.figures ?? {});
   for (const key of Object.keys(figures) as (keyof MigrationFigures)[])
-    if (key !== "verified" && key !== "direct" && (!Number.isFinite(figures[key]) || figures[key] < 0))
+    if (
+      key !== "verified" &&
+      key !== "direct" &&
+      key !== "connections" &&
+      (!Number.isFinite(figures[key]) || figures[key] < 0)
+    )
       figures[key] = 0;
   return figures;
 };
@@ -187,6 +192,7 @@ const mergeFigures = (
     sentBytes: source.sentBytes || target.sentBytes,
     filesystemBytes: source.filesystemBytes || target.filesystemBytes,
     reusedBytes: source.reusedBytes,
+    ...(source.connections && { connections: source.connections }),
     ...(migration.direct === true && { direct: source.direct === true }),
     // Earlier schedulers would drop these two from the log. No move is verified while one of them runs.
     verifyMs: migration.verify ? source.verifyMs + target.verifyMs : 0,

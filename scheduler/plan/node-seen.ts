@@ -19,6 +19,8 @@ export interface NodeSeen {
       readonly readOnlyVolumes?: readonly string[];
       readonly silentStorages?: readonly string[];
     };
+  /** When the oldest connection of `report.translated` has begun, by the leader's clock. Undefined: not known. */
+  readonly translatedSinceMs?: number | undefined;
   readonly info: NodeInfo | undefined;
   /** Reported containers by id. */
   readonly allocations: ReadonlyMap<string, ObservedAllocation>;
@@ -68,6 +70,7 @@ export class NodePicture implements NodeSeen {
     oldNatsRights: false,
     standstills: [],
   };
+  translatedSinceMs: number | undefined;
   info: NodeInfo | undefined;
   current = false;
   place: Place = { incarnation: "", session: 0, number: 0 };

@@ -3,6 +3,7 @@
 import type { Drain } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { nextEntryNode } from "./entry.ts";
+import type { NodeSeen } from "./node-seen.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
 
 const WAIT_CONNECTIONS_MS = 30_000;
@@ -14,16 +15,20 @@ const isHandingOver = (cluster: Cluster, seen: ObservedNodes, node: string): boo
   return entry?.previousNode === node && seen.nodes.get(entry.node)?.report.entryId !== entry.id;
 };
 
-/** @param emptyForMs time since the last container has left the node, or since the drain began */
+/** Connections that began on the empty node are not waited for: the clients of a busy server would never stop coming. */
+const hasEarlierConnections = (seen: NodeSeen | undefined, emptyAtMs: number): boolean =>
+  seen?.report.translated !== undefined && (seen.translatedSinceMs ?? 0) <= emptyAtMs;
+
+/** `emptyAtMs` is when the last container has left the node, or when the drain began. */
 export const waitsForTraffic = (
   cluster: Cluster,
   seen: ObservedNodes,
   node: string,
   { waitConnectionsMs = WAIT_CONNECTIONS_MS }: Drain,
-  emptyForMs: number,
+  { emptyAtMs, nowMs }: { readonly emptyAtMs: number; readonly nowMs: number },
 ): boolean =>
-  (emptyForMs < WAIT_ENTRY_MS && isHandingOver(cluster, seen, node)) ||
-  (emptyForMs < waitConnectionsMs && seen.nodes.get(node)?.report.translated !== undefined);
+  (nowMs - emptyAtMs < WAIT_ENTRY_MS && isHandingOver(cluster, seen, node)) ||
+  (nowMs - emptyAtMs < waitConnectionsMs && hasEarlierConnections(seen.nodes.get(node), emptyAtMs));
 
 /** Says what would be cut off if the node were switched off now. */
 export const trafficNotices = (cluster: Cluster, seen: ObservedNodes, node: string): string[] => {

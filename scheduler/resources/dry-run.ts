@@ -25,7 +25,14 @@ function copyOf(cluster: Cluster): Cluster {
     SHARED.includes(name) ? map : Object.assign(Object.create(null) as object, map),
   );
   const state = { ...cluster.state, ...maps };
-  return { ...cluster, state, relisted: nothingRelisted(), unsettled: new Set(), settledGlobals: new Set() };
+  return {
+    ...cluster,
+    state,
+    relisted: nothingRelisted(),
+    severed: new Map(),
+    unsettled: new Set(),
+    settledGlobals: new Set(),
+  };
 }
 
 export function dryRunOf(

@@ -17,6 +17,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
+import type { SeveredContainer } from "../../proto/gen/godwit/v1/network.ts";
 import { hostOf } from "../model/network.ts";
 import { type AddressIndex, ENTRY_USER, indexAddresses } from "./address-index.ts";
 import { CompactContainer } from "./compact-container.ts";
@@ -140,6 +141,8 @@ export interface Cluster {
   /** Changes to what nodes have to know of each other. */
   readonly peers: TouchedPeers;
   readonly relisted: Relisted;
+  /** By id, oldest first; see severed.ts. */
+  readonly severed: Map<string, SeveredContainer>;
   /** Services in which something has changed. Their planner removes those that need nothing. */
   readonly unsettled: Set<string>;
   /** These global services have settled. They are unsettled again by any command that may change a node. */
@@ -536,6 +539,7 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
     touched: new Map(),
     peers: { version: 0, changed: new Set() },
     relisted: nothingRelisted(),
+    severed: new Map(),
     unsettled: new Set(),
     settledGlobals: new Set(),
     news: { freed: new Set(), gained: new Set(), seeking: new Set() },

@@ -25,10 +25,10 @@ import { releasesOf } from "../../proto/settings/table.ts";
  * The version of the log that the schedulers of each release announce. Those of 0.1 announce 0. A command or field is
  * written only when all schedulers have the version of the release that introduced it.
  */
-export const SINCE = { v0_2: 13, v0_3: 14, v0_4: 15 } as const;
+export const SINCE = { v0_2: 13, v0_3: 14, v0_4: 15, v0_5: 16 } as const;
 
 /** The version that this scheduler announces. */
-export const LOG_VERSION = SINCE.v0_4;
+export const LOG_VERSION = SINCE.v0_5;
 
 const UPGRADE = 'upgrade it first ("godwit status" lists them)';
 
@@ -159,10 +159,19 @@ const withoutCauses = (command: Case): Case => {
   return { ...command, value: { moves } };
 };
 
+/** Leaves out the connections that a cold move has ended, which schedulers before 0.5 would drop. */
+const withoutConnections = (command: Case): Case => {
+  if (command.$case !== "migrationFinished" && command.$case !== "migrationLost") return command;
+  const { figures } = command.value;
+  if (figures?.connections === undefined) return command;
+  return { ...command, value: { ...command.value, figures: { ...figures, connections: undefined } } } as Case;
+};
+
 /** Leaves out the fields of a command that an older scheduler would drop, because its state would then diverge. */
 export const commandForAll = (given: Command, logVersion: number): Command => {
   if (given.command === undefined) return given;
-  const command = logVersion < SINCE.v0_3 ? withoutCauses(given.command) : given.command;
+  const known = logVersion < SINCE.v0_5 ? withoutConnections(given.command) : given.command;
+  const command = logVersion < SINCE.v0_3 ? withoutCauses(known) : known;
   const unknown = Object.entries<number>(NEWER_FIELDS[command.$case] ?? {}).filter(
     ([, since]) => logVersion < since,
   );

@@ -28,6 +28,7 @@ export interface Relisted {
   readonly services: Set<string>;
   readonly projects: Set<string>;
   readonly nodes: Set<string>;
+  readonly severed: Set<string>;
   connectivity: boolean;
 }
 
@@ -36,11 +37,18 @@ export const nothingRelisted = (): Relisted => ({
   services: new Set(),
   projects: new Set(),
   nodes: new Set(),
+  severed: new Set(),
   connectivity: false,
 });
 
 export const forgetRelisted = (relisted: Relisted): void => {
-  for (const keys of [relisted.containers, relisted.services, relisted.projects, relisted.nodes])
+  for (const keys of [
+    relisted.containers,
+    relisted.services,
+    relisted.projects,
+    relisted.nodes,
+    relisted.severed,
+  ])
     keys.clear();
   relisted.connectivity = false;
 };

@@ -100,7 +100,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     progress.enter(MigrationPhase.FROZEN);
     if (running !== undefined) {
       const spec = withGraceWithin(record.spec, stopByMs - haltedAt);
-      await runtime.halt({ ...record, spec }, running.init, signal);
+      progress.figures({ connections: await runtime.halt({ ...record, spec }, running.init, signal) });
       // Flush explicitly: unmounting one of several mounts of a shared storage does not write anything back.
       await runtime.storage.flush(record.spec, signal);
       await runtime.tearDown();

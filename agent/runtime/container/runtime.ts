@@ -21,7 +21,7 @@ import { unmountAndRemove, unmountBelow } from "../../native/remove-tree.ts";
 import { isAlive, hardLimit, processStat } from "../../../shared/linux/process.ts";
 import { isGuest, SHUTDOWN_COMMANDS } from "../../model/guest.ts";
 import { readLink } from "../../../shared/linux/proc.ts";
-import { type ContainerSpec, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type ContainerSpec, type EndedConnections, ImageConfig } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AttachRequest } from "../../shim/protocol.ts";
 import { WatchedPaths } from "../../criu/watches.ts";
 import { type Attachment, attachmentOf } from "../network/attachment.ts";
@@ -52,6 +52,7 @@ import {
 import { fillEtc, takeOverEtc } from "./etc-files.ts";
 import { WaitingClients } from "../network/waiting-clients.ts";
 import { CLOSING_RULES } from "../network/closings.ts";
+import { deliverLastAnswers, openConnections } from "../network/last-answers.ts";
 import { NetworkPlug } from "../network/plug.ts";
 import { noteConnections } from "../network/sleeper-connections.ts";
 import { SleeperLink } from "../network/sleeper-link.ts";
@@ -517,10 +518,42 @@ export class ContainerRuntime {
     return isAlive(init.pid, init.startTicks);
   }
 
-  /** Sends the stop signal, and SIGKILL after the grace period. Resolves when none of its processes runs. */
-  async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<void> {
+  /**
+   * Sends the stop signal, and SIGKILL after the grace period. Its connections get the rest of that period. Resolves when
+   * none of its processes runs, and its peers know that.
+   */
+  async halt(record: ContainerRecord, init: InitProcess, signal: AbortSignal): Promise<EndedConnections> {
+    const untilMs = performance.now() + stopGraceMs(record.spec);
+    const open = await this.#unlessFailing(() => openConnections(this.attachment));
     await this.askToEnd(record, init, signal);
+    const reset = await this.killAndDeliver(untilMs - performance.now(), signal);
+    return { ended: new Set([...open, ...reset]).size, reset: reset.length };
+  }
+
+  /** Kills the processes of a container that ends for good, and lets its connections finish; see last-answers.ts. */
+  async killAndDeliver(withinMs: number, hurry?: AbortSignal): Promise<string[]> {
+    const untilMs = performance.now() + withinMs;
     await this.cgroup.killAll();
+    const reset = await this.#unlessFailing(() => deliverLastAnswers(this.attachment, untilMs, hurry));
+    if (reset.length > 0)
+      this.#host.logger.info(
+        { container: this.id, connections: reset.length },
+        "reset unfinished connections",
+      );
+    return reset;
+  }
+
+  /** A stop takes effect whatever becomes of the connections. */
+  async #unlessFailing(work: () => string[] | Promise<string[]>): Promise<string[]> {
+    try {
+      return await work();
+    } catch (error) {
+      this.#host.logger.warn(
+        { container: this.id, err: error },
+        "could not see to the connections of a stopping container",
+      );
+      return [];
+    }
   }
 
   /** Sends the stop signal, and waits until the first process has ended or the grace period is over. Never rejects. */

@@ -53,6 +53,7 @@ import { lan6Table } from "./rules/lan6-table.ts";
 import { linkTable } from "./rules/link-table.ts";
 import { clusterForwards, ownForwards } from "./rules/ports.ts";
 import { connectionShares } from "./rules/share-tables.ts";
+import { SeveredConnections } from "./severed.ts";
 import { TranslationCounter } from "./translated.ts";
 import { base64Of } from "./tunnel-keys.ts";
 import { type Paths, TunnelPaths } from "./tunnel-paths.ts";
@@ -105,6 +106,7 @@ export class HostNetwork implements Disposable {
   readonly #resolver: Resolver;
   readonly #firewalls: HostFirewalls;
   readonly #repair: NetworkRepair;
+  readonly #severed: SeveredConnections;
   readonly #translations = new TranslationCounter();
   readonly #upkeep: Readonly<
     Record<"overlay" | "paths" | "probe" | "lookAround" | "resolver" | "rules" | "routes" | "entry", Upkeep>
@@ -152,6 +154,13 @@ export class HostNetwork implements Disposable {
         addressOf: (record) => this.#addressOf(record),
         isOwned: (id) => this.#allocations.some((one) => one.containerId === id && isOwned(one)),
         setUpAgain: () => this.#setUpAgain(),
+      }),
+    );
+    this.#severed = this.#owned.use(
+      new SeveredConnections({
+        ...means,
+        directory: () => this.#reader.directory,
+        containerIds: () => this.#links.keys(),
       }),
     );
     this.#upkeep = {
@@ -322,6 +331,7 @@ export class HostNetwork implements Disposable {
       const taken = this.#reader.take(DirectoryPage.decode(bytes));
       if (taken === "more") this.#means.changed();
       if (taken !== "complete") return;
+      this.#severed.follow();
       this.#file.writeSoon(this.#reader.directory);
       void this.#update();
     } catch (error) {

@@ -643,6 +643,10 @@ export class Allocation {
     await this.#departure.endService();
     const { host, status } = this.#container;
     const wasOwner = status !== undefined && status.kind !== "restoring";
+    // Only a user's removal ends the connections here. Those of any other copy have moved, or were severed long ago.
+    const isEnding =
+      this.#isDiscarded && status?.kind === "running" && this.runtime.storage.silent === undefined;
+    if (isEnding) await this.runtime.killAndDeliver(0);
     await this.#keepFiles();
     await this.runtime.remove();
     this.#container.forget();

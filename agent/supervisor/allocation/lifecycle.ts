@@ -7,6 +7,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { STOPPED_FOR_SHUTDOWN } from "../../../proto/contract/leaving.ts";
+import { LATE_GRACE_MS, stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
 import { hasRecovered, isRestarted, restartDelayMs } from "../../model/restart-policy.ts";
 import type { RecordedContainer } from "./container.ts";
@@ -38,12 +39,17 @@ export class Lifecycle {
   }
 
   async noticeExit(): Promise<void> {
-    const { status, runtime } = this.#container;
-    if (status?.kind !== "running" && status?.kind !== "frozen") return;
+    const { record, status, runtime } = this.#container;
+    if (record === undefined || (status?.kind !== "running" && status?.kind !== "frozen")) return;
     if (runtime.isRunning(status.init)) return;
     const exitCode = await this.#exitCode(status.init.pid);
     this.#kills.note(runtime.cgroup.outOfMemoryKills());
     const message = this.#whyEnded(exitCode);
+    // A slow client must not hold up a restart. No order can cut this wait short, so a long grace period does not count.
+    const withinMs = isRestarted(record.spec, exitCode ?? -1)
+      ? 0
+      : Math.min(stopGraceMs(record.spec), LATE_GRACE_MS);
+    if (status.kind === "running") await runtime.killAndDeliver(withinMs);
     const unfinished = await this.cleanUp();
     // The container's next cgroup counts OOM kills from 0 again.
     this.#kills.note(0);

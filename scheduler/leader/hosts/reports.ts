@@ -143,6 +143,8 @@ export class Reports implements ObservedCluster {
     const wasCurrent = picture.current;
     const { fenceClosed, fenceFault, fenceMs } = picture.report;
     const news = picture.take(report, current);
+    const { oldestMs } = report.translated ?? {};
+    picture.translatedSinceMs = oldestMs === undefined ? undefined : nowMs - oldestMs;
     if (known === undefined) this.nodes.set(node, picture);
     // Containers that the log places here may be missing from a full report, so all of them
     // are compared with the log.

@@ -43,6 +43,7 @@ import { isDown } from "../../state/power.ts";
 import { conditionCheck } from "../../state/conditions.ts";
 import { changeCheck } from "../../state/isolation-rule.ts";
 import { slotFor } from "../../state/id-slots.ts";
+import { sever } from "../../state/severed.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -331,6 +332,7 @@ export const beginOn = (
   },
 ): void =>
   reindex(cluster, container, () => {
+    sever(cluster, container, atMs);
     container.desired = DesiredState.RUNNING;
     endBackupSeries(container);
     closeRequest(container);

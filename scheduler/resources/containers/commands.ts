@@ -57,6 +57,7 @@ import { observeSleep } from "../sleep/commands.ts";
 import { conditionCheck } from "../../state/conditions.ts";
 import { isolationCheck, underRule } from "../../state/isolation-rule.ts";
 import { routesCheck } from "../../state/route-owners.ts";
+import { observeConnections, sever } from "../../state/severed.ts";
 
 const missing = (id: string): Outcome => reject("not-found", `there is no container ${id}`);
 
@@ -253,6 +254,9 @@ export const containerRemoved = (
   const migration = state.migrations[container.migrationId];
   if (migration !== undefined)
     endMigration(cluster, migration, MigrationState.FINISHED, "the container was removed", atMs);
+  // A host that removes a running container tells its peers itself.
+  const { asleep, node = "" } = container.allocation ?? {};
+  if (asleep !== undefined || state.nodes[node]?.state !== NodeState.READY) sever(cluster, container, atMs);
   forgetCheckpointsOf(cluster, id);
   rememberZone(cluster, container);
   leave(cluster, container);
@@ -296,6 +300,7 @@ export const allocationPlaced = (
   const [volumes, sharers] = isTakenOver
     ? [volumesWith(cluster, container), sharersOf(cluster, container)]
     : [[], []];
+  sever(cluster, container, atMs);
   reindex(cluster, container, () => {
     endBackupSeries(container);
     closeRequest(container);
@@ -359,6 +364,7 @@ export const allocationObserved = (
     reindex(cluster, container, () => (allocation.paused = undefined));
   // The orders of a sleeper that has moved say whether the log knows of its arrival.
   if (allocation.asleep !== undefined) touchContainer(cluster, container);
+  observeConnections(cluster, container, seen, atMs);
   observeSleep(cluster, container, seen);
   observeState(allocation, seen);
   noteAttempt(cluster, container, atMs);

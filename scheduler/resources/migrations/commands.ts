@@ -23,6 +23,7 @@ import { movesWith } from "../../state/sharing.ts";
 import { closeRequest, isAsleep, isWaking, request } from "../../state/sleep.ts";
 import { sleepSupportCheck } from "../sleep/commands.ts";
 import { staysStopped } from "../../state/conditions.ts";
+import { sever } from "../../state/severed.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
 const ENDED_MIGRATIONS_KEPT = 500;
@@ -323,6 +324,9 @@ export const migrationLost = (cluster: Cluster, lost: MigrationLost, { atMs }: A
     return reject("refused", `migration ${lost.id} has no memory left to lose`);
   migration.figures = lost.figures;
   if (lost.predicted !== undefined) migration.predicted ??= lost.predicted;
+  const container = cluster.state.containers[migration.containerId];
+  // The target may have got all memory after all.
+  if (container !== undefined) sever(cluster, container, atMs, false);
   endMigration(cluster, migration, MigrationState.LOST, lost.reason, atMs);
   return undefined;
 };

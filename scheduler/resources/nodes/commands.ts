@@ -22,6 +22,7 @@ import { forgetEvacuees } from "../../state/evacuation.ts";
 import { isFenced } from "../../state/failover.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { isDown, stoppingCheck } from "../../state/power.ts";
+import { severAllOn } from "../../state/severed.ts";
 
 const NO_KEY = new Uint8Array();
 
@@ -48,7 +49,11 @@ const becomeReady = (cluster: Cluster, name: string, node: Node): void => {
   cluster.relisted.nodes.add(name);
 };
 
-export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined): Outcome => {
+export const nodeJoined = (
+  cluster: Cluster,
+  { info, incarnation }: NodeJoined,
+  { atMs }: ApplyContext,
+): Outcome => {
   if (info === undefined) return reject("invalid", "the joining node did not describe itself");
   const fault = nodeInfoFault(info);
   if (fault !== undefined) return reject("invalid", fault);
@@ -70,6 +75,8 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
     becomeReady(cluster, info.name, known);
     // Forget what another machine, or this one before it was restarted, has reported about its fence.
     if (known.incarnation !== incarnation) Object.assign(known, { fenceMs: 0, fenceFault: "" });
+    // The host has booted. It may have saved its containers before, without a leader's knowledge.
+    if (known.incarnation !== incarnation) severAllOn(cluster, info.name, atMs, false);
     Object.assign(known, { info, incarnation });
     indexFeatures(cluster, info.name);
     if (differs) touchPeers(cluster, info.name);
@@ -85,6 +92,8 @@ export const nodeJoined = (cluster: Cluster, { info, incarnation }: NodeJoined):
       "exhausted",
       `the cluster already has ${MAX_NODES} nodes, the most that it can have: remove one first`,
     );
+  // A removed host that returns runs the containers that have found no other.
+  severAllOn(cluster, info.name, atMs, false);
   reindexNode(cluster, info.name, () => {
     const zone = state.formerZones[info.name];
     delete state.formerZones[info.name];
@@ -205,6 +214,7 @@ export const nodeRemoved = (
       `node ${name} still has the volume ${volume}: remove it, or run "godwit volume move ${volume} NODE"`,
     );
   endMovesOf(cluster, name, { reason: `node ${name} was removed`, atMs: context.atMs, isForGood: true });
+  severAllOn(cluster, name, context.atMs);
   forgetEvacuees(cluster, name);
   if (node.zone !== undefined) state.formerZones[name] = node.zone;
   reindexNode(cluster, name, () => {

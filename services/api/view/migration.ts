@@ -96,6 +96,8 @@ function mergedFigures(all: readonly (Readonly<MigrationFigures> | undefined)[])
   for (const key of Object.keys(merged) as (keyof MigrationFigures)[]) {
     if (key === "verified") merged.verified = all.some((figures) => figures?.verified);
     else if (key === "direct") merged.direct = all.find((figures) => figures?.direct !== undefined)?.direct;
+    else if (key === "connections")
+      merged.connections = all.find((figures) => figures?.connections)?.connections;
     else merged[key] = all.map((figures) => figures?.[key] ?? 0).find((value) => value !== 0) ?? 0;
   }
   return merged;

@@ -4,7 +4,7 @@ import type { DrainItem, DrainPlanItem, DrainStatus } from "../../../proto/gen/g
 import type { Column } from "../output.ts";
 import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
 import { howWord, modeWord, textOrNull } from "../../text/words.ts";
-import { known } from "./migration.ts";
+import { connectionsDocument, connectionsWords, known } from "./migration.ts";
 
 const drainItem = (item: DrainItem): Record<string, unknown> => ({
   container: item.container,
@@ -13,6 +13,7 @@ const drainItem = (item: DrainItem): Record<string, unknown> => ({
   migration: textOrNull(item.migrationId),
   blackoutMs: Number(item.blackoutMs.toFixed(3)),
   reason: textOrNull(item.reason),
+  ...connectionsDocument(item.connections),
 });
 
 /**
@@ -83,7 +84,10 @@ export const DRAIN_COLUMNS: readonly Column<DrainLine>[] = [
     cell: (line) => (line.item.blackoutMs === 0 ? "-" : formatDuration(line.item.blackoutMs)),
     right: true,
   },
-  { title: "REASON", cell: (line) => line.item.reason },
+  {
+    title: "REASON",
+    cell: ({ item }) => [item.reason, connectionsWords(item.connections)].filter(Boolean).join("; "),
+  },
 ];
 
 const ACTIONS: { readonly [action: string]: string } = {

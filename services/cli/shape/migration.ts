@@ -3,6 +3,7 @@
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import {
   type CopyProgress,
+  type EndedConnections,
   type MigrationForecast,
   MigrationMode,
 } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -35,10 +36,23 @@ export function migrationRow(info: MigrationInfo): Record<string, unknown> {
     errorCode: textOrNull(info.errorCode ?? ""),
     predicted: predictedDocument(info.predicted),
     asleep: info.asleep === true,
+    ...connectionsDocument(figures?.connections),
     ...(info.state === "planned"
       ? { remark: textOrNull(info.remark ?? ""), rehearsal: textOrNull(info.rehearsal ?? "") }
       : {}),
   };
+}
+
+export const connectionsDocument = (connections: EndedConnections | undefined): Record<string, number> => ({
+  endedConnections: connections?.ended ?? 0,
+  resetConnections: connections?.reset ?? 0,
+});
+
+/** Returns undefined if the move has ended none. */
+export function connectionsWords(connections: EndedConnections | undefined): string | undefined {
+  const { ended = 0, reset = 0 } = connections ?? {};
+  if (ended === 0) return undefined;
+  return `ended ${ended} ${ended === 1 ? "connection" : "connections"}${reset > 0 ? `, ${reset} by a reset` : ""}`;
 }
 
 function predictedDocument(forecast: MigrationForecast | undefined): Record<string, unknown> | null {
@@ -144,6 +158,12 @@ export function migrationColumns(nowMs: number): Column<MigrationInfo>[] {
     { title: "ERROR", cell: (info) => info.error, wide: true },
     { title: "VERIFIED", cell: (info) => (info.figures?.verified ? "yes" : "no"), wide: true },
     { title: "WAY", cell: (info) => wayOf(info) ?? "-", wide: true },
+    {
+      title: "ENDED",
+      cell: (info) => known(info.figures?.connections?.ended, String),
+      right: true,
+      wide: true,
+    },
   ];
 }
 
@@ -198,6 +218,8 @@ export function migrationFields(info: MigrationInfo, nowMs: number): [string, st
     ["reused", known(figures?.reusedBytes, formatBytes)],
     ["way", wayOf(info) ?? "-"],
   );
+  const connections = connectionsWords(figures?.connections);
+  if (connections !== undefined) fields.push(["connections", connections]);
   const verification = verificationWords(info);
   if (verification !== undefined) fields.push(["verification", verification]);
   if (predicted !== undefined) fields.push(["forecast", forecastWords(predicted)], ["off by", offBy(info)]);
@@ -249,7 +271,13 @@ function verificationWords({ figures, state, verify, whyUnverified }: MigrationI
 export function migrationSummary(info: MigrationInfo): string {
   const fallback = wayOf(info) === "fallback" ? "the direct link failed, so NATS took over" : undefined;
   const along = info.togetherWith && `it shares volumes, and would take along ${info.togetherWith}`;
-  return [moveWords(info), fallback, verificationWords(info), along]
+  return [
+    moveWords(info),
+    connectionsWords(info.figures?.connections),
+    fallback,
+    verificationWords(info),
+    along,
+  ]
     .filter((words) => words !== undefined)
     .join("; ");
 }

@@ -54,6 +54,8 @@ test("JSON output has the documented fields", () => {
   expect(migrationRow(move)).toEqual({
     verified: false,
     asleep: false,
+    endedConnections: 0,
+    resetConnections: 0,
     verifyMs: 0,
     way: "nats",
     id: "m",

@@ -169,6 +169,11 @@ export class ContainerRuntime {
     kernel.kill(this.#machine, this.id, /-run\d/.test(record.spec.name) ? 0 : undefined);
   }
 
+  killAndDeliver(): Promise<void> {
+    context().kernel.kill(this.#machine, this.id);
+    return Promise.resolve();
+  }
+
   async tearDown(): Promise<void> {
     const { kernel, random } = context();
     kernel.kill(this.#machine, this.id);

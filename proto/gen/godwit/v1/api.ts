@@ -166,6 +166,7 @@ import {
   CopyProgress,
   DefaultLimits,
   Domains,
+  EndedConnections,
   ImageBuild,
   ImageConfig,
   MemoryKills,
@@ -958,6 +959,7 @@ export interface DrainItem {
   blackoutMs: number;
   mode?: MigrationMode | undefined;
   asleep?: boolean | undefined;
+  connections?: EndedConnections | undefined;
 }
 
 export interface EventsRequest {
@@ -10705,7 +10707,16 @@ export const DrainPlanItem: MessageFns<DrainPlanItem> = {
 };
 
 function createBaseDrainItem(): DrainItem {
-  return { container: "", to: "", reason: "", migrationId: "", blackoutMs: 0, mode: undefined, asleep: undefined };
+  return {
+    container: "",
+    to: "",
+    reason: "",
+    migrationId: "",
+    blackoutMs: 0,
+    mode: undefined,
+    asleep: undefined,
+    connections: undefined,
+  };
 }
 
 export const DrainItem: MessageFns<DrainItem> = {
@@ -10730,6 +10741,9 @@ export const DrainItem: MessageFns<DrainItem> = {
     }
     if (message.asleep !== undefined) {
       writer.uint32(21600).bool(message.asleep);
+    }
+    if (message.connections !== undefined) {
+      EndedConnections.encode(message.connections, writer.uint32(22002).fork()).join();
     }
     return writer;
   },
@@ -10803,6 +10817,14 @@ export const DrainItem: MessageFns<DrainItem> = {
             message.asleep = reader.bool();
             continue;
           }
+          case 2750: {
+            if (tag !== 22002) {
+              break;
+            }
+
+            message.connections = EndedConnections.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10832,6 +10854,7 @@ export const DrainItem: MessageFns<DrainItem> = {
         : 0,
       mode: isSet(object.mode) ? migrationModeFromJSON(object.mode) : undefined,
       asleep: isSet(object.asleep) ? globalThis.Boolean(object.asleep) : undefined,
+      connections: isSet(object.connections) ? EndedConnections.fromJSON(object.connections) : undefined,
     };
   },
 
@@ -10858,6 +10881,9 @@ export const DrainItem: MessageFns<DrainItem> = {
     if (message.asleep !== undefined) {
       obj.asleep = message.asleep;
     }
+    if (message.connections !== undefined) {
+      obj.connections = EndedConnections.toJSON(message.connections);
+    }
     return obj;
   },
 
@@ -10873,6 +10899,9 @@ export const DrainItem: MessageFns<DrainItem> = {
     message.blackoutMs = object.blackoutMs ?? 0;
     message.mode = object.mode ?? undefined;
     message.asleep = object.asleep ?? undefined;
+    message.connections = (object.connections !== undefined && object.connections !== null)
+      ? EndedConnections.fromPartial(object.connections)
+      : undefined;
     return message;
   },
 };

@@ -156,7 +156,21 @@ export interface Listing {
     /** Address of a lost node on the container network. */
     { $case: "lostNode"; value: string }
     | { $case: "connectivity"; value: Connectivity }
+    | { $case: "severed"; value: SeveredContainer }
     | undefined;
+}
+
+/** A container whose connections are gone without a word to their peers, as with a lost host. Hosts tell those peers. */
+export interface SeveredContainer {
+  id: string;
+  address: string;
+  addresses:
+    | Addresses
+    | undefined;
+  /** When the log has decided that. Another time means another loss. */
+  atMs: number;
+  /** It has not run since, so nobody answers at its addresses. */
+  isVacant: boolean;
 }
 
 export interface ListedContainer {
@@ -193,6 +207,8 @@ export interface TranslatedConnections {
   count: number;
   /** A few of them, in words. */
   examples: string[];
+  /** The oldest of them is at most this old. Absent: not known. */
+  oldestMs?: number | undefined;
 }
 
 /** ---- the public API ---- */
@@ -1749,6 +1765,9 @@ export const Listing: MessageFns<Listing> = {
       case "connectivity":
         Connectivity.encode(message.item.value, writer.uint32(50).fork()).join();
         break;
+      case "severed":
+        SeveredContainer.encode(message.item.value, writer.uint32(402).fork()).join();
+        break;
     }
     return writer;
   },
@@ -1814,6 +1833,14 @@ export const Listing: MessageFns<Listing> = {
             message.item = { $case: "connectivity", value: Connectivity.decode(reader, reader.uint32()) };
             continue;
           }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.item = { $case: "severed", value: SeveredContainer.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1843,6 +1870,8 @@ export const Listing: MessageFns<Listing> = {
         ? { $case: "lostNode", value: globalThis.String(object.lost_node) }
         : isSet(object.connectivity)
         ? { $case: "connectivity", value: Connectivity.fromJSON(object.connectivity) }
+        : isSet(object.severed)
+        ? { $case: "severed", value: SeveredContainer.fromJSON(object.severed) }
         : undefined,
     };
   },
@@ -1862,6 +1891,8 @@ export const Listing: MessageFns<Listing> = {
       obj.lostNode = message.item.value;
     } else if (message.item?.$case === "connectivity") {
       obj.connectivity = Connectivity.toJSON(message.item.value);
+    } else if (message.item?.$case === "severed") {
+      obj.severed = SeveredContainer.toJSON(message.item.value);
     }
     return obj;
   },
@@ -1903,7 +1934,156 @@ export const Listing: MessageFns<Listing> = {
         }
         break;
       }
+      case "severed": {
+        if (object.item?.value !== undefined && object.item?.value !== null) {
+          message.item = { $case: "severed", value: SeveredContainer.fromPartial(object.item.value) };
+        }
+        break;
+      }
     }
+    return message;
+  },
+};
+
+function createBaseSeveredContainer(): SeveredContainer {
+  return { id: "", address: "", addresses: undefined, atMs: 0, isVacant: false };
+}
+
+export const SeveredContainer: MessageFns<SeveredContainer> = {
+  encode(message: SeveredContainer, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.address !== "") {
+      writer.uint32(18).string(message.address);
+    }
+    if (message.addresses !== undefined) {
+      Addresses.encode(message.addresses, writer.uint32(26).fork()).join();
+    }
+    if (message.atMs !== 0) {
+      writer.uint32(32).int64(message.atMs);
+    }
+    if (message.isVacant !== false) {
+      writer.uint32(40).bool(message.isVacant);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SeveredContainer {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSeveredContainer();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.address = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.addresses = Addresses.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.atMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.isVacant = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SeveredContainer {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      address: isSet(object.address) ? globalThis.String(object.address) : "",
+      addresses: isSet(object.addresses) ? Addresses.fromJSON(object.addresses) : undefined,
+      atMs: isSet(object.atMs)
+        ? globalThis.Number(object.atMs)
+        : isSet(object.at_ms)
+        ? globalThis.Number(object.at_ms)
+        : 0,
+      isVacant: isSet(object.isVacant)
+        ? globalThis.Boolean(object.isVacant)
+        : isSet(object.is_vacant)
+        ? globalThis.Boolean(object.is_vacant)
+        : false,
+    };
+  },
+
+  toJSON(message: SeveredContainer): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.address !== "") {
+      obj.address = message.address;
+    }
+    if (message.addresses !== undefined) {
+      obj.addresses = Addresses.toJSON(message.addresses);
+    }
+    if (message.atMs !== 0) {
+      obj.atMs = Math.round(message.atMs);
+    }
+    if (message.isVacant !== false) {
+      obj.isVacant = message.isVacant;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SeveredContainer>): SeveredContainer {
+    return SeveredContainer.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SeveredContainer>): SeveredContainer {
+    const message = createBaseSeveredContainer();
+    message.id = object.id ?? "";
+    message.address = object.address ?? "";
+    message.addresses = (object.addresses !== undefined && object.addresses !== null)
+      ? Addresses.fromPartial(object.addresses)
+      : undefined;
+    message.atMs = object.atMs ?? 0;
+    message.isVacant = object.isVacant ?? false;
     return message;
   },
 };
@@ -2280,7 +2460,7 @@ export const ListedService: MessageFns<ListedService> = {
 };
 
 function createBaseTranslatedConnections(): TranslatedConnections {
-  return { count: 0, examples: [] };
+  return { count: 0, examples: [], oldestMs: undefined };
 }
 
 export const TranslatedConnections: MessageFns<TranslatedConnections> = {
@@ -2290,6 +2470,9 @@ export const TranslatedConnections: MessageFns<TranslatedConnections> = {
     }
     for (const v of message.examples) {
       writer.uint32(18).string(v!);
+    }
+    if (message.oldestMs !== undefined) {
+      writer.uint32(400).uint64(message.oldestMs);
     }
     return writer;
   },
@@ -2323,6 +2506,14 @@ export const TranslatedConnections: MessageFns<TranslatedConnections> = {
             message.examples.push(reader.string());
             continue;
           }
+          case 50: {
+            if (tag !== 400) {
+              break;
+            }
+
+            message.oldestMs = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2339,6 +2530,11 @@ export const TranslatedConnections: MessageFns<TranslatedConnections> = {
     return {
       count: isSet(object.count) ? globalThis.Number(object.count) : 0,
       examples: globalThis.Array.isArray(object?.examples) ? object.examples.map((e: any) => globalThis.String(e)) : [],
+      oldestMs: isSet(object.oldestMs)
+        ? globalThis.Number(object.oldestMs)
+        : isSet(object.oldest_ms)
+        ? globalThis.Number(object.oldest_ms)
+        : undefined,
     };
   },
 
@@ -2350,6 +2546,9 @@ export const TranslatedConnections: MessageFns<TranslatedConnections> = {
     if (message.examples?.length) {
       obj.examples = message.examples;
     }
+    if (message.oldestMs !== undefined) {
+      obj.oldestMs = Math.round(message.oldestMs);
+    }
     return obj;
   },
 
@@ -2360,6 +2559,7 @@ export const TranslatedConnections: MessageFns<TranslatedConnections> = {
     const message = createBaseTranslatedConnections();
     message.count = object.count ?? 0;
     message.examples = object.examples?.map((e) => e) || [];
+    message.oldestMs = object.oldestMs ?? undefined;
     return message;
   },
 };

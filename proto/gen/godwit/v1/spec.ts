@@ -1139,7 +1139,18 @@ export interface MigrationFigures {
    * True: the stream went straight from host to host. False: that was allowed, but the link could not be made or
    * broke, and NATS took over. Absent: it was not allowed.
    */
-  direct?: boolean | undefined;
+  direct?:
+    | boolean
+    | undefined;
+  /** Present after a cold move of a running container. */
+  connections?: EndedConnections | undefined;
+}
+
+/** The TCP connections that the stop of a container has ended. */
+export interface EndedConnections {
+  ended: number;
+  /** Those among them that were reset, because their peers had not received everything in time. */
+  reset: number;
 }
 
 /** The steps of a blackout in their order, without gaps: the source's, and then the target's. */
@@ -6818,6 +6829,7 @@ function createBaseMigrationFigures(): MigrationFigures {
     verifyMs: 0,
     verified: false,
     direct: undefined,
+    connections: undefined,
   };
 }
 
@@ -6867,6 +6879,9 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     }
     if (message.direct !== undefined) {
       writer.uint32(4960).bool(message.direct);
+    }
+    if (message.connections !== undefined) {
+      EndedConnections.encode(message.connections, writer.uint32(5602).fork()).join();
     }
     return writer;
   },
@@ -7004,6 +7019,14 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
             message.direct = reader.bool();
             continue;
           }
+          case 700: {
+            if (tag !== 5602) {
+              break;
+            }
+
+            message.connections = EndedConnections.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7081,6 +7104,7 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
         : 0,
       verified: isSet(object.verified) ? globalThis.Boolean(object.verified) : false,
       direct: isSet(object.direct) ? globalThis.Boolean(object.direct) : undefined,
+      connections: isSet(object.connections) ? EndedConnections.fromJSON(object.connections) : undefined,
     };
   },
 
@@ -7131,6 +7155,9 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     if (message.direct !== undefined) {
       obj.direct = message.direct;
     }
+    if (message.connections !== undefined) {
+      obj.connections = EndedConnections.toJSON(message.connections);
+    }
     return obj;
   },
 
@@ -7154,6 +7181,94 @@ export const MigrationFigures: MessageFns<MigrationFigures> = {
     message.verifyMs = object.verifyMs ?? 0;
     message.verified = object.verified ?? false;
     message.direct = object.direct ?? undefined;
+    message.connections = (object.connections !== undefined && object.connections !== null)
+      ? EndedConnections.fromPartial(object.connections)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseEndedConnections(): EndedConnections {
+  return { ended: 0, reset: 0 };
+}
+
+export const EndedConnections: MessageFns<EndedConnections> = {
+  encode(message: EndedConnections, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.ended !== 0) {
+      writer.uint32(8).uint32(message.ended);
+    }
+    if (message.reset !== 0) {
+      writer.uint32(16).uint32(message.reset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EndedConnections {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEndedConnections();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.ended = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.reset = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EndedConnections {
+    return {
+      ended: isSet(object.ended) ? globalThis.Number(object.ended) : 0,
+      reset: isSet(object.reset) ? globalThis.Number(object.reset) : 0,
+    };
+  },
+
+  toJSON(message: EndedConnections): unknown {
+    const obj: any = {};
+    if (message.ended !== 0) {
+      obj.ended = Math.round(message.ended);
+    }
+    if (message.reset !== 0) {
+      obj.reset = Math.round(message.reset);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EndedConnections>): EndedConnections {
+    return EndedConnections.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EndedConnections>): EndedConnections {
+    const message = createBaseEndedConnections();
+    message.ended = object.ended ?? 0;
+    message.reset = object.reset ?? 0;
     return message;
   },
 };
