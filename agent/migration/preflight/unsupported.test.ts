@@ -103,7 +103,6 @@ test.each<[string, number, number, number, string | undefined]>([
   expect(reservationBlocker("process 1 (x)", { longestBytes, allBytes }, limitBytes)?.kind).toBe(kind);
 });
 
-const ends = "0100007F:0016 0100007F:C001";
 test("open kernel TLS connections are a blocker, closed ones are not", () => {
   const statistics = (open: number): string =>
     `TlsCurrTxSw                     \t0\nTlsCurrRxSw                     \t${open}\nTlsTxSw                         \t7\n`;
