@@ -60,7 +60,11 @@ export class Sockets implements Part {
 
   static async open(copy: Copy): Promise<Sockets> {
     const plug = await copy.runtime.plug(copy.record);
-    return new Sockets(copy, plug, await plug.openStragglers(copy.purpose.kind !== "move"));
+    return new Sockets(
+      copy,
+      plug,
+      await plug.openStragglers(copy.purpose.kind !== "move" || copy.sender.peer.takesConnections === true),
+    );
   }
 
   /** Reads the settings of many sockets in short freezes. If this throws, the "frozen" status in the record leads to a thaw. */
@@ -148,12 +152,21 @@ export class Sockets implements Part {
       );
   }
 
+  /** The container's last packets may have drawn other hosts' back here, so the target has to announce its address again. */
+  async tellUnplugged({ inTurn }: Frozen): Promise<void> {
+    const { purpose, writer } = this.#copy;
+    if (purpose.kind === "move") await inTurn(() => writer.write(RecordKind.STANDSTILL, new Uint8Array(0)));
+  }
+
   /** Call this as late as possible. */
   async sendPackets(): Promise<void> {
     if (this.#copy.purpose.kind !== "move") return;
-    // A target of 0.4 gets no datagrams from the sockets, so it needs those that have reached them in the freeze.
-    const packets = this.stragglers.take(this.#copy.sender.peer.takesConnections ? "late" : "all");
-    for (const packet of packets) await this.#copy.writer.write(RecordKind.PACKET, packet);
+    const { sender, writer } = this.#copy;
+    const { inSockets, late } = this.stragglers.take();
+    // A target of 0.4 gets no datagrams with the dump, so it has to deliver these too.
+    const kind = sender.peer.takesConnections ? RecordKind.RECEIVED_PACKET : RecordKind.PACKET;
+    for (const packet of inSockets) await writer.write(kind, packet);
+    for (const packet of late) await writer.write(RecordKind.PACKET, packet);
   }
 
   async undo(): Promise<void> {

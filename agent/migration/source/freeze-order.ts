@@ -61,6 +61,7 @@ export function freezeOrder(
       if (sockets.settings !== undefined) freeze.holdCriuFor(sockets.settings.save());
       if (!sockets.keepsConnections) return {};
       await seized;
+      await sockets.tellUnplugged(frozen);
       const noted = sockets.saveOwnerless();
       await dumped;
       sockets.saveFlows();

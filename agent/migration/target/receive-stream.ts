@@ -41,8 +41,10 @@ export interface ReceiveEvents {
   readonly begun?: () => void;
   /** Called when the container has been frozen on its source host. */
   readonly frozen?: () => void;
+  /** Called when the container sends nothing from there any more. */
+  readonly unplugged?: () => void;
   /** Called for each packet that reached the source after the freeze. */
-  readonly packet?: (packet: Buffer) => void;
+  readonly packet?: (packet: Buffer, isReceived: boolean) => void;
   /** Called when all files of the container are here. Only the dump is still to come. */
   readonly filesComplete?: () => void;
 }
@@ -155,12 +157,14 @@ export async function receiveStream(
           break;
         case RecordKind.STANDSTILL:
           if (!isStill) events.frozen?.();
+          else events.unplugged?.();
           isStill = true;
           if (volumes !== undefined) volumes.isFrozen = true;
           break;
-        case RecordKind.PACKET: {
+        case RecordKind.PACKET:
+        case RecordKind.RECEIVED_PACKET: {
           const packet = await collect(body);
-          events.packet?.(packet);
+          events.packet?.(packet, header.kind === RecordKind.RECEIVED_PACKET);
           break;
         }
         case RecordKind.ROUND_END:

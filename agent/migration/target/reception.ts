@@ -62,7 +62,8 @@ export async function openReception(
       hold.begin();
       undo.use(host.blackouts.begin());
     },
-    packet: (packet) => hold.take(packet),
+    unplugged: () => hold.begin(),
+    packet: (packet, isReceived) => hold.take(packet, isReceived),
     filesComplete: () => {
       const { mountRootfs } = preparation.result;
       mountRootfs?.();

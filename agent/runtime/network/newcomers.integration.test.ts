@@ -55,7 +55,7 @@ test("new connections wait while they are held off, and existing ones continue",
   const containerIndex = await wire.indexOf(wire.host, "inner");
   const tunnelIndex = await wire.indexOf(wire.host, "tunnel");
   using stragglers = withinNetwork(wire.path(wire.host), () =>
-    Stragglers.open({ containerIndex, tunnelIndex, mac: MAC, resumesHere: false }),
+    Stragglers.open({ containerIndex, tunnelIndex, mac: MAC, keepsOutgoing: false }),
   );
   using inside = RouteSocket.openIn(wire.path(wire.inside));
   const eth0 = await wire.indexOf(wire.inside, "eth0");
@@ -101,6 +101,6 @@ test("no segment passes a loopback interface that stands still, and none is lost
 
 /** Resolves as soon as the first packet of a connection is among those that are held. */
 async function onceHeard(stragglers: Stragglers): Promise<string> {
-  while (stragglers.take().length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
+  while (stragglers.take().late.length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
   return "held";
 }

@@ -58,6 +58,7 @@ export class PacketHold implements Hold, Disposable {
   readonly #announcements: readonly Buffer[];
   /** Packets that reached the source before any arrived here. */
   readonly #first: Buffer[] = [];
+  readonly #received: Buffer[] = [];
   #firstBytes = 0;
   #sinceMs: number | undefined;
 
@@ -94,14 +95,15 @@ export class PacketHold implements Hold, Disposable {
 
   /**
    * Adds a packet that reached the source after the container was frozen there (stragglers.ts).
+   * @param isReceived the container has this datagram already, so a copy that is held here must be dropped
    * @throws GodwitError `corrupt` when the packet is not for the container, or there are too many
    */
-  take(packet: Buffer): void {
+  take(packet: Buffer, isReceived = false): void {
     const isOurs = isFrameFor(this.#mac, packet.subarray(VNET_HEADER_BYTES));
     this.#firstBytes += packet.byteLength;
     if (!isOurs || packet.byteLength > FRAME_BYTES || this.#firstBytes > MAX_FIRST_BYTES)
       throw new GodwitError("corrupt", "the stream contains packets that are not for the container");
-    this.#first.push(packet);
+    (isReceived ? this.#received : this.#first).push(packet);
   }
 
   end(): void {
@@ -114,9 +116,10 @@ export class PacketHold implements Hold, Disposable {
     // A packet that was flooded, or sent by a container of this host, may have reached the source as well.
     const first = withoutCopies(this.#first.splice(0), heard);
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
-    return withoutCopies([...first, ...heard], packetsOf(this.#atContainer)).filter((packet) =>
-      this.#socket.putOn(interfaceIndex, packet),
-    ).length;
+    return withoutCopies(
+      [...first, ...heard],
+      [...this.#received.splice(0), ...packetsOf(this.#atContainer)],
+    ).filter((packet) => this.#socket.putOn(interfaceIndex, packet)).length;
   }
 
   [Symbol.dispose](): void {

@@ -135,10 +135,9 @@ export class NetworkPlug implements Disposable {
    * Opens the collection of stragglers (packets that arrive for a container after it was frozen). It stays
    * open until the container has its link again or is gone, or until the caller drops it because the
    * container was not frozen after all.
-   * @param resumesHere true when the container stays on this host, for example because it is only
-   * checkpointed
+   * @param keepsOutgoing see StragglerPaths
    */
-  async openStragglers(resumesHere: boolean): Promise<Stragglers> {
+  async openStragglers(keepsOutgoing: boolean): Promise<Stragglers> {
     const tunnelIndex = interfaceIndexOf(TUNNEL);
     await prepareNewcomersRule(this.#attachment);
     this.dropStragglers();
@@ -146,7 +145,7 @@ export class NetworkPlug implements Disposable {
       containerIndex: this.#hostIndex,
       tunnelIndex,
       mac: this.#plugged.mac,
-      resumesHere,
+      keepsOutgoing,
     });
     return this.#stragglers;
   }

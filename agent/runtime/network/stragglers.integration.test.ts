@@ -22,10 +22,10 @@ const send = (...messages: string[]): Promise<void> => wire.send(wire.far, ADDRE
 const linkUp = (): Promise<void> => wire.ip(wire.host, ["link set inner master br0"]);
 const linkDown = (): Promise<void> => wire.ip(wire.host, ["link set inner nomaster"]);
 
-async function openStragglers(resumesHere: boolean): Promise<Stragglers> {
+async function openStragglers(keepsOutgoing: boolean): Promise<Stragglers> {
   const tunnelIndex = await wire.indexOf(wire.host, "tunnel");
   return withinNetwork(wire.path(wire.host), () =>
-    Stragglers.open({ containerIndex, tunnelIndex, mac: MAC, resumesHere }),
+    Stragglers.open({ containerIndex, tunnelIndex, mac: MAC, keepsOutgoing }),
   );
 }
 
@@ -53,8 +53,8 @@ test("packets that arrive for an unplugged container follow it to the target, wi
   await send("to one without a link");
   expect(here.heard).toHaveLength(2);
 
-  for (const packet of stragglers.take()) hold.take(packet);
-  expect(stragglers.take()).toEqual([]);
+  for (const packet of stragglers.take().late) hold.take(packet);
+  expect(stragglers.take().late).toEqual([]);
   hold.begin();
   await send("to its new place");
   expect(hold.deliver(awayIndex)).toBe(2);
@@ -72,10 +72,31 @@ test("packets from a container on the target arrive once, although both hosts he
   hold.begin();
   // Two equal datagrams, which must both arrive.
   await send("a", "a", "b");
-  for (const packet of stragglers.take()) hold.take(packet);
+  for (const packet of stragglers.take().late) hold.take(packet);
   await send("c");
   expect(hold.deliver(awayIndex)).toBe(5);
   await expect.poll(() => away.heard).toEqual(["before the target knew", "a", "a", "b", "c"]);
+});
+
+test("a datagram that the source's socket has is not delivered again by the target", async () => {
+  await using here = await wire.listen(wire.inside);
+  await using away = await wire.listen(wire.away);
+  using stragglers = await openStragglers(true);
+  using hold = await openHold();
+  await linkUp();
+  stragglers.hearTunnel();
+  hold.begin();
+  // A packet of the container draws the source's bridge back to it.
+  await wire.send(wire.inside, "10.80.0.1", "here I am");
+  await send("to both");
+  await expect.poll(() => here.heard).toEqual(["to both"]);
+  await linkDown();
+  await send("afterwards");
+  const { inSockets, late } = stragglers.take();
+  for (const packet of inSockets) hold.take(packet, true);
+  for (const packet of late) hold.take(packet);
+  hold.deliver(awayIndex);
+  await expect.poll(() => away.heard).toEqual(["afterwards"]);
 });
 
 test("packets that arrive between the announcement and the unplugging follow the container", async () => {
@@ -88,7 +109,7 @@ test("packets that arrive between the announcement and the unplugging follow the
   // The source's bridge has learnt that the container is behind the tunnel, and sends nothing back there.
   await send("into the gap");
   expect(here.heard).toEqual([]);
-  expect(stragglers.take()).toHaveLength(1);
+  expect(stragglers.take().late).toHaveLength(1);
 });
 
 test.each([true, false])(
@@ -102,7 +123,7 @@ test.each([true, false])(
     await linkDown();
     await send("to one without a link", "another");
     // The container was on its way to another host, but is resumed here.
-    if (!isCheckpoint) expect(stragglers.take("all")).toHaveLength(3);
+    if (!isCheckpoint) expect(stragglers.take().late).toHaveLength(2);
     await linkUp();
     expect(stragglers.deliver()).toBe(2);
     await send("afterwards");
@@ -133,7 +154,7 @@ test("no packet is lost when the tunnel was down for a moment", async () => {
   await wire.ip(wire.host, ["link set tunnel down", "link set tunnel up"]);
   await vi.waitFor(async () => {
     await send("again and again");
-    expect(stragglers.take().length).toBeGreaterThan(0);
+    expect(stragglers.take().late.length).toBeGreaterThan(0);
   }, 60_000);
 });
 

@@ -11,11 +11,8 @@ export interface StragglerPaths {
   /** Interface number of the tunnel to the other hosts. */
   readonly tunnelIndex: number;
   readonly mac: string;
-  /**
-   * The container stays on this host, for example because it is only checkpointed. Packets from other
-   * containers on this host are then kept for it too.
-   */
-  readonly resumesHere: boolean;
+  /** Whether to keep what this host and its containers send too. A target of 0.4 would deliver some of that twice. */
+  readonly keepsOutgoing: boolean;
 }
 
 /**
@@ -79,17 +76,16 @@ export class Stragglers implements Disposable {
   hearTunnel(): void {
     this.#sinceMs ??= performance.now();
     this.#atContainer.hear(this.#mac, "datagrams");
-    this.#atTunnel.hear(this.#mac, this.#paths.resumesHere ? "all" : "incoming");
+    this.#atTunnel.hear(this.#mac, this.#paths.keepsOutgoing ? "all" : "incoming");
   }
 
   /**
    * Returns the packets for the target. Each is a struct virtio_net_hdr and an Ethernet frame. Packets that
    * were captured at the same place are in their order.
-   * @param which "all" also has the datagrams that have reached the container's sockets
    */
-  take(which: "late" | "all" = "late"): Buffer[] {
+  take(): { readonly inSockets: Buffer[]; readonly late: Buffer[] } {
     const inSockets = this.#atContainer.take().map(({ packet }) => packet);
-    return [...(which === "all" ? inSockets : []), ...this.#takeLate(inSockets)];
+    return { inSockets, late: this.#takeLate(inSockets) };
   }
 
   #takeLate(inSockets: readonly Buffer[]): Buffer[] {
@@ -111,7 +107,7 @@ export class Stragglers implements Disposable {
   deliver(): number {
     this.#atTunnel.hearNothing();
     this.#newcomers.hearNothing();
-    this.#takeLate(this.#atContainer.take().map(({ packet }) => packet));
+    this.take();
     const late = this.#late.splice(0);
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
     return late.filter((packet) => this.#atTunnel.putOn(this.#paths.containerIndex, packet)).length;
@@ -121,7 +117,7 @@ export class Stragglers implements Disposable {
   asHold(): Hold & Disposable {
     return {
       end: () => this.#atTunnel.hearNothing(),
-      deliver: (index) => this.take().filter((packet) => this.#atTunnel.putOn(index, packet)).length,
+      deliver: (index) => this.take().late.filter((packet) => this.#atTunnel.putOn(index, packet)).length,
       [Symbol.dispose]: () => this[Symbol.dispose](),
     };
   }

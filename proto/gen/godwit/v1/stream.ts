@@ -112,11 +112,13 @@ export const RecordKind = {
   AWAITED_PAGES: "RECORD_KIND_AWAITED_PAGES",
   /**
    * STANDSTILL - The container has been frozen. From now on, the target must hold the packets that are sent to the
-   * container. No body.
+   * container. No body. It comes once more when the container is unplugged, and can no longer draw packets to the source.
    */
   STANDSTILL: "RECORD_KIND_STANDSTILL",
   /** PACKET - A packet that reached the source after that: a struct virtio_net_hdr (10 bytes) and the Ethernet frame. */
   PACKET: "RECORD_KIND_PACKET",
+  /** RECEIVED_PACKET - The same for a datagram that has reached the container's socket, and is in the dump. The target drops its own copy. */
+  RECEIVED_PACKET: "RECORD_KIND_RECEIVED_PACKET",
   /**
    * VOLUME_SNAPSHOT - A part of what `btrfs send` makes of one snapshot; an empty one ends it. `name` is "<volume id>:<snapshot>".
    * In a move, it may be a pass over the image instead (agent/volumes/image/format.ts).
@@ -155,6 +157,7 @@ export namespace RecordKind {
   export type AWAITED_PAGES = typeof RecordKind.AWAITED_PAGES;
   export type STANDSTILL = typeof RecordKind.STANDSTILL;
   export type PACKET = typeof RecordKind.PACKET;
+  export type RECEIVED_PACKET = typeof RecordKind.RECEIVED_PACKET;
   export type VOLUME_SNAPSHOT = typeof RecordKind.VOLUME_SNAPSHOT;
   export type VOLUME_ROUND = typeof RecordKind.VOLUME_ROUND;
   export type CACHED_FILES = typeof RecordKind.CACHED_FILES;
@@ -209,6 +212,9 @@ export function recordKindFromJSON(object: any): RecordKind {
     case 163:
     case "RECORD_KIND_PACKET":
       return RecordKind.PACKET;
+    case 164:
+    case "RECORD_KIND_RECEIVED_PACKET":
+      return RecordKind.RECEIVED_PACKET;
     case 360:
     case "RECORD_KIND_VOLUME_SNAPSHOT":
       return RecordKind.VOLUME_SNAPSHOT;
@@ -268,6 +274,8 @@ export function recordKindToJSON(object: RecordKind): string {
       return "RECORD_KIND_STANDSTILL";
     case RecordKind.PACKET:
       return "RECORD_KIND_PACKET";
+    case RecordKind.RECEIVED_PACKET:
+      return "RECORD_KIND_RECEIVED_PACKET";
     case RecordKind.VOLUME_SNAPSHOT:
       return "RECORD_KIND_VOLUME_SNAPSHOT";
     case RecordKind.VOLUME_ROUND:
@@ -319,6 +327,8 @@ export function recordKindToNumber(object: RecordKind): number {
       return 162;
     case RecordKind.PACKET:
       return 163;
+    case RecordKind.RECEIVED_PACKET:
+      return 164;
     case RecordKind.VOLUME_SNAPSHOT:
       return 360;
     case RecordKind.VOLUME_ROUND:
