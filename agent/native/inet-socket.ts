@@ -36,7 +36,7 @@ const sendto = libc.func(
 const IPPROTO_RAW = 255;
 const MSG_NOSIGNAL = 0x4000;
 const [F_GETFL, F_SETFL] = [3, 4];
-const SHUT_WR = 1;
+const [SHUT_WR, SHUT_RDWR] = [1, 2];
 /** Sizes of struct sockaddr_in and sockaddr_in6. */
 const [ADDRESS_BYTES, ADDRESS6_BYTES] = [16, 28];
 
@@ -125,6 +125,14 @@ export class InetSocket implements Disposable {
   sendTo(address: Buffer, packet: Buffer): void {
     const to = nameOf(address, 0, scopeOf(address));
     must("sendto", sendto(this.descriptor, packet, packet.byteLength, FLAGS, to, to.byteLength));
+  }
+
+  /** In repair mode, this leaves the socket shut down, with the error ECONNABORTED. */
+  abort(): void {
+    const nobody = Buffer.alloc(ADDRESS_BYTES);
+    must("connect", connect(this.descriptor, nobody, nobody.byteLength));
+    // This reports that the socket is not connected, and takes effect all the same.
+    shutdown(this.descriptor, SHUT_RDWR);
   }
 
   endOutput(): void {

@@ -144,3 +144,30 @@ test("sockets keep their errors, and connections that belong to no process go on
     "wake loose",
     "move loose n2 --mode checkpoint",
   ]));
+
+/** Holds a connection with half an answer, and prints at SIGUSR1 what two reads give. */
+const HALF_READ = `
+import signal, socket
+listener = socket.create_server(("127.0.0.1", 7000))
+client, served = socket.create_connection(("127.0.0.1", 7000)), listener.accept()
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+print("ready", flush=True)
+signal.sigwait([signal.SIGUSR1])
+for _ in range(2):
+    try: print(client.recv(9), flush=True)
+    except OSError as error: print(type(error).__name__, flush=True)
+signal.pause()
+`;
+
+test("the connections of a restored checkpoint end with an error, and not as if their answers were whole", async () => {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", "half"])));
+  await cluster.must(..."run --stop-signal KILL half python -- python3 -c".split(" "), HALF_READ);
+  await until("it to connect", async () => (await cluster.must("logs", "half")) !== "");
+  const { id } = await cluster.json<{ id: string }>("checkpoint", "create", "half");
+  await cluster.must("stop", "half");
+  await cluster.must("checkpoint", "restore", id);
+  await cluster.must("kill", "-s", "USR1", "half");
+  await expect
+    .poll(() => cluster.must("logs", "half"), { timeout: 30_000 })
+    .toMatch(/ConnectionAbortedError\nb''\n$/);
+});

@@ -24,29 +24,31 @@ const Unix = { inode: 2, type: 3 } as const;
 /** agent/c/criu/corrections/unix-sockets.c finds this bit in the type of a unix socket. */
 const IS_RESET = 1 << 18;
 
-interface Suspect {
+export interface DumpedSocket {
   readonly inode: number;
-  readonly kind: "udp" | "connecting" | "ended";
+  readonly isUdp: boolean;
+  readonly state: number;
   readonly hasPeer: boolean;
 }
 
-const TCP_KINDS = new Map<number, Suspect["kind"]>([
-  [TcpState.synSent, "connecting"],
-  [TcpState.closed, "ended"],
-]);
-
-/** Returns the sockets by their ids in the dump's list of files. UDP sockets without a peer are among them only with `allUdp`. */
-export function suspectsIn(imagesDir: string, allUdp: boolean): Map<number, Suspect> {
-  const found = new Map<number, Suspect>();
+/** Returns the TCP and UDP sockets that `isWanted` accepts, by their ids in the dump's list of files. */
+export function socketsIn(
+  imagesDir: string,
+  isWanted: (socket: DumpedSocket) => boolean,
+): Map<number, DumpedSocket> {
+  const found = new Map<number, DumpedSocket>();
   for (const entry of imageEntries(readFileSync(`${imagesDir}/files.img`), FILES_MAGIC)) {
     if (!isOfType(entry, FileType.inetSocket)) continue;
     const read = (field: keyof typeof Inet): number => numberAt(entry, [INET_SOCKET, Inet[field]]) ?? 0;
     const protocol = read("protocol");
-    const kind =
-      protocol === IPPROTO_TCP ? TCP_KINDS.get(read("state")) : protocol === IPPROTO_UDP ? "udp" : undefined;
-    if (kind === undefined || read("type") === SOCK_RAW) continue;
-    const hasPeer = read("peerPort") !== 0;
-    if (hasPeer || (allUdp && kind === "udp")) found.set(read("id"), { inode: read("inode"), kind, hasPeer });
+    if ((protocol !== IPPROTO_TCP && protocol !== IPPROTO_UDP) || read("type") === SOCK_RAW) continue;
+    const socket = {
+      inode: read("inode"),
+      isUdp: protocol === IPPROTO_UDP,
+      state: read("state"),
+      hasPeer: read("peerPort") !== 0,
+    };
+    if (isWanted(socket)) found.set(read("id"), socket);
   }
   return found;
 }

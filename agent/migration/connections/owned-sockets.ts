@@ -1,11 +1,13 @@
-/** Reads what CRIU loses of sockets that processes hold: errors, handshakes that they have begun, and unread datagrams. */
+/** Handles what CRIU loses of sockets that processes hold: errors, handshakes that they have begun, and unread datagrams. */
 
 import type { ConnectingSocket, Datagram, FailedSocket } from "../../../proto/gen/godwit/v1/connection.ts";
+import { TcpState } from "../../../shared/linux/kernel-constants.ts";
 import { innerId } from "../../../shared/linux/proc.ts";
-import { suspectsIn } from "../../criu/dump-files/unsettled-sockets.ts";
+import { type DumpedSocket, socketsIn } from "../../criu/dump-files/unsettled-sockets.ts";
 import { descriptorsOf } from "../../criu/dump-files/process-files.ts";
 import { takeDescriptor } from "../../native/descriptors.ts";
 import { InetSocket } from "../../native/inet-socket.ts";
+import { inRepair } from "../../native/socket-repair.ts";
 import { hasError } from "../../native/socket-state.ts";
 import { unreadDatagramsOf } from "../../native/unread-datagrams.ts";
 import { readConnecting } from "./connecting.ts";
@@ -28,22 +30,49 @@ const isForOne = ({ ends }: Datagram): boolean =>
  * @param hasDatagrams whether any socket has unread ones
  */
 export function readOwnedSockets(imagesDir: string, pids: readonly number[], hasDatagrams: boolean): Found {
-  const suspects = suspectsIn(imagesDir, hasDatagrams);
   const found: Found = { failedSockets: [], connectingSockets: [], datagrams: [] };
-  for (const outerPid of pids) {
-    if (suspects.size === 0) break;
-    const pid = innerId(outerPid, outerPid);
-    for (const { descriptor, file } of descriptorsOf(imagesDir, pid)) {
-      const { hasPeer = false, inode = 0, kind } = suspects.get(file) ?? {};
-      if (!suspects.delete(file)) continue;
-      using socket = new InetSocket(takeDescriptor(outerPid, descriptor));
-      if (kind === "connecting")
-        found.connectingSockets.push({ inode, pid, descriptor, ...readConnecting(socket) });
-      else if (hasError(socket.descriptor))
-        found.failedSockets.push(...(hasPeer ? readFailure(socket, inode, kind === "udp") : []));
-      else if (kind === "udp" && hasDatagrams)
-        for (const one of unreadDatagramsOf(socket).filter(isForOne)) found.datagrams.push(one);
-    }
+  const isSuspect = ({ hasPeer, isUdp, state }: DumpedSocket): boolean =>
+    isUdp ? hasPeer || hasDatagrams : hasPeer && (state === TcpState.synSent || state === TcpState.closed);
+  for (const { descriptor, hasPeer, inode, isUdp, pid, socket, state } of heldSockets(
+    imagesDir,
+    pids,
+    isSuspect,
+  )) {
+    if (state === TcpState.synSent)
+      found.connectingSockets.push({ inode, pid, descriptor, ...readConnecting(socket) });
+    else if (hasError(socket.descriptor))
+      found.failedSockets.push(...(hasPeer ? readFailure(socket, inode, isUdp) : []));
+    else if (isUdp && hasDatagrams)
+      for (const one of unreadDatagramsOf(socket).filter(isForOne)) found.datagrams.push(one);
   }
   return found;
+}
+
+/**
+ * Gives an error to each connection of a restored checkpoint. CRIU has only shut them down, so half an answer would read as
+ * a whole one.
+ */
+export function abortConnections(imagesDir: string, pids: readonly number[]): void {
+  for (const { socket } of heldSockets(imagesDir, pids, ({ hasPeer, isUdp }) => hasPeer && !isUdp))
+    inRepair(socket, () => socket.abort());
+}
+
+/** Yields each wanted socket of a dump once, with a process that holds it. The pid is the one inside the container. */
+function* heldSockets(
+  imagesDir: string,
+  pids: readonly number[],
+  isWanted: (socket: DumpedSocket) => boolean,
+) {
+  const left = socketsIn(imagesDir, isWanted);
+  for (const outerPid of pids) {
+    if (left.size === 0) return;
+    const pid = innerId(outerPid, outerPid);
+    for (const { descriptor, file } of descriptorsOf(imagesDir, pid)) {
+      const dumped = left.get(file);
+      if (dumped === undefined) continue;
+      left.delete(file);
+      using socket = new InetSocket(takeDescriptor(outerPid, descriptor));
+      yield { ...dumped, descriptor, pid, socket };
+    }
+  }
 }

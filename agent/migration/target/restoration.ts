@@ -33,6 +33,7 @@ import { isGuest } from "../../model/guest.ts";
 import { userOf } from "../../runtime/container/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { CarriedConnections } from "../connections/carried.ts";
+import { abortConnections } from "../connections/owned-sockets.ts";
 import { releaseClosings } from "../../runtime/network/closings.ts";
 import { restoreFlows } from "../../runtime/network/moving-flows.ts";
 import { applySettings, settingsIn } from "../../criu/settings/apply-settings.ts";
@@ -287,6 +288,7 @@ export class Restoration implements AsyncDisposable {
       );
     await restoreSockets(this.#job, this.init);
     this.#connections.restore(this.#description, this.pids, this.#job.origin.kind === "move");
+    if (this.#job.origin.kind === "checkpoint") abortConnections(runtime.paths.images, this.pids);
     runtime.waitingClients.inherit(this.#description);
     await this.check?.state(this.init.pid);
   }
