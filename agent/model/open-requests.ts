@@ -1,9 +1,8 @@
 /** Tells from a container's TCP sockets whether somebody waits for it. No I/O. */
 
-import type { ConnectionEnds } from "../../proto/gen/godwit/v1/connection.ts";
 import { TcpState } from "../../shared/linux/kernel-constants.ts";
 import { ipPacketOf, segmentOf } from "./frames.ts";
-import { isUnfinished, portsOf, type TcpSocket } from "./tcp-socket.ts";
+import { isInside, isUnfinished, portsOf, type TcpSocket } from "./tcp-socket.ts";
 
 /** Outbound connections have ports from here on. */
 const FIRST_EPHEMERAL_PORT = 32_768;
@@ -15,9 +14,6 @@ const FIRST_EPHEMERAL_PORT = 32_768;
 export type OpenRequests = ReadonlyMap<number, number>;
 
 export const keyOf = ({ ownPort, peerPort }: TcpSocket): number => portsOf(ownPort, peerPort);
-
-const isInside = ({ ownAddress, peerAddress }: ConnectionEnds): boolean =>
-  ownAddress.equals(peerAddress) || (peerAddress.byteLength === 4 && peerAddress[0] === 127);
 
 export interface Known {
   /** Keepalive probes and restores blur who spoke last, so a request stays open until the container sends data. */

@@ -28,3 +28,10 @@ export const isUnfinished = ({ isOwned, state }: TcpSocket): boolean =>
 
 /** Both ports of a connection in one number. */
 export const portsOf = (ownPort: number, peerPort: number): number => ownPort * 2 ** 16 + peerPort;
+
+/** Whether both ends of a connection are in the container. */
+export const isInside = ({
+  ownAddress,
+  peerAddress,
+}: Pick<ConnectionEnds, "ownAddress" | "peerAddress">): boolean =>
+  ownAddress.equals(peerAddress) || (peerAddress.byteLength === 4 && peerAddress[0] === 127);

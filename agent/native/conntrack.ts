@@ -57,6 +57,7 @@ export const FlowState = {
   finWait: 4,
   closeWait: 5,
   lastAck: 6,
+  timeWait: 7,
   reset: 8,
 } as const;
 

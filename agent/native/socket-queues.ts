@@ -72,6 +72,11 @@ export interface LocalSocket {
   readonly sentBytes: number;
 }
 
+interface DiagnosedSocket extends TcpSocket {
+  /** A FIN counts as one byte. */
+  readonly unacknowledgedBytes: number;
+}
+
 export class SocketQueues implements Disposable {
   readonly #descriptor: number;
   readonly #answer = Buffer.alloc(ANSWER_BYTES);
@@ -105,29 +110,24 @@ export class SocketQueues implements Disposable {
     request.writeUInt8(AF_UNIX, 0);
     request.writeUInt32LE(ANY_STATE, 4);
     request.writeUInt32LE(UNIX_SHOWN, UNIX_SHOW_AT);
-    const sockets: LocalSocket[] = [];
-    this.#ask(request, (answer) => sockets.push(localSocketIn(answer)));
-    return sockets;
+    return Array.from(this.#ask(request), localSocketIn);
   }
 
   /**
-   * Lists the TCP sockets in one state, or in all but TIME_WAIT. The kernel walks through its whole table of connections
-   * for each family, which takes about a millisecond.
+   * Yields the TCP sockets. The kernel walks through the table of all namespaces for each family, which takes about a millisecond.
+   * @param states has a bit for each; by default, all but TIME_WAIT
    */
-  tcpSockets(state?: number): TcpSocket[] {
-    const states = state === undefined ? ~(1 << TcpState.timeWait) : 1 << state;
-    const found: TcpSocket[] = [];
+  *tcpSockets(states = ~(1 << TcpState.timeWait) & ~BOUND_ONLY): Generator<DiagnosedSocket> {
     for (const family of [AF_INET, AF_INET6]) {
-      const request = inetRequest(family, IPPROTO_TCP, states & ~BOUND_ONLY);
+      const request = inetRequest(family, IPPROTO_TCP, states);
       request.writeUInt8(1 << (INET_DIAG_INFO - 1), 2);
-      this.#ask(request, (answer) => found.push(tcpSocketIn(answer)));
+      yield* this.#ask(request).map(tcpSocketIn);
     }
-    return found;
   }
 
   /**
-   * Looks one TCP connection or handshake up, without a walk. Call this within the namespace. Returns its unread bytes, among which the peer's FIN counts, or
-   * undefined if there is none.
+   * Looks one TCP connection or handshake up, without a walk. Call this within the namespace. Returns its unread bytes,
+   * among which the peer's FIN counts, or undefined if there is none.
    */
   unreadBytesOf({ ownAddress, ownPort, peerAddress, peerPort }: ConnectionEnds): number | undefined {
     const request = inetRequest(ownAddress.byteLength === 4 ? AF_INET : AF_INET6, IPPROTO_TCP, ANY_STATE);
@@ -148,14 +148,12 @@ export class SocketQueues implements Disposable {
   }
 
   #waiting(family: number, protocol: number, states: number): number {
-    let waiting = 0;
-    this.#ask(inetRequest(family, protocol, states), (answer) => {
-      waiting += answer.readUInt32LE(Inet.receiveQueue);
-    });
-    return waiting;
+    const answers = this.#ask(inetRequest(family, protocol, states));
+    return answers.reduce((sum, answer) => sum + answer.readUInt32LE(Inet.receiveQueue), 0);
   }
 
-  #ask(question: Buffer, take: (answer: Buffer) => void): void {
+  /** Each answer is valid until the next. Whoever stops early must not ask again. */
+  *#ask(question: Buffer): Generator<Buffer> {
     sendNetlink(this.#descriptor, message(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, question));
     for (;;) {
       const bytes = receiveNetlink(this.#descriptor, this.#answer);
@@ -163,7 +161,7 @@ export class SocketQueues implements Disposable {
       for (const { type, body } of messagesOf(this.#answer.subarray(0, bytes))) {
         // A kernel without support for this family has no sockets of it.
         if (type === NLMSG_DONE || type === NLMSG_ERROR) return;
-        take(body);
+        yield body;
       }
     }
   }
@@ -199,7 +197,7 @@ function inetRequest(family: number, protocol: number, states: number): Buffer {
   return request;
 }
 
-function tcpSocketIn(answer: Buffer): TcpSocket {
+function tcpSocketIn(answer: Buffer): DiagnosedSocket {
   const info = attributesOf(answer.subarray(Inet.bytes))[INET_DIAG_INFO] ?? Buffer.alloc(Info.bytes);
   const addressAt = (at: number): Buffer =>
     withoutMapping(Buffer.from(answer.subarray(at, at + (answer[0] === AF_INET ? 4 : 16))));
@@ -210,6 +208,7 @@ function tcpSocketIn(answer: Buffer): TcpSocket {
     ...{ state, ownPort, peerPort, segmentsSent, ends: () => ends },
     isOwned: answer.readUInt32LE(Inet.inode) !== 0,
     hasUnread: answer.readUInt32LE(Inet.receiveQueue) > (state === TcpState.closeWait ? 1 : 0),
+    unacknowledgedBytes: answer.readUInt32LE(Inet.sendQueue),
     isSending: answer.readUInt32LE(Inet.sendQueue) > 0,
     hasPeerSpokenLast:
       info.readUInt32LE(Info.segmentsReceived) > 0 &&

@@ -7,8 +7,9 @@
  */
 
 import { OwnerlessConnection, OwnerlessStage } from "../../../proto/gen/godwit/v1/connection.ts";
-import { TCP_ACK, TCP_FIN, TCP_RST, TCP_SYN } from "../../../shared/linux/kernel-constants.ts";
+import { SOL_SOCKET, TCP_ACK, TCP_FIN, TCP_RST, TCP_SYN } from "../../../shared/linux/kernel-constants.ts";
 import { TcpOption } from "../../model/frames.ts";
+import type { InetSocket, Option } from "../../native/inet-socket.ts";
 import type { SocketQueues } from "../../native/socket-queues.ts";
 import { Mark } from "../../runtime/network/closings.ts";
 import { restoreTimeWait } from "./closed.ts";
@@ -16,8 +17,15 @@ import { awaitEffect, checkedEnds, type PeerDouble } from "./peer-double.ts";
 
 /** From tcp_timewait_state_process in Linux. */
 const BEHIND_TIME_WAIT = 65_535 + 2;
-/** With its headers, a segment of this size just fills a buffer of 32 KiB, so the queue takes no more room than before. */
+/** With its headers, a segment of this size just fills a buffer of 32 KiB. */
 const SEGMENT_BYTES = 31_744;
+const LEAST_SEGMENT_BYTES = 256;
+const RECEIVE_BUFFER: Option = [SOL_SOCKET, 8];
+const FORCED_RECEIVE_BUFFER: Option = [SOL_SOCKET, 33];
+const BUFFER_LOCKS: Option = [SOL_SOCKET, 72];
+
+/** Lists the container's listeners, in the same order each time. Each is valid until the next. */
+export type Listeners = () => Iterable<InetSocket>;
 
 export const isArriving = ({ stage }: OwnerlessConnection): boolean =>
   stage === OwnerlessStage.HANDSHAKE || stage === OwnerlessStage.WAITING;
@@ -27,6 +35,7 @@ export function restoreArriving(
   all: readonly OwnerlessConnection[],
   peers: PeerDouble,
   queues: SocketQueues,
+  listeners: Listeners,
 ): void {
   if (all.length === 0) return;
   // A listener whose queue is full ignores a SYN, so all of those come first.
@@ -34,8 +43,30 @@ export function restoreArriving(
   awaitEffect("its handshakes", () =>
     all.every((one) => queues.unreadBytesOf(checkedEnds(one.ends)) !== undefined),
   );
-  for (const connection of all.filter(({ stage }) => stage === OwnerlessStage.WAITING))
-    complete(connection, peers, queues);
+  const waiting = all.filter(({ stage }) => stage === OwnerlessStage.WAITING);
+  using _room = waiting.some(({ unread }) => unread.byteLength > 0) ? doubleBuffers(listeners) : undefined;
+  for (const connection of waiting) complete(connection, peers, queues);
+}
+
+/** A connection inherits its listener's buffer, and the bytes of a full one may take more room here than on the source. */
+function doubleBuffers(listeners: Listeners): Disposable {
+  const resize = (listener: InetSocket, bytes: number): void => {
+    const locks = listener.get(BUFFER_LOCKS).readUInt32LE();
+    // The kernel doubles the size that it is given, and stops tuning the buffer.
+    listener.set(FORCED_RECEIVE_BUFFER, bytes / 2);
+    listener.set(BUFFER_LOCKS, locks);
+  };
+  const sizes: number[] = [];
+  for (const listener of listeners()) {
+    const bytes = listener.get(RECEIVE_BUFFER).readUInt32LE();
+    sizes.push(bytes);
+    resize(listener, Math.min(2 * bytes + SEGMENT_BYTES, 2 ** 30));
+  }
+  return {
+    [Symbol.dispose]() {
+      for (const listener of listeners()) resize(listener, sizes.shift() ?? 0);
+    },
+  };
 }
 
 function sendSyn(connection: OwnerlessConnection, peers: PeerDouble): void {
@@ -74,8 +105,15 @@ function complete(connection: OwnerlessConnection, peers: PeerDouble, queues: So
       window: Math.min(0xffff, sendWindow >> sendScale),
     });
   send(0, TCP_ACK);
-  for (let at = 0; at < unread.byteLength; at += SEGMENT_BYTES)
-    send(at, TCP_ACK, unread.subarray(at, at + SEGMENT_BYTES));
+  // The window is not known here. A segment that does not fit is dropped, and sent again in smaller pieces.
+  for (let [at, pieceBytes] = [0, SEGMENT_BYTES]; at < unread.byteLength;) {
+    send(at, TCP_ACK, unread.subarray(at, at + pieceBytes));
+    const hasGrown = (): boolean => (queues.unreadBytesOf(ends) ?? 0) > at;
+    if (pieceBytes <= LEAST_SEGMENT_BYTES)
+      awaitEffect("the bytes of a connection that waits to be accepted", hasGrown);
+    if (hasGrown()) at = queues.unreadBytesOf(ends) ?? 0;
+    else pieceBytes >>= 1;
+  }
   if (hasPeerFin) send(unread.byteLength, TCP_FIN | TCP_ACK);
   const bytes = unread.byteLength + Number(hasPeerFin);
   awaitEffect("a connection that waits to be accepted", () => queues.unreadBytesOf(ends) === bytes);

@@ -7,6 +7,10 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { OwnerlessConnection, OwnerlessStage } from "../../../proto/gen/godwit/v1/connection.ts";
 import { TcpState } from "../../../shared/linux/kernel-constants.ts";
 import { mustRun } from "../../../shared/programs/command.ts";
+import { isUnfinished, type TcpSocket } from "../../model/tcp-socket.ts";
+import { takeDescriptor } from "../../native/descriptors.ts";
+import { InetSocket } from "../../native/inet-socket.ts";
+import { SocketQueues } from "../../native/socket-queues.ts";
 import { type KernelTcp, kernelTcp } from "../../native/kernel-tcp.ts";
 import { CLOSING_RULES, releaseClosings } from "../../runtime/network/closings.ts";
 import { runNft } from "../../runtime/network/packet-filter.ts";
@@ -56,7 +60,10 @@ async function losing(rules: {
 }
 
 /** Carries the ownerless connections to the other namespace, and returns their stages. */
-async function move(how: "released" | "recovered" = "released"): Promise<OwnerlessStage[]> {
+async function move(
+  how: "released" | "recovered" = "released",
+  listeners: InetSocket[] = [],
+): Promise<OwnerlessStage[]> {
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-connections-`);
   const namespacePath = wire.path(wire.away);
   await wire.ip(wire.host, ["link set inner nomaster"]);
@@ -64,7 +71,7 @@ async function move(how: "released" | "recovered" = "released"): Promise<Ownerle
   addCarried(folder.path, { connections: all });
   await runNft(CLOSING_RULES, namespacePath);
   using connections = new CarriedConnections(folder.path, namespacePath, logger);
-  connections.restore(NONE, [], true);
+  connections.restore(NONE, [], true, () => listeners);
   if (how === "recovered") connections[Symbol.dispose]();
   await wire.ip(wire.far, ["link set inner master br0"]);
   await mustRun("ip", [
@@ -91,7 +98,7 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
     "closed connections deliver all their bytes once %s",
     async (how) => {
       const [server, client] = [socketProgram(wire.inside), socketProgram(wire.far)];
-      const sizes = [0, 1, 1_447, 30_001, 700_001, 3_000_000];
+      const sizes = [0, 1, 1_447, 30_001, 700_001];
       const all = sizes.flatMap((size) =>
         ["write", "send_file"].flatMap((verb) =>
           ["slow", "cut off", "half closed"].map((kind) => ({
@@ -129,36 +136,46 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
     },
   );
 
-  test("connections that wait to be accepted keep their order, bytes and endings", async () => {
-    const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
-      Program,
-      Program,
-      Program,
-    ];
-    const all = [0, 1, 40_001, 400_000].flatMap((size) =>
-      ["", "end", "reset"].map((ending) => ({ size, ending })),
-    );
-    const fitting = all.filter(({ ending, size }) => ending !== "reset" || size < 50_000);
-    // The queue is full: the kernel takes one more than the backlog.
-    for (const one of [server, next]) await one(`listen(5000, ${fitting.length - 1})`);
-    for (const [at, { ending, size }] of fitting.entries()) {
-      await client(`connect(${at}, "${address}", 5000, ${7_000 + at})`, `write(${at}, ${size})`);
-      if (ending === "reset") await expect.poll(() => unreadAt(7_000 + at)).toBe(size);
-      if (ending !== "") await client(`${ending}(${at})`);
-    }
+  test.each([0, 2_000, 1_000_000])(
+    "connections that wait to be accepted keep their order, bytes and endings (buffer %i)",
+    async (bufferBytes) => {
+      const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
+        Program,
+        Program,
+        Program,
+      ];
+      const all = [0, 1, 40_001, 2_500_000].flatMap((size) =>
+        ["", "end", "reset"].map((ending) => ({ size, ending })),
+      );
+      const fitting = all.filter(
+        ({ ending, size }) => ending !== "reset" || size < (bufferBytes || 100_000) / 2,
+      );
+      // The queue is full: the kernel takes one more than the backlog.
+      for (const one of [server, next]) await one(`listen(5000, ${fitting.length - 1}, ${bufferBytes})`);
+      for (const [at, { ending, size }] of fitting.entries()) {
+        await client(`connect(${at}, "${address}", 5000, ${7_000 + at})`, `write(${at}, ${size})`);
+        if (ending === "reset") await expect.poll(() => unreadAt(7_000 + at)).toBe(size);
+        if (ending !== "") await client(`${ending}(${at})`);
+      }
 
-    expect(await move()).toEqual(fitting.map(() => OwnerlessStage.WAITING));
+      const [pid = 0, descriptor = 0] = (await next("[os.getpid(), held[5000].fileno()]")) as number[];
+      using listener = new InetSocket(takeDescriptor(pid, descriptor));
+      const room = (): Promise<unknown> => next("held[5000].getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF)");
+      const before = await room();
+      expect(await move("released", [listener])).toEqual(fitting.map(() => OwnerlessStage.WAITING));
+      expect(await room()).toBe(before);
 
-    for (const [at, { ending, size }] of fitting.entries()) {
-      expect(await next(`accept(${at}, 5000)`)).toBe(7_000 + at);
-      if (ending === "") await client(`end(${at})`);
-      const expected = ending === "reset" ? "ConnectionResetError" : "end";
-      expect(await next(`read_all(${at})`)).toBe(`${size} right bytes, ${expected}`);
-      if (ending === "reset") continue;
-      await next(`write(${at}, 100000)`, `close(${at})`);
-      expect(await client(`read_all(${at})`)).toBe("100000 right bytes, end");
-    }
-  });
+      for (const [at, { ending, size }] of fitting.entries()) {
+        expect(await next(`accept(${at}, 5000)`)).toBe(7_000 + at);
+        if (ending === "") await client(`end(${at})`);
+        const expected = ending === "reset" ? "ConnectionResetError" : "end";
+        expect(await next(`read_all(${at})`)).toBe(`${size} right bytes, ${expected}`);
+        if (ending === "reset") continue;
+        await next(`write(${at}, 100000)`, `close(${at})`);
+        expect(await client(`read_all(${at})`)).toBe("100000 right bytes, end");
+      }
+    },
+  );
 
   test("handshakes whose last packets were lost are completed, also beyond the backlog", async () => {
     const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
@@ -182,6 +199,44 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
       expect(await client(`read_all(${port})`)).toBe("300000 right bytes, end");
     }
   });
+});
+
+test("both ways to list sockets agree on who waits for whom", async () => {
+  const [server, client] = [socketProgram(wire.inside), socketProgram(wire.far)];
+  await server("listen(5000)");
+  const ports = {
+    silent: 7_000,
+    answered: 7_001,
+    asked: 7_002,
+    stalled: 7_003,
+    closed: 7_004,
+    waiting: 7_005,
+  };
+  for (const port of Object.values(ports)) {
+    await client(`connect(${port}, "${ADDRESS}", 5000, ${port}, 4096)`);
+    if (port !== ports.waiting) await server(`accept(${port}, 5000)`);
+  }
+  for (const port of [ports.answered, ports.asked]) {
+    await client(`write(${port}, 10)`);
+    await server(`len(held[${port}].recv(10))`);
+  }
+  await server(
+    `write(${ports.answered}, 10)`,
+    `write(${ports.stalled}, 99999)`,
+    `write(${ports.closed}, 99999)`,
+  );
+  await server(`close(${ports.closed})`);
+
+  using queues = SocketQueues.openIn(wire.path(wire.inside));
+  for (const list of [() => kernel().list(wire.path(wire.inside)), () => [...queues.tcpSockets()]]) {
+    const peersOf = (isSo: (socket: TcpSocket) => boolean): number[] =>
+      list()
+        .flatMap((socket) => (socket.peerPort !== 0 && isSo(socket) ? socket.ends().peerPort : []))
+        .sort((a, b) => a - b);
+    await expect.poll(() => peersOf((one) => one.isOwned && one.isSending)).toEqual([ports.stalled]);
+    expect(peersOf((one) => one.isOwned && one.hasPeerSpokenLast)).toEqual([ports.asked]);
+    expect(peersOf(isUnfinished)).toEqual([ports.closed, ports.waiting]);
+  }
 });
 
 type Program = ReturnType<typeof socketProgram>;

@@ -12,11 +12,12 @@ import { TcpState } from "../../../shared/linux/kernel-constants.ts";
 import type { RepairedConnection } from "../../native/repaired-connection.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
-import { isArriving, restoreArriving } from "./arriving.ts";
+import { isArriving, type Listeners, restoreArriving } from "./arriving.ts";
 import { restoreClosed, restoreTimeWait } from "./closed.ts";
 import { readCarried, removeCarried } from "./carried-file.ts";
 import { restoreConnecting } from "./connecting.ts";
 import { repeatFailure } from "./errors.ts";
+import { listenersOf } from "./owned-sockets.ts";
 import { checkedEnds, PeerDouble } from "./peer-double.ts";
 
 export type OwnedSockets = Pick<CheckpointDescription, "connectingSockets" | "failedSockets">;
@@ -44,6 +45,7 @@ export class CarriedConnections implements Disposable {
     { connectingSockets, failedSockets }: OwnedSockets,
     pids: readonly number[],
     hasSource: boolean,
+    listeners: Listeners = () => listenersOf(this.#imagesDir, pids),
   ): void {
     const { connections: all, datagrams } = readCarried(this.#imagesDir);
     if ([all, datagrams, connectingSockets, failedSockets].every(({ length }) => length === 0)) return;
@@ -56,7 +58,7 @@ export class CarriedConnections implements Disposable {
       using peers = new PeerDouble();
       for (const { data, ends } of datagrams) attempt(() => peers.sendDatagram(checkedEnds(ends), data));
       for (const socket of failedSockets) attempt(() => repeatFailure(socket, peers));
-      attempt(() => restoreArriving(all.filter(isArriving), peers, queues));
+      attempt(() => restoreArriving(all.filter(isArriving), peers, queues, listeners));
       for (const one of all.filter(isClosed)) attempt(() => this.#closed.push(restoreClosed(one, peers)));
       for (const one of all.filter(isOver)) attempt(() => restoreTimeWait(one, peers));
       // These come last, or one that calls a listener in the container would jump its queue.

@@ -57,6 +57,9 @@ export function abortConnections(imagesDir: string, pids: readonly number[]): vo
     inRepair(socket, () => socket.abort());
 }
 
+export const listenersOf = (imagesDir: string, pids: readonly number[]): Iterable<InetSocket> =>
+  heldSockets(imagesDir, pids, ({ state }) => state === TcpState.listening).map(({ socket }) => socket);
+
 /** Yields each wanted socket of a dump once, with a process that holds it. The pid is the one inside the container. */
 function* heldSockets(
   imagesDir: string,

@@ -8,6 +8,7 @@
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { isInside } from "../../model/tcp-socket.ts";
 import { flowsOf, isLive } from "../../native/conntrack.ts";
 import { Connections, type TcpConnection, tcpConnectionsOf } from "../../native/tcp-connections.ts";
 import type { Attachment } from "./attachment.ts";
@@ -33,11 +34,6 @@ const NO_NEW_CLIENTS = `table inet godwit-ended {
   chain in { type filter hook input priority filter; tcp flags & (syn | ack) == syn drop; }
 }\n`;
 
-const LOOPBACK6 = Buffer.from("1".padStart(32, "0"), "hex");
-
-const isInternal = ({ own, peer: { address } }: TcpConnection): boolean =>
-  address.equals(own.address) || (address.byteLength === 4 ? address[0] === 127 : address.equals(LOOPBACK6));
-
 /** The peer has closed first and has all data. If it does not answer, it is most likely gone, as a stopped container is. */
 const lacksOnlyFin = ({ hasPeerClosed, unsentBytes }: TcpConnection): boolean =>
   hasPeerClosed && unsentBytes <= 1;
@@ -48,7 +44,9 @@ const keyOfOwn = ({ own, peer }: TcpConnection): string => keyOf({ gone: own, pe
 function connectionsOf({ hostInterface, namespacePath }: Attachment, states: number): TcpConnection[] {
   const group = groupOf(hostInterface);
   if (group !== LinkGroup.plugged || !existsSync(namespacePath)) return [];
-  const external = tcpConnectionsOf(namespacePath, states).filter((one) => !isInternal(one));
+  const external = tcpConnectionsOf(namespacePath, states).filter(
+    ({ own, peer }) => !isInside({ ownAddress: own.address, peerAddress: peer.address }),
+  );
   return [...external.take(MOST)];
 }
 

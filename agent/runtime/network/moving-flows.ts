@@ -7,6 +7,7 @@ import {
   addFlows,
   type Flow,
   flowsOf,
+  FlowState,
   hasOtherDestination,
   hasOtherSource,
   type Tuple,
@@ -25,9 +26,6 @@ const FLOW_BYTES = 52;
 /** The default of nf_conntrack_max on hosts with more than 4 GB of memory. */
 const MAX_FLOWS = 262_144;
 export const MAX_FLOW_BYTES = MAX_FLOWS * FLOW_BYTES;
-const TCP_SYN_SENT = 1;
-const TCP_TIME_WAIT = 7;
-const TCP_CLOSE = 8;
 
 /** The default of nf_conntrack_tcp_timeout_time_wait. Each packet begins it anew. */
 const TIME_WAIT_SECONDS = 120;
@@ -43,7 +41,7 @@ const hadRecentPacket: MayGoOn = ({ timeoutSeconds }) => timeoutSeconds > TIME_W
 /** Only live flows with a mark or NAT need to move. Conntrack recreates any other from its next packet. */
 const isWorthMoving = (flow: Flow, mayGoOn: MayGoOn): boolean =>
   (flow.mark !== 0 || hasOtherSource(flow) || hasOtherDestination(flow)) &&
-  ((flow.tcpState !== TCP_TIME_WAIT && flow.tcpState !== TCP_CLOSE) || mayGoOn(flow));
+  ((flow.tcpState !== FlowState.timeWait && flow.tcpState !== FlowState.reset) || mayGoOn(flow));
 
 const CONTAINERS = rangeOf(CONTAINER_CIDR);
 
@@ -52,7 +50,7 @@ const CONTAINERS = rangeOf(CONTAINER_CIDR);
  * answered this host's address already, so such a flow must keep this gateway.
  */
 const awaitsAnswer = (flow: Flow): boolean =>
-  flow.tcpState === TCP_SYN_SENT &&
+  flow.tcpState === FlowState.synSent &&
   flow.mark === 0 &&
   !hasOtherDestination(flow) &&
   (flow.original.to < CONTAINERS.first || flow.original.to > CONTAINERS.last);

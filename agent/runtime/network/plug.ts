@@ -191,12 +191,12 @@ export class NetworkPlug implements Disposable {
   }
 
   handshakes(): number {
-    return this.#queues.tcpSockets(TcpState.synReceived).length;
+    return [...this.#queues.tcpSockets(1 << TcpState.synReceived)].length;
   }
 
   /** Counts the connections that belong to no process, and whose peers still need something of them. */
   unfinishedConnections(): number {
-    return this.#queues.tcpSockets().filter(isUnfinished).length;
+    return [...this.#queues.tcpSockets().filter(isUnfinished)].length;
   }
 
   /** Returns the size of the datagrams that no process of the container has read yet, as the kernel counts it. */

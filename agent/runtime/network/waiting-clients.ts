@@ -20,7 +20,7 @@ export function tcpSocketsIn(namespacePath: string): TcpSocket[] {
   const kernel = kernelTcp();
   if (!(kernel instanceof Error)) return kernel.list(namespacePath);
   using queues = SocketQueues.openIn(namespacePath);
-  return queues.tcpSockets();
+  return [...queues.tcpSockets()];
 }
 
 /** These two lists travel with a dump, because restored sockets no longer tell. */

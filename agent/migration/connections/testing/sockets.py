@@ -1,5 +1,5 @@
 """Runs each line of its input, and prints the value as JSON. The functions are what tests do with sockets."""
-import json, random, socket, struct, sys, tempfile
+import json, os, random, socket, struct, sys, tempfile
 
 held = {}
 
@@ -8,8 +8,10 @@ def content(size):
     return random.Random(size).randbytes(size)
 
 
-def listen(port, backlog=64):
+def listen(port, backlog=64, room=0):
     held[port] = socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True, backlog=backlog)
+    if room:
+        held[port].setsockopt(socket.SOL_SOCKET, 33, room)  # SO_RCVBUFFORCE
 
 
 def connect(name, address, port, own_port, room=0):
