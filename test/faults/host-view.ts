@@ -10,6 +10,7 @@ const STATE_ENTRIES = new Set([
   "record.json",
   "record.json.synced",
   "output-pipes.json",
+  "open-requests.json",
   "boot-id",
   "bundle",
   "cgroups",
