@@ -78,8 +78,9 @@ export function tracePage(info: MigrationInfo, trace: BlackoutTrace): string {
 ${STYLE}
 </style>
 <h1>${title}</h1>
-<p>Move ${text(info.id)}, with ${formatBytes(info.figures?.memoryBytes ?? 0)} of memory. Each host has timed its own steps. A round trip
-is shown as the shortest that the host has measured; a longer wait counts for the step before it.
+<p>Move ${text(info.id)}, with ${formatBytes(info.figures?.memoryBytes ?? 0)} of memory. Each host has timed its own steps. The target may begin
+before the source has heard that it has everything, so the source's last step can overlap the target's first ones.
+A round trip is shown as the shortest that the host has measured; a longer wait counts for the step before it.
 ${tableOf(steps)}
 ${whole.length === 0 ? "" : `<h2>The whole move: ${sumOf(whole).toFixed(0)} ms</h2>\n${tableOf(whole)}`}
 </html>
