@@ -64,19 +64,24 @@ def listen(name: str, answer: Callable[[socket.socket, int], Coroutine]) -> None
 
 
 async def drive(round: str, lane: dict, calls: set[asyncio.Task]) -> None:
-    """Opens the lane's kinds in a seeded order, whether or not the earlier ones have ended."""
+    """Opens the lane's kinds in a seeded order, without waiting for the earlier ones to end."""
     chance = random.Random(f"{RULES['seed']} {lane['way']}")
     kinds = (kind for _ in itertools.count() for kind in chance.sample(lane["kinds"], len(lane["kinds"])))
     loop = asyncio.get_running_loop()
     due = loop.time()
+    # On a machine that cannot keep up, further conversations would only make all of them hang.
+    room = asyncio.Semaphore(max(200, 5 * int(lane["perSecond"])))
     for number, kind in enumerate(itertools.islice(kinds, lane.get("count"))):
         # After a freeze it catches up with a quarter of a second at most.
         due = max(due, loop.time() - 0.25) + chance.uniform(0, 2) / lane["perSecond"]
-        await asyncio.sleep(due - loop.time())
+        if due > loop.time():
+            await asyncio.sleep(due - loop.time())
+        await room.acquire()
         await hush.over.wait()
         call = start(CALLS[RULES["kinds"][kind]["protocol"]](f"{round}/{lane['way']}/{kind}/{number}", lane))
         calls.add(call)
         call.add_done_callback(calls.remove)
+        call.add_done_callback(lambda _: room.release())
 
 
 async def main() -> None:
