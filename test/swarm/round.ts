@@ -71,6 +71,8 @@ export async function playRound(round: Round, events: Events): Promise<Outcome> 
   say(
     `${name}: ${called.length} conversations in ${Math.round(seconds)} s, ${freezes.length} freezes, ${faults.length} faults`,
   );
+  // The report comes last, and a run may be interrupted before it.
+  for (const { words } of faults.slice(0, 5)) say(`  ${words.split("\n", 1).join()}`);
   return { conversations: called.length, faults, freezes };
 }
 
