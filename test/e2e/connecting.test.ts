@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 import { type MoveRow, TestCluster, until } from "./cluster.ts";
 import { expectLooseEndsKept } from "./loose-ends.ts";
+import { slowLinkTo } from "./slow-link.ts";
 import { workloadCommand, writtenBy } from "./workload-program.ts";
 
 const MOVES = 4;
@@ -170,4 +171,23 @@ test("the connections of a restored checkpoint end with an error, and not as if 
   await expect
     .poll(() => cluster.must("logs", "half"), { timeout: 30_000 })
     .toMatch(/ConnectionAbortedError\nb''\n$/);
+});
+
+test("hosts that have never spoken to a container can connect during a freeze that outlasts ARP's patience", async () => {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", "large"])));
+  const program = `import os; ballast = os.urandom(4_000_000)${ANSWERER}`;
+  await cluster.must(..."run --node n1 --stop-signal KILL large python -- python3 -c".split(" "), program);
+  await until("it to listen", async () => (await cluster.must("logs", "large")) !== "");
+  const { address, id } = await cluster.container("large");
+  await using _slow = await slowLinkTo(cluster, "n2", "5mbit");
+  const moved = cluster.json<MoveRow>("move", "large", "n2", "--mode", "checkpoint", "--no-verify");
+  const master = async (): Promise<string> =>
+    (await cluster.dev.run("n1", ["ip", "link", "show", `gv${id.slice(0, 12)}`])).stdout;
+  await until("it to be unplugged", async () => !(await master()).includes("master"));
+  const ask = `import socket; print(socket.create_connection(("${address}", 7000), 60).recv(1))`;
+  const answers = await Promise.all(
+    ["n1", "n3"].map((node) => cluster.dev.run(node, ["python3", "-c", ask])),
+  );
+  expect((await moved).blackoutMs).toBeGreaterThan(4_000);
+  expect(answers.map(({ stderr, stdout }) => stdout + stderr)).toEqual(["b'x'\n", "b'x'\n"]);
 });

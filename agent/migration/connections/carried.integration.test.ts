@@ -1,5 +1,6 @@
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
 
 import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -12,7 +13,7 @@ import { takeDescriptor } from "../../native/descriptors.ts";
 import { InetSocket } from "../../native/inet-socket.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { type KernelTcp, kernelTcp } from "../../native/kernel-tcp.ts";
-import { CLOSING_RULES, releaseClosings } from "../../runtime/network/closings.ts";
+import { CLOSING_RULES, MUTED, releaseClosings } from "../../runtime/network/closings.ts";
 import { runNft } from "../../runtime/network/packet-filter.ts";
 import { ADDRESS, MAC, TestWire } from "../../runtime/network/testing/wire.ts";
 import { CarriedConnections } from "./carried.ts";
@@ -61,7 +62,7 @@ async function losing(rules: {
 
 /** Carries the ownerless connections to the other namespace, and returns their stages. */
 async function move(
-  how: "released" | "recovered" = "released",
+  how: "released" | "recovered" | "late" = "released",
   listeners: InetSocket[] = [],
 ): Promise<OwnerlessStage[]> {
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-connections-`);
@@ -70,8 +71,12 @@ async function move(
   const all = kernel().ownerless(kernel().list(wire.path(wire.inside)));
   addCarried(folder.path, { connections: all });
   await runNft(CLOSING_RULES, namespacePath);
+  await wire.ip(wire.away, [`link set eth0 group ${MUTED}`]);
   using connections = new CarriedConnections(folder.path, namespacePath, logger);
   connections.restore(NONE, [], true, () => listeners);
+  // A slow switch lasts until the kernel repeats the answers to handshakes.
+  if (how === "late") await delay(1_300);
+  await wire.ip(wire.away, ["link set eth0 group default"]);
   if (how === "recovered") connections[Symbol.dispose]();
   await wire.ip(wire.far, ["link set inner master br0"]);
   await mustRun("ip", [
@@ -188,7 +193,7 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
     const ports = [7_000, 7_001, 7_002, 7_003, 7_004];
     for (const port of ports) await client(`connect(${port}, "${address}", 5000, ${port})`);
 
-    expect(await move()).toEqual(ports.map(() => OwnerlessStage.HANDSHAKE));
+    expect(await move("late")).toEqual(ports.map(() => OwnerlessStage.HANDSHAKE));
     await mend();
 
     for (const port of ports) await client(`write(${port}, ${port})`, `end(${port})`);

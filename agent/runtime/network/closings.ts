@@ -28,7 +28,8 @@ const MUTING = [
   // notices a drop here and sends the segment at the next ACK. One that was lost on the link would have to time out.
   "  chain muted_out {",
   "    type filter hook postrouting priority -500;",
-  `    oifgroup ${MUTED} meta l4proto tcp drop`,
+  // The kernel gives a handshake up if it cannot repeat its answer.
+  `    oifgroup ${MUTED} tcp flags & (syn | ack) != (syn | ack) drop`,
   "  }",
 ];
 

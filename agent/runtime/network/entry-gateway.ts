@@ -140,7 +140,7 @@ export class EntryGateway implements Disposable {
     this.#filter.redirectDatagrams(forwards, () => [address]);
     if (this.#held?.id === entry.id) return;
 
-    using plug = NetworkPlug.open(ATTACHMENT, { mac: MAC });
+    using plug = NetworkPlug.open(ATTACHMENT, { address: ENTRY_GATEWAY, mac: MAC });
     if (entry.previousNode !== "")
       await this.#receive(this.#endsOf("target", entry, orders)).catch(this.#warnOfHandover);
     plug.plugIn();
@@ -168,7 +168,7 @@ export class EntryGateway implements Disposable {
 
   async #send(ends: StreamEnds): Promise<void> {
     const { streams } = this.#means;
-    using plug = NetworkPlug.open(ATTACHMENT, { mac: MAC });
+    using plug = NetworkPlug.open(ATTACHMENT, { address: ENTRY_GATEWAY, mac: MAC });
     await using stream = await openSender({
       streams,
       ends,

@@ -7,6 +7,7 @@ import { isUnfinished } from "../../model/tcp-socket.ts";
 import { interfaceIndexOf, RouteSocket } from "../../native/netlink.ts";
 import { type LocalSocket, SocketQueues } from "../../native/socket-queues.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
+import { standInForArp } from "./arp-stand-in.ts";
 import type { Attachment } from "./attachment.ts";
 import { MUTED } from "./closings.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
@@ -22,17 +23,15 @@ interface Link {
   readonly mac: string;
 }
 
-/** A container's MAC address on the container network, and its private networks. */
+/** A container's addresses on the container network, and its private networks. */
 interface Plugged {
+  readonly address: string;
   readonly mac: string;
   readonly addresses?: Addresses | undefined;
 }
 
 /** Opens a hold for packets to a container that is on its way to this host. */
-export const holdAtTunnel = (
-  { address, addresses, mac }: Plugged & { readonly address: string },
-  hostInterface?: string,
-): PacketHold =>
+export const holdAtTunnel = ({ address, addresses, mac }: Plugged, hostInterface?: string): PacketHold =>
   PacketHold.open({
     ...{ address, mac, links: addresses?.links ?? [] },
     tunnelIndex: interfaceIndexOf(TUNNEL),
@@ -146,6 +145,7 @@ export class NetworkPlug implements Disposable {
       tunnelIndex,
       mac: this.#plugged.mac,
       keepsOutgoing,
+      standIn: () => standInForArp(this.#plugged, this.#plugged.addresses?.links ?? []),
     });
     return this.#stragglers;
   }

@@ -13,6 +13,8 @@ export interface StragglerPaths {
   readonly mac: string;
   /** Whether to keep what this host and its containers send too. A target of 0.4 would deliver some of that twice. */
   readonly keepsOutgoing: boolean;
+  /** Begins to answer ARP for the container. */
+  readonly standIn?: () => Disposable;
 }
 
 /**
@@ -40,6 +42,7 @@ export class Stragglers implements Disposable {
   readonly #late: Buffer[] = [];
   /** When capturing new connections or the tunnel's packets began, by performance.now(). */
   #sinceMs: number | undefined;
+  #standIn: Disposable | undefined;
 
   private constructor(
     paths: StragglerPaths,
@@ -75,6 +78,7 @@ export class Stragglers implements Disposable {
    */
   hearTunnel(): void {
     this.#sinceMs ??= performance.now();
+    this.#standIn ??= this.#paths.standIn?.();
     this.#atContainer.hear(this.#mac, "datagrams");
     this.#atTunnel.hear(this.#mac, this.#paths.keepsOutgoing ? "all" : "incoming");
   }
@@ -123,6 +127,7 @@ export class Stragglers implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#standIn?.[Symbol.dispose]();
     this.#atContainer[Symbol.dispose]();
     this.#newcomers[Symbol.dispose]();
     this.#atTunnel[Symbol.dispose]();
