@@ -13,7 +13,13 @@ function socket({ peer = CLIENT, ...fields }: Partial<TcpSocket> & { peer?: Buff
   const { ownPort = 80, peerPort = 40_000 } = fields;
   return {
     ...{ state: TcpState.established, isOwned: true, ownPort, peerPort, segmentsSent: 3 },
-    ...{ hasUnread: false, isSending: false, hasPeerSpokenLast: false },
+    ...{
+      hasUnread: false,
+      isSending: false,
+      hasPeerSpokenLast: false,
+      isOpeningFast: false,
+      hasUrgent: false,
+    },
     ends: () => ({ ownAddress: OWN, ownPort, peerAddress: peer, peerPort }),
     ...fields,
   };

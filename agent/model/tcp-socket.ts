@@ -18,6 +18,10 @@ export interface TcpSocket {
   readonly isSending: boolean;
   /** The peer has sent data since the container last did. */
   readonly hasPeerSpokenLast: boolean;
+  /** Its program got the connection with the SYN (TCP Fast Open), and the handshake is not complete. */
+  readonly isOpeningFast: boolean;
+  /** It has not read past an urgent byte that is kept apart from the stream. Only BPF tells this. */
+  readonly hasUrgent: boolean;
   /** Counts the segments with data, since the socket was made or restored. */
   readonly segmentsSent: number;
 }

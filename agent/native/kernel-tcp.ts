@@ -22,6 +22,7 @@ const SOCK = "inet_conn.icsk_inet.sk";
 const COMMON = `${SOCK}.__sk_common`;
 /** Bits of a socket's flags: its last descriptor was closed; the peer's FIN has arrived. */
 const [SOCK_DEAD, SOCK_DONE] = [1, 2];
+const SOCK_URGINLINE = 4n;
 const READ_TRIES = 5;
 /** Each lengthens the blackout. The peer of an older one has all bytes, and at worst its repeated FIN gets no ACK. */
 const MOST_IN_TIME_WAIT = 256;
@@ -38,6 +39,7 @@ const ROW = {
   ...{ written: "write_seq", acknowledged: "snd_una", received: "rcv_nxt", read: "copied_seq" },
   segmentsReceived: "data_segs_in",
   lastSegment: "snd_wl1",
+  ...{ fastOpening: "fastopen_rsk", urgent: "urg_data", flags: `${COMMON}.skc_flags` },
   remnantState: ":inet_timewait_sock.tw_substate",
   remnantEndsAt: ":inet_timewait_sock.tw_timer.expires",
 } as const;
@@ -136,6 +138,8 @@ export class KernelTcp {
         isSending,
         hasPeerSpokenLast: number("segmentsReceived") > 0 && isLater,
         segmentsSent: number("segmentsSent"),
+        isOpeningFast: !isSmall && word("fastOpening") !== 0n,
+        hasUrgent: !isSmall && word("urgent") !== 0n && (word("flags") & SOCK_URGINLINE) === 0n,
         endsAt: number("remnantEndsAt"),
         firstWaiting: state === TcpState.listening ? word("firstWaiting") : 0n,
       };

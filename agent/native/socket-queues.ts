@@ -208,6 +208,8 @@ function tcpSocketIn(answer: Buffer): DiagnosedSocket {
     ...{ state, ownPort, peerPort, segmentsSent, ends: () => ends },
     isOwned: answer.readUInt32LE(Inet.inode) !== 0,
     hasUnread: answer.readUInt32LE(Inet.receiveQueue) > (state === TcpState.closeWait ? 1 : 0),
+    isOpeningFast: state === TcpState.synReceived && answer.readUInt32LE(Inet.inode) !== 0,
+    hasUrgent: false,
     unacknowledgedBytes: answer.readUInt32LE(Inet.sendQueue),
     isSending: answer.readUInt32LE(Inet.sendQueue) > 0,
     hasPeerSpokenLast:

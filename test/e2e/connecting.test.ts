@@ -173,6 +173,81 @@ test("the connections of a restored checkpoint end with an error, and not as if 
     .toMatch(/ConnectionAbortedError\nb''\n$/);
 });
 
+const URGENT = `
+import signal, socket
+listener = socket.create_server(("127.0.0.1", 7000))
+client, (served, _) = socket.create_connection(("127.0.0.1", 7000)), listener.accept()
+client.send(b"ab!", socket.MSG_OOB), client.send(b"cd")
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+print("ready", flush=True)
+signal.sigwait([signal.SIGUSR1])
+print(served.recv(1, socket.MSG_OOB), served.recv(9), served.recv(9), flush=True)
+signal.pause()
+`;
+
+test("unread urgent data keeps a container where it is, with all its bytes", async () => {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", "urgent"])));
+  await cluster.must(..."run --node n1 --stop-signal KILL urgent python -- python3 -c".split(" "), URGENT);
+  await until("it to send", async () => (await cluster.must("logs", "urgent")) !== "");
+  expect(await cluster.cli(["move", "urgent", "n2"])).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining("urgent data"),
+  });
+  await cluster.must("kill", "-s", "USR1", "urgent");
+  await expect.poll(() => cluster.must("logs", "urgent"), { timeout: 30_000 }).toContain("b'!' b'ab' b'cd'");
+});
+
+const FAST_SERVER = `
+import socket
+listener = socket.create_server(("", 7000))
+listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_FASTOPEN, 9)
+print("listening", flush=True)
+end = listener.accept()[0]
+print(end.recv(9), flush=True)
+end.send(end.recv(9))
+listener.accept()
+`;
+/** Sends its first bytes with the SYN, and the others at the end of its input. Option 34 is TCP_FASTOPEN_NO_COOKIE. */
+const FAST_CLIENT = `
+import socket, sys
+end = socket.socket()
+end.setsockopt(socket.IPPROTO_TCP, 34, 1)
+end.sendto(b"first", socket.MSG_FASTOPEN, (sys.argv[1], 7000))
+sys.stdin.read()
+end.send(b"second")
+sys.exit(end.recv(9) != b"second")
+`;
+
+test("a move waits for the handshake of a connection that TCP Fast Open has given to the program", async () => {
+  onTestFinished(async () => void (await cluster.cli(["rm", "-f", "fast"])));
+  const flags = "--node n1 --sysctl net.ipv4.tcp_fastopen=514 --stop-signal KILL fast python -- python3 -c";
+  await cluster.must("run", ...flags.split(" "), FAST_SERVER);
+  await until("it to listen", async () => (await cluster.must("logs", "fast")) !== "");
+  const { address, id } = await cluster.container("fast");
+  const inside = async (...argv: string[]): Promise<string> =>
+    (await cluster.dev.run("n1", ["ip", "netns", "exec", `gwc-${id}`, ...argv])).stdout;
+  await inside(
+    "nft",
+    "table ip lossy { chain in { type filter hook input priority 0; tcp flags & syn == 0 drop; }; }",
+  );
+  const client = cluster.dev.exec("n3", ["python3", "-c", FAST_CLIENT, address], {
+    stdio: ["pipe", "inherit", "inherit"],
+  });
+  onTestFinished(() => void client.kill("SIGKILL"));
+  const exited = once(client, "exit");
+  await until("the first bytes", async () => (await cluster.must("logs", "fast")).includes("first"));
+
+  const moved = cluster.cli(["move", "fast", "n2"]);
+  await until(
+    "new connections to be held off",
+    async () => !(await inside("ip", "link", "show", "eth0")).includes("group default"),
+  );
+  await inside("nft", "delete table ip lossy");
+  client.stdin?.end();
+  expect(await moved).toMatchObject({ code: 0 });
+  expect(await exited).toEqual([0, null]);
+});
+
 test("hosts that have never spoken to a container can connect during a freeze that outlasts ARP's patience", async () => {
   onTestFinished(async () => void (await cluster.cli(["rm", "-f", "large"])));
   const program = `import os; ballast = os.urandom(4_000_000)${ANSWERER}`;

@@ -113,6 +113,11 @@ export class Sockets implements Part {
   saveOwnerless(): Noted {
     const { attachment, paths, waitingClients } = this.#copy.runtime;
     const { ownerless, sockets } = this.#readConnections(attachment.namespacePath);
+    // CRIU would drop the bytes behind it, and the connection would go on as if there had been none.
+    if (sockets.some(({ hasUrgent }) => hasUrgent))
+      throw new DumpRefused(
+        "a TCP connection has urgent data (MSG_OOB) that its program has not read past; try again",
+      );
     addCarried(paths.images, { connections: ownerless });
     const all = [...sockets.filter(({ isOwned }) => isOwned), ...ownerless.flatMap(({ ends }) => ends ?? [])];
     this.#dumped = new Set(all.map(({ ownPort, peerPort }) => portsOf(ownPort, peerPort)));

@@ -64,7 +64,11 @@ const SETTINGS = [
   "net.ipv4.ping_group_range=0 2147483647",
 ];
 
+/** By default, conntrack forgets a half-closed connection after a silent minute, and the answer then finds no way. */
+export const HALF_CLOSED = ["net/netfilter/nf_conntrack_tcp_timeout_close_wait", 3_600] as const;
+
 const GATEWAY_SETTINGS = [
+  HALF_CLOSED.join("="),
   // Ignore ICMP redirects: a host forwards some packets to a neighbour of their sender, whose routes must not change.
   "net.ipv4.conf.all.accept_redirects=0",
   "net.ipv4.conf.eth0.accept_redirects=0",

@@ -2,7 +2,7 @@
 
 import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -29,6 +29,7 @@ import { enlargeTables, SIZES_FOR_ISOLATED } from "../limits/kernel-tables.ts";
 import {
   type AttachmentAddress,
   attachmentOf,
+  HALF_CLOSED,
   hostInterfaces,
   prepareAttachment,
   removeAttachment,
@@ -459,6 +460,8 @@ export class HostNetwork implements Disposable {
     ]);
     // This must come after the rules are applied, because they load the conntrack module.
     if (isolated.length > 0) this.#enlargeTables();
+    const [halfClosed, seconds] = [`/proc/sys/${HALF_CLOSED[0]}`, HALF_CLOSED[1]];
+    if (Number(await readFile(halfClosed, "utf8")) < seconds) await writeFile(halfClosed, String(seconds));
     this.#filter.redirectDatagrams([...own, ...all], addressesOn);
     const forwards =
       own.length > 0 ||

@@ -79,7 +79,7 @@ export const EXCEPTIONS: readonly Exception[] = [
   { topic: "Sockets", words: "A TCP connection may have SO_REUSEPORT set, and a socket that is connected by IPv6 may have IPV6_V6ONLY.", fields: /^(tcp\.socket\.15|(tcp|udp)\.ipv6\.26)$/, allows: (_, after) => after.startsWith("01") },
   { topic: "Sockets", words: "A raw socket stays connected, but `getpeername` no longer says so.", fields: /^raw\.peer$/ },
   { topic: "Sockets", words: "What is on its way between two sockets of the container may arrive.", fields: /^tcp\.unread$/, allows: grows },
-  { topic: "Sockets", words: "Ping, raw and packet sockets lose what is unread. UDP sockets lose only multicast, and what waits behind an error. Unix sockets lose only empty messages. Unread urgent data becomes ordinary data.",
+  { topic: "Sockets", words: "Ping, raw and packet sockets lose what is unread. UDP sockets lose only multicast, and what waits behind an error. Unix sockets lose only empty messages. With SO_OOBINLINE, the mark of unread urgent data is lost.",
     fields: /^(udp|raw|packet)\.unread$/ },
   { topic: "Sockets", words: "A unix datagram socket whose peer was closed is no longer connected." },
   { topic: "Sockets", words: "Established unix connections lose their addresses: `getsockname` and `getpeername` return none, or a random one. SO_PEERCRED keeps user and group, but may name another process. A client that was not accepted yet counts as the present user of its process. A pair of datagram sockets reports root.",
