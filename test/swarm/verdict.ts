@@ -21,6 +21,14 @@ function isAnswered(id: string): boolean {
   return kind.protocol === "web" || (kind.protocol === "tcp" && kind.listener !== "none");
 }
 
+/** The target of an aborted move drops the packets that it has held, and only TCP sends them again. */
+const isLostInAbort = (note: Note, freezes: readonly FreezeRecord[]): boolean =>
+  /datagrams .* were lost$/.test(note.fault ?? "") &&
+  freezes.some(
+    ({ beganMs, endedMs, title }) =>
+      title.endsWith(" aborted") && beganMs <= endOf(note) && endedMs >= note.beganMs,
+  );
+
 /** The notes of one round. */
 export class Ledger {
   readonly #notes = new Map<string, Note[]>();
@@ -53,7 +61,9 @@ export class Ledger {
   /** @param isComplete whether all ends have had the time to write their notes */
   faults(freezes: readonly FreezeRecord[], isComplete: boolean): Fault[] {
     return [...this.#notes].flatMap(([id, notes]) => {
-      const wrong = notes.flatMap(({ end, fault }) => (fault === undefined ? [] : [`${end}: ${fault}`]));
+      const wrong = notes
+        .filter((note) => note.fault !== undefined && !isLostInAbort(note, freezes))
+        .map(({ end, fault }) => `${end}: ${fault}`);
       const served = notes.filter(({ end }) => end === "answerer").length;
       if (served > 1) wrong.push(`served ${served} times`);
       if (wrong.length === 0 && !isComplete) return [];

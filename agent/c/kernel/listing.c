@@ -135,11 +135,12 @@ static int add_part(struct program *program, const struct btf_type *type, const 
 
 /*
  * A busy server has tens of thousands of sockets in TIME_WAIT, so only those are listed that have lately had a packet. Each sets
- * their timer anew. The same small structure also serves FIN_WAIT2, which is always listed.
+ * their timer anew, and a peer that was restored itself repeats its FIN after 3, 6 and 12 s.
+ * The same small structure also serves FIN_WAIT2, which is always listed.
  */
 static int skip_old_time_wait(struct program *program)
 {
-	enum { TIME_WAIT_SECONDS = 60, RECENT_SECONDS = 3 };
+	enum { TIME_WAIT_SECONDS = 60, RECENT_SECONDS = 15 };
 	const struct btf_type *type = btf_plain(btf_id(BTF_KIND_STRUCT, "inet_timewait_sock"));
 	struct timespec tick;
 	if (clock_getres(CLOCK_MONOTONIC_COARSE, &tick) != 0 || !add_path(program, type, "__tw_common.skc_state", -8) ||

@@ -119,3 +119,19 @@ function complete(connection: OwnerlessConnection, peers: PeerDouble, queues: So
   awaitEffect("a connection that waits to be accepted", () => queues.unreadBytesOf(ends) === bytes);
   if (isReset) send(bytes, TCP_RST);
 }
+
+/**
+ * Returns rules that take the timestamp off the packets that complete these handshakes, or undefined if there are none. Since Linux
+ * 6.15 the connection would remember it, and end with an ACK whose own timestamp the peer refuses.
+ */
+export function plainHandshakeRules(all: readonly OwnerlessConnection[]): string | undefined {
+  const ports = all
+    .filter(({ stage }) => stage === OwnerlessStage.HANDSHAKE)
+    .map(({ ends }) => checkedEnds(ends))
+    .map(({ ownPort, peerPort }) => `${peerPort} . ${ownPort}`);
+  if (ports.length === 0) return undefined;
+  return `table inet godwit-handshakes {
+    set open { type inet_service . inet_service; timeout 2m; elements = { ${[...new Set(ports)].join(", ")} }; }
+    chain in { type filter hook input priority filter; tcp sport . tcp dport @open tcp flags & syn == 0 reset tcp option timestamp; }
+  }\n`;
+}

@@ -74,6 +74,7 @@ async function move(
   await wire.ip(wire.away, [`link set eth0 group ${MUTED}`]);
   using connections = new CarriedConnections(folder.path, namespacePath, logger);
   connections.restore(NONE, [], true, () => listeners);
+  await connections.ready;
   // A slow switch lasts until the kernel repeats the answers to handshakes.
   if (how === "late") await delay(1_300);
   await wire.ip(wire.away, ["link set eth0 group default"]);
@@ -203,6 +204,30 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
       await next("write(0, 300000)", "close(0)");
       expect(await client(`read_all(${port})`)).toBe("300000 right bytes, end");
     }
+  });
+
+  test("a carried handshake's connection acknowledges the peer's last FIN", async () => {
+    const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
+      Program,
+      Program,
+      Program,
+    ];
+    await Promise.all([server("listen(5000)"), next("listen(5000)")]);
+    const mend = await losing({ output: "tcp flags & syn == 0" });
+    // Half of all clocks are ahead of any other, so one connection could pass by chance.
+    const ports = Array.from({ length: 12 }, (_, at) => 7_000 + at);
+    for (const port of ports) await client(`connect(${port}, "${address}", 5000, ${port})`);
+    await move();
+    await mend();
+
+    for (const port of ports) await client(`write(${port}, 1)`);
+    for (const _ of ports) await next("accept(0, 5000)", "len(held[0].recv(1))", "close(0)");
+    for (const port of ports) await client(`read_all(${port})`, `end(${port})`);
+    const closing = () =>
+      kernel()
+        .list(wire.path(wire.far))
+        .filter(({ state }) => state === TcpState.lastAck);
+    await expect.poll(() => closing().length, { timeout: 10_000 }).toBe(0);
   });
 });
 

@@ -12,7 +12,8 @@ import { TcpState } from "../../../shared/linux/kernel-constants.ts";
 import type { RepairedConnection } from "../../native/repaired-connection.ts";
 import { SocketQueues } from "../../native/socket-queues.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
-import { isArriving, type Listeners, restoreArriving } from "./arriving.ts";
+import { runNft } from "../../runtime/network/packet-filter.ts";
+import { isArriving, type Listeners, plainHandshakeRules, restoreArriving } from "./arriving.ts";
 import { restoreClosed, restoreTimeWait } from "./closed.ts";
 import { readCarried, removeCarried } from "./carried-file.ts";
 import { restoreConnecting } from "./connecting.ts";
@@ -30,6 +31,8 @@ export class CarriedConnections implements Disposable {
   readonly #namespacePath: string;
   readonly #logger: Logger;
   readonly #closed: RepairedConnection[] = [];
+
+  #rules = Promise.resolve();
 
   constructor(imagesDir: string, namespacePath: string, logger: Logger) {
     this.#imagesDir = imagesDir;
@@ -53,6 +56,11 @@ export class CarriedConnections implements Disposable {
       connectingSockets.length === 0 ? [] : pids.map((pid) => [innerId(pid, pid), pid]),
     );
     const attempt = (work: () => unknown): void => (hasSource ? void work() : this.#attempt(work));
+    const rules = plainHandshakeRules(all);
+    if (rules !== undefined)
+      this.#rules = runNft(rules, this.#namespacePath).catch((err: unknown) =>
+        this.#logger.warn({ err }, "the peers of some handshakes may get no last ACK"),
+      );
     using queues = SocketQueues.openIn(this.#namespacePath);
     withinNetwork(this.#namespacePath, () => {
       using peers = new PeerDouble();
@@ -64,6 +72,11 @@ export class CarriedConnections implements Disposable {
       // These come last, or one that calls a listener in the container would jump its queue.
       for (const socket of connectingSockets) attempt(() => restoreConnecting(socket, byInnerId));
     });
+  }
+
+  /** Await this before the container gets on the network. It never rejects. */
+  get ready(): Promise<void> {
+    return this.#rules;
   }
 
   /** Lets the closed connections go on. Call this when the container is on the network, and will never be restored again. */

@@ -312,7 +312,7 @@ export class Restoration implements AsyncDisposable {
   async resume(): Promise<void> {
     const { migrationId, runtime, setStatus } = this.#job;
     setStatus({ kind: "restoring", migrationId, stage: "ran", init: this.init });
-    await this.#cgroupsEntered;
+    await Promise.all([this.#cgroupsEntered, this.#connections.ready]);
     await this.#criu?.until("ready");
     await this.#criu?.until("resuming");
     // From here on CRIU completes the restore even if this process dies.

@@ -93,6 +93,11 @@ const THROUGH = [
   `${TO} drop`,
 ];
 
+const CONNECTION = "ip saddr . tcp sport . ip daddr . tcp dport";
+/** The timeout outlasts the longest pause between two SYNs. */
+const OPENING =
+  "ipv4_addr . inet_service . ipv4_addr . inet_service; flags dynamic, timeout; timeout 70s; size 65536";
+
 const OUTWARDS = [
   // The VXLAN port accepts packets from any sender, and the inner packets may have spoofed addresses.
   `udp dport ${PORTS.vxlan} drop`,
@@ -105,6 +110,9 @@ const OUTWARDS = [
   // Without conntrack, only a TCP SYN is known not to be a reply.
   "ct state untracked meta l4proto != tcp accept",
   "ct state untracked tcp flags & (syn | ack) != syn accept",
+  // A container that has moved away in the middle of a handshake repeats its SYN through this host; see ../moving-flows.ts.
+  `ip saddr @outbound ip daddr != @hosts tcp flags & (syn | ack) == syn update @opening { ${CONNECTION} }`,
+  `${CONNECTION} @opening accept`,
   "ip saddr != @outbound reject",
   "ip daddr @hosts goto to_hosts",
 ];
@@ -183,6 +191,7 @@ export function hostTable(view: HostView, own: readonly Forward[], all: readonly
     sets: new Map([
       ...Object.entries(addressSets(view)).map(([name, one]) => [name, setOf("ipv4_addr", one)] as const),
       ["askers", setOf("ipv4_addr; flags dynamic, timeout; timeout 10s; size 8192", [])],
+      ["opening", setOf(OPENING, [])],
       ["listening", setOf("inet_proto . inet_service", view.listening)],
       [
         "services",
