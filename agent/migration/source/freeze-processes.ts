@@ -109,8 +109,8 @@ export async function freezeAtRest(
 export function unplug({ plug, stragglers }: Link): void {
   // In this order, as in NetworkPlug.plugIn, a packet may arrive twice, but none is lost.
   stragglers.hearTunnel();
+  plug.stopTcp();
   plug.unplug();
-  plug.stopLoopback();
 }
 
 /** Longest wait for exiting processes while the others are frozen. */

@@ -322,8 +322,8 @@ export class Restoration implements AsyncDisposable {
     this.#heldPackets = this.#plug?.plugIn(this.#job.hold) ?? 0;
     // The dump is never restored again after the mark. A FIN that is dropped now would be repeated a second or more later.
     releaseClosings(runtime.attachment);
-    this.#connections.release();
     await this.#criu?.end();
+    this.#connections.release();
   }
 
   /** Reports the figures, hands the container to runc, and applies its limits. */

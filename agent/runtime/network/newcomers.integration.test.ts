@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 
 import { RouteSocket } from "../../native/netlink.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
-import { dropLoopbackTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
+import { dropTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { Stragglers } from "./stragglers.ts";
 import { ADDRESS, MAC, TestWire } from "./testing/wire.ts";
 
@@ -85,7 +85,7 @@ test("no segment passes a loopback interface that stands still, and none is lost
   await wire.ip(wire.inside, [`link set lo group ${STANDSTILL}`]);
   client.child.stdin?.write("early");
   expect(await client.next()).toBe("data early");
-  dropLoopbackTcp(`/run/netns/${wire.inside}`);
+  dropTcp(`/run/netns/${wire.inside}`);
   client.child.stdin?.write("late");
   const echo = client.next();
   expect(await Promise.race([echo, delay(300, "nothing")])).toBe("nothing");

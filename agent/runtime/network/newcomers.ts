@@ -11,7 +11,7 @@ const TCP = 6;
 /** Netdev group of the container's interface while new connections are dropped. Any other group lets them in. */
 export const NEWCOMERS_WAIT = 0x6777;
 
-/** Netdev group of the container's loopback interface while `dropLoopbackTcp` has an effect. */
+/** Netdev group of the container's loopback interface while `dropTcp` has an effect. */
 export const STANDSTILL = 0x6778;
 
 /**
@@ -28,11 +28,16 @@ export const NEWCOMERS_RULES = [
   `    iifgroup ${NEWCOMERS_WAIT} tcp flags & (syn | ack) == syn drop`,
   `    iifgroup ${STANDSTILL} meta l4proto @${DROPPED} drop`,
   "  }",
+  // Pacing goes on in a frozen container. TCP notices a drop here, and counts the segment as unsent instead of lost.
+  "  chain out {",
+  "    type filter hook output priority -300;",
+  `    oifgroup ${NEWCOMERS_WAIT} meta l4proto @${DROPPED} tcp flags & syn == 0 drop`,
+  "  }",
   "}\n",
 ].join("\n");
 
 /**
- * Undoes `dropLoopbackTcp`. Installs the rules if they are missing: an earlier version may have made the namespace, or
+ * Undoes `dropTcp`. Installs the rules if they are missing: an earlier version may have made the namespace, or
  * the container may have replaced its firewall. Idempotent.
  */
 export async function prepareNewcomersRule({
@@ -42,8 +47,8 @@ export async function prepareNewcomersRule({
 }
 
 /**
- * Drops all TCP on a loopback interface while it is in the group STANDSTILL. Changing the group cannot be the trigger: that
+ * Drops all TCP on a loopback interface in the group STANDSTILL, and what leaves by one in NEWCOMERS_WAIT. Changing the group cannot be the trigger: that
  * sends a netlink message to programs that watch interfaces, and CRIU refuses a frozen program with an unread one.
  */
-export const dropLoopbackTcp = (namespacePath: string): void =>
+export const dropTcp = (namespacePath: string): void =>
   addToSet(namespacePath, TABLE, DROPPED, Uint8Array.of(TCP));

@@ -11,7 +11,7 @@ import { standInForArp } from "./arp-stand-in.ts";
 import type { Attachment } from "./attachment.ts";
 import { MUTED } from "./closings.ts";
 import { hostIndexOf, LinkGroup } from "./container-links.ts";
-import { dropLoopbackTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
+import { dropTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./newcomers.ts";
 import { BRIDGE, TUNNEL } from "./names.ts";
 import { type Hold, PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
@@ -167,14 +167,14 @@ export class NetworkPlug implements Disposable {
   }
 
   /**
-   * Blocks TCP on the container's loopback until `plugIn`. TCP timers keep running in a frozen container, and a segment
+   * Keeps TCP from sending, also on the container's loopback, until `plugIn`. TCP timers keep running in a frozen container, and a segment
    * that arrives between the dumps of a connection's two ends would be in neither of them.
    */
-  stopLoopback(): void {
-    dropLoopbackTcp(this.#attachment.namespacePath);
+  stopTcp(): void {
+    dropTcp(this.#attachment.namespacePath);
   }
 
-  /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. Must precede `stopLoopback`. */
+  /** Keeps new connections from reaching the container until `plugIn` delivers their first packets. Must precede `stopTcp`. */
   holdConnections(): void {
     this.#stragglers?.keepNewConnections();
     for (const { index } of this.#links) this.#inside.setLink(index, { group: NEWCOMERS_WAIT });
