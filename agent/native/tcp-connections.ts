@@ -24,7 +24,7 @@ export interface Endpoint {
 export interface TcpConnection {
   readonly own: Endpoint;
   readonly peer: Endpoint;
-  /** What the peer has not acknowledged yet. A FIN counts as one byte. */
+  /** The peer has not acknowledged this many bytes yet. A FIN counts as one byte. */
   readonly unsentBytes: number;
   readonly hasPeerClosed: boolean;
 }

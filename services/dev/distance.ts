@@ -20,7 +20,7 @@ export interface Distances {
   readonly hostDistance?: Distance | undefined;
 }
 
-/** What one link does to each packet, in either direction. */
+/** Describes what one link does to each packet, in either direction. */
 export interface Impairment {
   readonly delayMs: number;
   readonly jitterMs: number;

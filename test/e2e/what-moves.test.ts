@@ -173,7 +173,6 @@ describe("what a container may hold while it moves", () => {
 const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["inotify_once", /IN_ONESHOT/],
   ["stopped", /SIGCONT/],
-  ["not_accepted", /accept/],
   ["removed_queue", /POSIX message queue \/jobs/],
   ["datagram_senders", /addresses of their senders/],
   ["empty_datagram", /empty datagram/],

@@ -1,4 +1,4 @@
-/** What the swarm's commands share: their flags, and their report. */
+/** Has the flags and the report that the swarm's commands share. */
 
 import { parseDistance } from "../../services/dev/distance.ts";
 import { parseCount, parseDurationMs } from "../../shared/text/quantity.ts";

@@ -24,7 +24,7 @@ export interface Outcome {
   readonly freezes: readonly FreezeRecord[];
 }
 
-/** What happens during a round. `collect` reads the notes of members that are not moving, by default of all. */
+/** This runs during a round. `collect` reads the notes of members that are not moving, by default of all. */
 export type Events = (
   collect: (members?: Member[]) => Promise<Ledger>,
   freezes: FreezeRecord[],

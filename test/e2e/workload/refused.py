@@ -44,17 +44,6 @@ def inotify_once():
         pass
 
 
-@kind
-def not_accepted():
-    """A client that is connected and that nobody has accepted yet."""
-    listener = socket.create_server(("127.0.0.1", 7010))
-    client = socket.create_connection(("127.0.0.1", 7010))
-    client.sendall(b"waiting")
-    while (yield):
-        pass
-    assert listener.accept()[0].recv(10) == b"waiting"
-
-
 def queue_with_a_message():
     queue = libc.mq_open(b"/jobs", os.O_CREAT | os.O_RDWR, 0o600, None)
     assert libc.mq_send(queue, b"job", 3, 0) == 0

@@ -302,6 +302,17 @@ def behind_obstacles():
 
 
 @kind
+def not_accepted():
+    """A client that is connected and that nobody has accepted yet."""
+    listener = socket.create_server(("127.0.0.1", 7010))
+    client = socket.create_connection(("127.0.0.1", 7010))
+    client.sendall(b"waiting")
+    while (yield):
+        pass
+    assert listener.accept()[0].recv(10) == b"waiting"
+
+
+@kind
 def connection_in_flight():
     """A TCP connection that is on its way from one process to another can be used when it arrives."""
     sender, receiver = socket.socketpair()
