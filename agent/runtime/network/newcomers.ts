@@ -31,7 +31,9 @@ export const NEWCOMERS_RULES = [
   // Pacing goes on in a frozen container. TCP notices a drop here, and counts the segment as unsent instead of lost.
   "  chain out {",
   "    type filter hook output priority -300;",
-  `    oifgroup ${NEWCOMERS_WAIT} meta l4proto @${DROPPED} tcp flags & syn == 0 drop`,
+  `    oifgroup != ${NEWCOMERS_WAIT} accept`,
+  "    tcp flags & syn == syn accept",
+  `    meta l4proto @${DROPPED} drop`,
   "  }",
   "}\n",
 ].join("\n");
