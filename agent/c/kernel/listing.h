@@ -1,7 +1,7 @@
 /*
- * Lists a process's threads, open files or mappings, or the TCP sockets of a network namespace, with fields of the kernel's own structures, by a BPF iterator (Linux 6.1,
- * with BTF). That is many times faster than /proc, which has to find a path or count pages for each. The program only copies
- * words. It runs when its descriptor is read, and is attached to nothing else.
+ * Lists a process's threads, open files or mappings, or the TCP sockets of a network namespace, with fields of the kernel's own structures,
+ * by a BPF iterator (Linux 6.1, with BTF). That is many times faster than /proc, which has to find a path or count pages for each. The
+ * program only copies words. It runs when its descriptor is read, and is attached to nothing else.
  */
 #pragma once
 #include <stddef.h>
