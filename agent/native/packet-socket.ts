@@ -63,6 +63,9 @@ export const HOLD_BYTES = 16 * 1024 * 1024;
  */
 export const LONGEST_HOLD_MS = 60_000;
 
+/** The types of IPv4 and IPv6 frames that one host returns to another. IEEE 802 has left these two for local use. */
+export const RETURNED_TYPES: readonly number[] = [0x88b5, 0x88b6];
+
 export interface HeardPacket {
   /** A struct virtio_net_hdr, followed by the Ethernet frame. */
   readonly packet: Buffer;
@@ -112,10 +115,10 @@ interface Condition {
 }
 
 /**
- * Which frames to capture: all for an address, only UDP, only TCP, only the first packets of new TCP connections, or
- * only those that come in on the interface.
+ * Which frames to capture: all for an address, only UDP, only TCP, only the first packets of new TCP connections,
+ * only those that come in on the interface, or only those that another host returns.
  */
-export type Heard = "all" | "datagrams" | "segments" | "connections" | "incoming";
+export type Heard = "all" | "datagrams" | "segments" | "connections" | "incoming" | "returned";
 
 const IPV4: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV4 };
 const IPV6: Condition = { load: LOAD_HALF, at: ETHERTYPE_AT, value: ETHERTYPE_IPV6 };
@@ -153,6 +156,7 @@ const ALTERNATIVES: Record<Heard, readonly (readonly Condition[])[]> = {
     [IPV6, byteIs(NEXT_HEADER_AT, IPPROTO_TCP), isSyn(TCP6_FLAGS_AT)],
   ],
   incoming: [[INCOMING]],
+  returned: RETURNED_TYPES.map((value) => [INCOMING, { load: LOAD_HALF, at: ETHERTYPE_AT, value }]),
 };
 
 /** Accepts a frame that meets all conditions. For any other, it goes on with the instruction after its last. */

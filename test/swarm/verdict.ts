@@ -21,14 +21,6 @@ function isAnswered(id: string): boolean {
   return kind.protocol === "web" || (kind.protocol === "tcp" && kind.listener !== "none");
 }
 
-/** The target of an aborted move drops the packets that it has held, and only TCP sends them again. */
-const isLostInAbort = (note: Note, freezes: readonly FreezeRecord[]): boolean =>
-  /datagrams .* were lost$/.test(note.fault ?? "") &&
-  freezes.some(
-    ({ beganMs, endedMs, title }) =>
-      title.endsWith(" aborted") && beganMs <= endOf(note) && endedMs >= note.beganMs,
-  );
-
 /** The notes of one round. */
 export class Ledger {
   readonly #notes = new Map<string, Note[]>();
@@ -62,7 +54,7 @@ export class Ledger {
   faults(freezes: readonly FreezeRecord[], isComplete: boolean): Fault[] {
     return [...this.#notes].flatMap(([id, notes]) => {
       const wrong = notes
-        .filter((note) => note.fault !== undefined && !isLostInAbort(note, freezes))
+        .filter((note) => note.fault !== undefined)
         .map(({ end, fault }) => `${end}: ${fault}`);
       const served = notes.filter(({ end }) => end === "answerer").length;
       if (served > 1) wrong.push(`served ${served} times`);

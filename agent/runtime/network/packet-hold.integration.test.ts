@@ -64,7 +64,7 @@ test("packets that this host sends into the tunnel are held too, but only those 
   await expect.poll(() => inside.heard).toEqual(["from here"]);
 });
 
-test("packets that are not delivered are dropped with the hold", async () => {
+test("packets that are not delivered never reach the container on the target", async () => {
   const hold = await openHold();
   hold.begin();
   await sendFromFar("lost");

@@ -12,9 +12,13 @@ import {
   VNET_HEADER_BYTES,
 } from "../../native/packet-socket.ts";
 import { withoutCopies } from "./datagram-copies.ts";
+import { disguised, linger } from "./returned-packets.ts";
 
 /** Limit of the packets accepted from the source, which is more than its sockets can have kept. */
 const MAX_FIRST_BYTES = 4 * HOLD_BYTES;
+
+/** The last hold of each container that has stayed at its source, by MAC address, while it returns packets there. */
+const returning = new Map<string, Disposable>();
 
 /** Keeps packets for a container that cannot take them yet. */
 export interface Hold {
@@ -47,11 +51,12 @@ export interface HeldAddress {
  * the blackout lasts.
  *
  * For this, the other hosts are told before the switch to send the container's packets here. Nothing else
- * happens before the switch. If the container stays at its source, the source announces its address again.
+ * happens before the switch. If the container stays at its source, the source announces its address again,
+ * and gets the held packets back (returned-packets.ts).
  */
 export class PacketHold implements Hold, Disposable {
   readonly #socket: PacketSocket;
-  readonly #hostInterface: string | undefined;
+  readonly #held: HeldAddress;
   /** Captures the datagrams that reach the container directly before the hold has ended. UDP would not notice a second copy. */
   #atContainer: PacketSocket | undefined;
   readonly #mac: Buffer;
@@ -61,10 +66,11 @@ export class PacketHold implements Hold, Disposable {
   readonly #received: Buffer[] = [];
   #firstBytes = 0;
   #sinceMs: number | undefined;
+  #hasEnded = false;
 
   private constructor(socket: PacketSocket, held: HeldAddress) {
     this.#socket = socket;
-    this.#hostInterface = held.hostInterface;
+    this.#held = held;
     this.#mac = macBytes(held.mac);
     this.#announcements = [held, ...(held.links ?? [])].map(({ address, mac }) =>
       announcementOf(address, mac),
@@ -85,11 +91,13 @@ export class PacketHold implements Hold, Disposable {
   begin(): void {
     this.#sinceMs ??= performance.now();
     this.#socket.hear(this.#mac);
+    returning.get(this.#held.mac)?.[Symbol.dispose]();
     // On a host whose lease has ended, the tunnel is down and nobody can be told. The hosts then learn the
     // new place when the container runs.
     for (const announcement of this.#announcements) this.#socket.send(announcement);
-    if (this.#atContainer !== undefined || this.#hostInterface === undefined) return;
-    this.#atContainer = PacketSocket.open(interfaceIndexOf(this.#hostInterface), HOLD_BYTES);
+    const { hostInterface } = this.#held;
+    if (this.#atContainer !== undefined || hostInterface === undefined) return;
+    this.#atContainer = PacketSocket.open(interfaceIndexOf(hostInterface), HOLD_BYTES);
     this.#atContainer.hear(this.#mac, "datagrams");
   }
 
@@ -107,10 +115,12 @@ export class PacketHold implements Hold, Disposable {
   }
 
   end(): void {
+    this.#hasEnded = true;
     this.#socket.hearNothing();
   }
 
   deliver(interfaceIndex: number): number {
+    this.#hasEnded = true;
     const packetsOf = (socket?: PacketSocket): Buffer[] => socket?.take().map(({ packet }) => packet) ?? [];
     const heard = packetsOf(this.#socket);
     // A packet that was flooded, or sent by a container of this host, may have reached the source as well.
@@ -123,7 +133,22 @@ export class PacketHold implements Hold, Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#socket[Symbol.dispose]();
     this.#atContainer?.[Symbol.dispose]();
+    if (this.#hasEnded || performance.now() - (this.#sinceMs ?? -Infinity) > LONGEST_HOLD_MS)
+      this.#socket[Symbol.dispose]();
+    else this.#returnPackets();
+  }
+
+  #returnPackets(): void {
+    const { mac, tunnelIndex } = this.#held;
+    const socket = this.#socket;
+    socket.hear(this.#mac, "incoming");
+    const lingering = linger(socket, (heard) => {
+      // What this host has sent was on its way to the source anyway.
+      const incoming = heard.filter(({ isOutgoing }) => !isOutgoing).map(({ packet }) => packet);
+      for (const packet of disguised(incoming)) socket.putOn(tunnelIndex, packet);
+    });
+    returning.set(mac, lingering);
+    lingering.defer(() => returning.delete(mac));
   }
 }

@@ -51,6 +51,7 @@ export class NetworkPlug implements Disposable {
   readonly #attachment: Attachment;
   readonly #plugged: Plugged;
   #stragglers: Stragglers | undefined;
+  #returned: Disposable | undefined;
 
   private constructor(
     sockets: readonly [host: RouteSocket, inside: RouteSocket, queues: SocketQueues],
@@ -105,7 +106,8 @@ export class NetworkPlug implements Disposable {
       () => hold?.end(),
       () => (delivered += hold?.deliver(this.#hostIndex) ?? 0),
       () => (delivered += this.#stragglers?.deliver() ?? 0),
-      () => this.dropStragglers(),
+      () => (this.#returned ??= this.#stragglers?.deliverReturned()),
+      () => this.releaseStragglers()?.[Symbol.dispose](),
     ]);
     return delivered;
   }
@@ -158,6 +160,8 @@ export class NetworkPlug implements Disposable {
   }
 
   dropStragglers(): void {
+    this.#returned?.[Symbol.dispose]();
+    this.#returned = undefined;
     this.releaseStragglers()?.[Symbol.dispose]();
   }
 

@@ -134,6 +134,34 @@ test.each([true, false])(
   },
 );
 
+test.each(["before", "after"])(
+  "a target that gives up %s the thaw returns what it has held, and the container gets each packet once",
+  async (order) => {
+    await using here = await wire.listen(wire.inside);
+    using stragglers = await openStragglers(true);
+    using target = new DisposableStack();
+    const hold = target.use(await openHold());
+    await wire.ip(wire.host, ["addr add 10.80.0.2/24 dev br0", `neigh add ${ADDRESS} lladdr ${MAC} dev br0`]);
+    await linkUp();
+    stragglers.hearTunnel();
+    hold.begin();
+    await linkDown();
+    await wire.send(wire.host, ADDRESS, "heard by both");
+    await send("from the target");
+    if (order === "before") target.dispose();
+    await linkUp();
+    stragglers.deliver();
+    using _returned = stragglers.deliverReturned();
+    // The container has not announced itself, so the source's bridge still sends its packets to the target.
+    await wire.send(wire.host, ADDRESS, "only at the target");
+    target.dispose();
+    await wire.send(wire.host, ADDRESS, "later");
+    await expect
+      .poll(() => here.heard)
+      .toEqual(["heard by both", "from the target", "only at the target", "later"]);
+  },
+);
+
 test("packets from a container on the same host reach a checkpointed container too", async () => {
   await using here = await wire.listen(wire.inside);
   using stragglers = await openStragglers(true);

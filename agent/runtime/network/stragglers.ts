@@ -4,6 +4,7 @@ import { macBytes } from "../../model/addresses.ts";
 import { HOLD_BYTES, LONGEST_HOLD_MS, PacketSocket } from "../../native/packet-socket.ts";
 import { withoutCopies } from "./datagram-copies.ts";
 import type { Hold } from "./packet-hold.ts";
+import { isReturned, linger, undisguised } from "./returned-packets.ts";
 
 export interface StragglerPaths {
   /** Interface number of the host's end of the container's link. */
@@ -40,6 +41,9 @@ export class Stragglers implements Disposable {
   readonly #atTunnel: PacketSocket;
   /** Packets taken so far that the container's sockets have never seen. */
   readonly #late: Buffer[] = [];
+  /** What the tunnel has carried in either direction. The target may return copies of these packets. */
+  readonly #seen: Buffer[] = [];
+  #isTunnelLingering = false;
   /** When capturing new connections or the tunnel's packets began, by performance.now(). */
   #sinceMs: number | undefined;
   #standIn: Disposable | undefined;
@@ -93,12 +97,13 @@ export class Stragglers implements Disposable {
   }
 
   #takeLate(inSockets: readonly Buffer[]): Buffer[] {
+    const heard = this.#atTunnel.take().map(({ packet }) => packet);
+    const direct = heard.filter((packet) => !isReturned(packet));
+    this.#seen.push(...direct);
     const late = [
       ...this.#newcomers.take().map(({ packet }) => packet),
-      ...withoutCopies(
-        this.#atTunnel.take().map(({ packet }) => packet),
-        inSockets,
-      ),
+      ...withoutCopies(direct, inSockets),
+      ...withoutCopies(undisguised(heard), this.#seen),
     ];
     this.#late.push(...late);
     return late;
@@ -109,12 +114,22 @@ export class Stragglers implements Disposable {
    * their number.
    */
   deliver(): number {
-    this.#atTunnel.hearNothing();
+    this.#atTunnel.hear(this.#mac, "returned");
     this.#newcomers.hearNothing();
     this.take();
     const late = this.#late.splice(0);
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
     return late.filter((packet) => this.#atTunnel.putOn(this.#paths.containerIndex, packet)).length;
+  }
+
+  /** Call this after `deliver`. For a while, the container gets what the target of its aborted move returns. */
+  deliverReturned(): Disposable {
+    const [socket, seen, { containerIndex }] = [this.#atTunnel, this.#seen, this.#paths];
+    this.#isTunnelLingering = true;
+    return linger(socket, (heard) => {
+      for (const packet of withoutCopies(undisguised(heard.map((one) => one.packet)), seen))
+        socket.putOn(containerIndex, packet);
+    });
   }
 
   /** Returns these packets as a hold for a container that falls asleep. */
@@ -130,6 +145,6 @@ export class Stragglers implements Disposable {
     this.#standIn?.[Symbol.dispose]();
     this.#atContainer[Symbol.dispose]();
     this.#newcomers[Symbol.dispose]();
-    this.#atTunnel[Symbol.dispose]();
+    if (!this.#isTunnelLingering) this.#atTunnel[Symbol.dispose]();
   }
 }
