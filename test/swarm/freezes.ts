@@ -51,7 +51,7 @@ async function move(
 /** The agents must be those of test/faults, which stop at such points. */
 const ABORT_POINTS = [
   { side: "from", point: "phase FROZEN", when: "after" },
-  { side: "from", point: "phase DUMPED", when: "before" },
+  { side: "from", point: "step finish processes", when: "after" },
   { side: "to", point: "phase RESTORED", when: "before" },
 ] as const;
 
