@@ -14,4 +14,5 @@ fi
 cache=${GODWIT_PREFIX:-/opt/godwit}/cache/node
 if [ -w "$cache" ]; then export NODE_COMPILE_CACHE="$cache"
 elif [ -O "$HOME" ]; then export NODE_COMPILE_CACHE="$HOME/.cache/godwit"; fi
-exec "$node" --disable-warning=ExperimentalWarning "$lib/services/cli/main.js" "$@"
+. "$lib/deploy/launch.sh"
+launch "$node" "$lib/services/cli/main.js" "$@"

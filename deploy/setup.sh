@@ -286,7 +286,8 @@ wait $!
 wrapper="#!/bin/sh
 if [ -w '$prefix/cache/node' ]; then export NODE_COMPILE_CACHE='$prefix/cache/node'
 elif [ -O \"\$HOME\" ]; then export NODE_COMPILE_CACHE=\"\$HOME/.cache/godwit\"; fi
-exec '$node' --disable-warning=ExperimentalWarning '$repo/services/cli/main.ts' \"\$@\""
+. '$repo/deploy/launch.sh'
+launch '$node' '$repo/services/cli/main.ts' \"\$@\""
 if $is_checkout && [ "$(cat "$bindir/godwit" 2>/dev/null)" != "$wrapper" ]; then
   mkdir -p "$bindir"
   printf '%s\n' "$wrapper" >"$scratch/godwit"; chmod 755 "$scratch/godwit"; mv "$scratch/godwit" "$bindir/godwit"

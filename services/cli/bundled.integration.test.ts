@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, mkdtempDisposableSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { resolve } from "node:path";
 
 import { expect, test } from "vitest";
 
@@ -23,8 +24,8 @@ test("a bundle runs without its sources, also from compiled code, and is not use
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-bundle-`);
   const top = folder.path;
   addBundle(top);
-  for (const name of ["main.ts", "bundled.ts"])
-    cpSync(`${import.meta.dirname}/${name}`, `${top}/services/cli/${name}`);
+  for (const name of ["main.ts", "bundled.ts", "../../shared/programs/node-arguments.ts"])
+    cpSync(`${import.meta.dirname}/${name}`, resolve(top, "services/cli", name));
   writeFileSync(`${top}/VERSION`, "1");
   const options = { env: { NODE_COMPILE_CACHE: `${top}/cache` }, encoding: "utf8", timeout: 60_000 } as const;
   for (const cached of [0, 1]) {

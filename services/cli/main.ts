@@ -1,5 +1,6 @@
 /** Entry point of the `godwit` command. */
 
+import { ownArguments } from "../../shared/programs/node-arguments.ts";
 import { bundledMain } from "./bundled.ts";
 
 async function fromSources(argv: readonly string[]): Promise<void> {
@@ -10,4 +11,5 @@ async function fromSources(argv: readonly string[]): Promise<void> {
   });
 }
 
-await (bundledMain(process.argv[2] ?? "") ?? fromSources)(process.argv.slice(2));
+const words = ownArguments();
+await (bundledMain(words[0] ?? "") ?? fromSources)(words);

@@ -7,6 +7,7 @@ import type { CommandResult } from "../../shared/programs/command.ts";
 import { isAlive, signalExactly } from "../../shared/linux/process.ts";
 import { isListening } from "../../shared/net/socket-probe.ts";
 import { GodwitError } from "../../shared/error.ts";
+import { scriptWith } from "../../shared/programs/node-arguments.ts";
 import { roomIn } from "../../shared/files/disk-room.ts";
 import { answers, listNodes, logStuckMs } from "./api.ts";
 import { devDown } from "./down.ts";
@@ -118,7 +119,7 @@ export class DevCluster implements AsyncDisposable {
     const name = node === CLIENT ? node : this.node(node).name;
     return spawn(
       process.execPath,
-      [join(import.meta.dirname, "enter.ts"), this.dataDir, name, ...argv],
+      scriptWith(join(import.meta.dirname, "enter.ts"), [this.dataDir, name, ...argv]),
       options,
     );
   }

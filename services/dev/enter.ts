@@ -9,6 +9,7 @@ import { flushCompileCache } from "node:module";
 import { replaceProcess } from "../../shared/linux/process.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { lookUp } from "../../shared/programs/installed.ts";
+import { ownArguments } from "../../shared/programs/node-arguments.ts";
 import { joinGroup } from "./cgroups.ts";
 import { enterClient, enterNamespacesOf, namespaceHolder, ownGroups } from "./namespaces.ts";
 import { CLIENT } from "./plan.ts";
@@ -60,6 +61,6 @@ export function enterHostOrExit(path: string, node: string, argv: readonly strin
 }
 
 if (process.argv[1] === import.meta.filename) {
-  const [dataDir = "", node = "", ...argv] = process.argv.slice(2);
+  const [dataDir = "", node = "", ...argv] = ownArguments();
   enterHostOrExit(dataDir, node, argv);
 }

@@ -13,6 +13,7 @@
 import { parseArgs } from "node:util";
 
 import { type ErrorCode, GodwitError } from "../../shared/error.ts";
+import { ownArguments } from "../../shared/programs/node-arguments.ts";
 import { chosenContext } from "../client/contexts.ts";
 import { announced, createUiToken, listNodes } from "./api.ts";
 import { parseCapacity } from "./capacity.ts";
@@ -226,7 +227,7 @@ const verbs: { readonly [verb: string]: (args: string[]) => Promise<void> | neve
   mend: silence(false),
 };
 try {
-  const [verb = "", ...args] = process.argv.slice(2);
+  const [verb = "", ...args] = ownArguments();
   const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
   const asksForHelp = [verb, ...(verb === "exec" ? own.slice(0, 1) : own)].some((word) =>
     ["--help", "-h"].includes(word),

@@ -19,7 +19,7 @@ export function tarOf(
   name: string,
   flags: readonly string[],
 ): AsyncGenerator<Buffer, void, undefined> {
-  const args = [...flags, "-C", folder, "--numeric-owner", "-cf", "-", "--", name];
+  const args = [...flags, "--no-unquote", "-C", folder, "--numeric-owner", "-cf", "-", "--", name];
   // 1 means that a file changed while it was read, which tar itself reports.
   return outputOf(
     "tar",

@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync } from "node:fs";
+import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
@@ -142,7 +143,8 @@ async function awaitOlderDumps(name: string, timeoutMs: number): Promise<void> {
 export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<void> {
   const control = needRole().plane.machines;
   using folder = workFolder("upgrade");
-  const file = to ?? (await download(folder.path));
+  // dpkg-deb would take a name that begins with a dash for a flag.
+  const file = resolve(to ?? (await download(folder.path)));
   const [version, checksum] = [await versionIn(file), await checksumOf(file)];
   const { machines, noWayBack } = await prepare(file, { evacuate, version }, control);
   for (const [at, machine] of machines.entries()) {

@@ -3,6 +3,7 @@
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
+import { scriptWith } from "../../../shared/programs/node-arguments.ts";
 import { CommandProcess } from "../../../test/e2e/command-process.ts";
 
 const TREE = fileURLToPath(new URL("../../..", import.meta.url));
@@ -52,7 +53,10 @@ export async function runCommand(argv: readonly string[], options: Options): Pro
 
 export async function runInNewProcess(argv: readonly string[], options: Options): Promise<CommandResult> {
   const { stdin, timeoutMs } = options;
-  const child = spawn(process.execPath, [MAIN, ...argv], { env: environmentOf(options), timeout: timeoutMs });
+  const child = spawn(process.execPath, scriptWith(MAIN, argv), {
+    env: environmentOf(options),
+    timeout: timeoutMs,
+  });
   const read = async (stream: AsyncIterable<Buffer>, onPiece?: (text: string) => void): Promise<string> =>
     Buffer.concat(await Array.fromAsync(stream, (piece) => (onPiece?.(piece.toString()), piece))).toString();
   const { promise: closed, resolve } = Promise.withResolvers<number | null>();

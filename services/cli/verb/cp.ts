@@ -63,7 +63,7 @@ async function copyIn(api: ApiClient, source: string, to: Remote): Promise<void>
   const target = isFolder ? resolve(to.path, basename(source)) : to.path;
   // The expression replaces the first part of each path, but not in the targets of symbolic links.
   const renaming = `--transform=s/^[^\\/]*/${basename(target).replace(/[\\&]/g, "\\$&")}/S`;
-  const tar = tarOf(dirname(source), basename(source), ["--owner=0", "--group=0", "--no-unquote", renaming]);
+  const tar = tarOf(dirname(source), basename(source), ["--owner=0", "--group=0", renaming]);
   // Reading on after tar has ended lets a local failure at the very end cancel the call.
   await text(runInside(api, to, ["sh", "-c", 'tar -xf - -C "$0" && cat >/dev/null', dirname(target)], tar));
 }
