@@ -1,6 +1,8 @@
+import { Cron } from "croner";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { lastTime, nextTime, scheduleFault, scheduleNotice, timeZoneFault } from "./schedule.ts";
+import { JobSpec } from "../gen/godwit/v1/job.ts";
+import { lastTime, nextTime, scheduleFault, scheduleOf, timeZoneFault, withCronsDays } from "./schedule.ts";
 
 function timesAfter(schedule: string, timeZone: string, from: string, count: number): string[] {
   let atMs = Date.parse(from);
@@ -52,33 +54,73 @@ test.each([
   ["a step loses its skipped times", "*/30 2 * * *", "2027-03-27T20:00Z", ["03-29T00:00"]],
   ["a step has its repeated times twice", "0 */2 * * *", "2027-10-30T23:00Z", ["10-31T00:00", "10-31T01:00"]],
   [
-    "a step of days and a weekday each count",
-    "0 12 */2 * mon",
-    "2027-01-02T00:00Z",
-    ["01-03T11:00", "01-04T11:00"],
+    "a range with a step has its skipped time",
+    "30 0-23/2 * * *",
+    "2027-03-28T00:00Z",
+    ["03-28T01:00", "03-28T02:30"],
+  ],
+  [
+    "a range with a step has its repeated time once",
+    "30 0-23/2 * * *",
+    "2027-10-31T00:00Z",
+    ["10-31T00:30", "10-31T03:30"],
   ],
   ["a word is in the time zone too", "@daily", "2027-07-01T00:00Z", ["07-01T22:00"]],
 ])("%s", (_, schedule, from, times) => {
   expect(timesAfter(schedule, "Europe/Berlin", from, times.length)).toEqual(times);
 });
 
-test("a schedule runs on the days of Debian's cron, or its notice names one that does", () => {
-  const days = { "*": () => true, "*/2": (n: number) => n % 2 === 1, "1-7": (n: number) => n <= 7 };
-  const weekdays = { "*": () => true, "*/3": (n: number) => n % 3 === 0, mon: (n: number) => n === 1 };
-  const year = Array.from({ length: 365 }, (_, at) => new Date(Date.UTC(2027, 0, 1 + at)));
-  const timesOf = (schedule: string): string[] => timesAfter(schedule, "", "2026-12-31T12:00Z", 10);
-  for (const [day, isDay] of Object.entries(days))
-    for (const [weekday, isWeekday] of Object.entries(weekdays)) {
+const DAYS = {
+  "*": () => true,
+  "*,5": () => true,
+  "*/1": () => true,
+  "*/2": (n: number) => n % 2 === 1,
+  "*/10,2": (n: number) => n % 10 === 1 || n === 2,
+  "2,*/10": (n: number) => n % 10 === 1 || n === 2,
+  "1-7": (n: number) => n <= 7,
+};
+const WEEKDAYS = {
+  "*": () => true,
+  "*/3": (n: number) => n % 3 === 0,
+  "1,*/7": (n: number) => n <= 1,
+  "5-7": (n: number) => n >= 5 || n === 0,
+  mon: (n: number) => n === 1,
+};
+
+/** Versions up to 0.4 gave the text to the library as it is. */
+const earlierTimes = (schedule: string, timeZone: string, from: string, count: number): string[] =>
+  new Cron(schedule, { timezone: timeZone || "UTC", fixedTimeRule: "no-wildcard" })
+    .nextRuns(count, new Date(from))
+    .map((one) => one.toISOString().slice(5, 16));
+
+test("a schedule runs on the days of Debian's cron, and can be spelled so that earlier versions agree", () => {
+  const years = Array.from({ length: 999 }, (_, at) => new Date(Date.UTC(2027, 0, 1 + at)));
+  for (const [day, isDay] of Object.entries(DAYS))
+    for (const [weekday, isWeekday] of Object.entries(WEEKDAYS)) {
       const schedule = `0 0 ${day} * ${weekday}`;
-      const [, , , both = schedule, , either = schedule] = scheduleNotice(schedule)?.split('"') ?? [];
       const needed = day.startsWith("*") || weekday.startsWith("*") ? 2 : 1;
-      const ofCron = year.filter(
-        (one) => Number(isDay(one.getUTCDate())) + Number(isWeekday(one.getUTCDay())) >= needed,
-      );
-      expect(timesOf(both)).toEqual(ofCron.slice(0, 10).map((one) => one.toISOString().slice(5, 16)));
-      expect(timesOf(either)).toEqual(timesOf(schedule));
-      for (const one of [both, either]) expect(scheduleFault(one) ?? scheduleNotice(one)).toBeUndefined();
+      const ofCron = years
+        .filter((one) => Number(isDay(one.getUTCDate())) + Number(isWeekday(one.getUTCDay())) >= needed)
+        .slice(0, 10)
+        .map((one) => one.toISOString().slice(5, 16));
+      expect(timesAfter(schedule, "", "2026-12-31T12:00Z", 10), schedule).toEqual(ofCron);
+      expect(earlierTimes(withCronsDays(schedule), "", "2026-12-31T12:00Z", 10), schedule).toEqual(ofCron);
     }
+});
+
+test("a schedule of an earlier version keeps its times", () => {
+  const ofDays = Object.keys(DAYS).flatMap((day) =>
+    [...Object.keys(WEEKDAYS), "+1", "*/2#1"].map((weekday) => `0 0 ${day} * ${weekday}`),
+  );
+  for (const schedule of [...ofDays, "30 0-23/2 * * *", "0-59/30 2 * * *", "@daily"]) {
+    const spec = JobSpec.create({ schedule, timeZone: "Europe/Berlin" });
+    const rewritten = scheduleOf({ spec });
+    expect(scheduleFault(rewritten)).toBeUndefined();
+    for (const from of ["2027-03-27T20:00Z", "2027-10-30T20:00Z"])
+      expect(timesAfter(rewritten, spec.timeZone, from, 6), schedule).toEqual(
+        earlierTimes(schedule, spec.timeZone, from, 6),
+      );
+  }
 });
 
 test("the last time after an outage is the one that stepping finds", () => {

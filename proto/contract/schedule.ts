@@ -3,9 +3,9 @@
  * zones, so the state machine must not use it: the leader writes the times into the log.
  */
 
-import { Cron } from "croner";
+import { Cron, CronPattern } from "croner";
 import { messageOf } from "../../shared/error.ts";
-import type { JobSpec } from "../gen/godwit/v1/job.ts";
+import type { Job, JobSpec } from "../gen/godwit/v1/job.ts";
 
 type Schedule = Pick<JobSpec, "schedule" | "timeZone">;
 
@@ -15,11 +15,57 @@ const FIVE_FIELDS = /^[\w*,/#-]+( +[\w*,/#-]+){3} +\+?[\w*,/#-]+$/;
 const MAX_LENGTH = 256;
 const MINUTE_MS = 60_000;
 
+const startsWithStar = (field: string): boolean => field.startsWith("*");
+
+/** Whether cron needs both the day and the weekday, while the library by itself, and so version 0.4, needs one of them. */
+function needsBothDays([, , day = "*", , weekday = "*"]: readonly string[]): boolean {
+  const hasPlainStar = [day, weekday].some((field) => /^\*(,|$)/.test(field));
+  return [day, weekday].some(startsWithStar) && !hasPlainStar && !weekday.startsWith("+");
+}
+
+/** Adds the "+" with which every version runs on the days of Debian's cron. */
+export function withCronsDays(schedule: string): string {
+  const fields = schedule.split(/ +/);
+  return needsBothDays(fields) ? fields.with(4, `+${fields[4]}`).join(" ") : schedule;
+}
+
+/** Rewrites a schedule of version 0.4 or earlier so that it has the same times by cron's rule. */
+function keepingTimes({ schedule, timeZone }: Schedule): string {
+  const fields = schedule.split(/ +/);
+  if (fields.length < 5) return schedule;
+  let [minute = "", hour = "", day = "", month = "", weekday = ""] = fields;
+  if (needsBothDays(fields)) [day, weekday] = [day.replace(/^\*/, "1-31"), weekday.replace(/^\*/, "0-6")];
+  // Any step used to count as a star when the clocks change.
+  if (timeZone !== "" && ![minute, hour].some(startsWithStar))
+    [minute, hour] = [minute.replace(/^0-59\//, "*/"), hour.replace(/^0-23\//, "*/")];
+  const rewritten = [minute, hour, day, month, weekday].join(" ");
+  return rewritten === fields.join(" ") ? schedule : rewritten;
+}
+
+/** Returns the schedule of a job, or of its backup, as cron's rule spells it. */
+export const scheduleOf = ({ followsCron, spec }: Pick<Job, "followsCron" | "spec">): string =>
+  spec === undefined ? "" : followsCron === true ? spec.schedule : keepingTimes(spec);
+
+/**
+ * When the clocks change, cron neither skips nor repeats a run unless its minute or hour begins with a star. The library
+ * does that only for times without any step, so it gets them as lists.
+ */
+function withFixedTimes(schedule: string): string {
+  const fields = schedule.split(/ +/);
+  if (fields.length < 5 || fields.slice(0, 2).some(startsWithStar)) return schedule;
+  const { hour, minute } = new CronPattern(schedule);
+  const lists = [minute, hour].map((flags) => flags.flatMap((isSet, at) => (isSet ? at : [])).join());
+  return [...lists, ...fields.slice(2)].join(" ");
+}
+
 /** Returns the first time after `afterMs`, or undefined if there is none. */
 export function nextTime({ schedule, timeZone }: Schedule, afterMs: number): number | undefined {
   if (schedule === "") return undefined;
   // By default, a list or range of times would lose a run or get one more when the clocks change.
-  const cron = new Cron(schedule, { timezone: timeZone || "UTC", fixedTimeRule: "no-wildcard" });
+  const cron = new Cron(withFixedTimes(withCronsDays(schedule)), {
+    timezone: timeZone || "UTC",
+    fixedTimeRule: "no-wildcard",
+  });
   return cron.nextRun(new Date(afterMs))?.getTime();
 }
 
@@ -45,20 +91,6 @@ export function scheduleFault(schedule: string): string | undefined {
   } catch (error) {
     return `${shown} is invalid: ${messageOf(error).replace(/^CronPattern: /, "")}`;
   }
-}
-
-/**
- * Says how cron reads the schedule, if that differs. cron needs both day and weekday if either begins with a star. Version
- * 0.3 ran on either, and the text does not tell which its author expects, so taking cron's rule would drop runs.
- */
-export function scheduleNotice(schedule: string): string | undefined {
-  const fields = schedule.split(/ +/);
-  const [, , day = "*", , weekday = "*"] = fields;
-  if ([day, weekday].includes("*") || weekday.startsWith("+")) return undefined;
-  if (!day.startsWith("*") && !weekday.startsWith("*")) return undefined;
-  const both = fields.with(4, `+${weekday}`).join(" ");
-  const either = fields.with(2, day.replace(/^\*/, "1-31")).with(4, weekday.replace(/^\*/, "0-6")).join(" ");
-  return `"${schedule}" runs when the day or the weekday matches, but cron needs both: write "${both}" for that, or "${either}" to keep it`;
 }
 
 /** Says what is wrong with a time zone, or returns undefined. */

@@ -265,6 +265,7 @@ export class Leader implements AsyncDisposable {
         waiting: this.#waiting,
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
         planPower: () => this.#planPower(),
+        rewritesSchedules: this.#options.logVersion() >= SINCE.v0_5,
         settlesPorts: this.#options.logVersion() >= SINCE.v0_3,
         movesGroups: this.#options.logVersion() >= SINCE.v0_4,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),

@@ -15,6 +15,7 @@ import { jobSpec, JobWorld } from "../testing/job-world.ts";
 import { contextOf } from "../testing/operations-context.ts";
 import { command } from "./command.ts";
 import { viewDrain } from "./drain.ts";
+import { planScheduleRewrites } from "./jobs.ts";
 import { UNSEEN } from "./movable.ts";
 
 const MINUTE = 60_000;
@@ -327,6 +328,34 @@ describe("the operations", () => {
     await world.jobs.apply([{ spec: jobSpec("j"), restored: { succeeded: true, suspended: false } }]);
     expect(world.jobs.view("j")).toMatchObject({ succeeded: true, runs: [] });
     expect(world.jobs.plan([{ spec: jobSpec("j") }])).toMatchObject([{ action: "none" }]);
+  });
+
+  test("keep the times of an earlier version's schedule, and read a new one as cron does", async () => {
+    // The clock begins on Thursday, 1 January 1970.
+    const [spec, DAY] = [jobSpec("j", { schedule: "0 12 */2 * fri" }), 24 * HOUR];
+    const world = withJob({ schedule: spec.schedule });
+    const standing = () => [world.job("j").spec?.schedule, world.jobs.view("j")?.nextRunAtMs];
+    expect(standing()).toEqual([spec.schedule, 12 * HOUR]);
+
+    world.drive.atMs += 13 * HOUR;
+    const [rewrite = expect.unreachable()] = planScheduleRewrites(world.cluster);
+    world.drive.must(rewrite);
+    expect(standing()).toEqual(["0 12 1-31/2 * fri", 12 * HOUR]);
+    world.settle();
+    expect(world.runs("j")).toEqual(["1 running"]);
+
+    await world.jobs.apply([{ spec }]);
+    expect(world.drive.try(rewrite)).toBeDefined();
+    expect(planScheduleRewrites(world.cluster)).toEqual([]);
+    expect(standing()).toEqual([spec.schedule, 8 * DAY + 12 * HOUR]);
+  });
+
+  test("spell a schedule so that a scheduler of 0.4 reads it as cron does", async () => {
+    const world = new JobWorld();
+    const jobs = new JobOperations(contextOf(world.drive, { logVersion: () => SINCE.v0_4 }));
+    await jobs.apply([{ spec: jobSpec("j", { schedule: "0 12 */2 * fri" }) }]);
+    expect(world.job("j")).toMatchObject({ spec: { schedule: "0 12 */2 * +fri" }, followsCron: undefined });
+    expect(planScheduleRewrites(world.cluster)).toEqual([]);
   });
 
   test("refuse jobs while a scheduler of 0.2 runs", () => {

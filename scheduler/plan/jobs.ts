@@ -3,7 +3,7 @@
  * in the log, so another leader continues at any point.
  */
 
-import { lastTime, nextTime } from "../../proto/contract/schedule.ts";
+import { lastTime, nextTime, scheduleOf } from "../../proto/contract/schedule.ts";
 import type { Job, JobAttempt, JobRun, JobSpec } from "../../proto/gen/godwit/v1/job.ts";
 import { AllocationState, type Command, type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { isOver } from "../model/allocation-state.ts";
@@ -34,15 +34,11 @@ export interface JobClock {
 /** Remembers the last answer for each job, because a search in a time zone is too slow for every round. */
 const nextTimes = new WeakMap<JobSpec, { readonly afterMs: number; readonly atMs: number | undefined }>();
 
-export function nextRunAtMs({
-  removing,
-  scheduledUntilMs: afterMs,
-  spec,
-  suspended,
-}: Job): number | undefined {
+export function nextRunAtMs(job: Job): number | undefined {
+  const { removing, scheduledUntilMs: afterMs, spec, suspended } = job;
   if (spec === undefined || spec.schedule === "" || suspended || removing) return undefined;
   if (nextTimes.get(spec)?.afterMs !== afterMs)
-    nextTimes.set(spec, { afterMs, atMs: nextTime(spec, afterMs) });
+    nextTimes.set(spec, { afterMs, atMs: nextTime({ ...spec, schedule: scheduleOf(job) }, afterMs) });
   return nextTimes.get(spec)?.atMs;
 }
 
@@ -146,12 +142,21 @@ function planJob(cluster: Cluster, name: string, job: Job, clock: JobClock, newI
   const nextMs = nextRunAtMs(job) ?? Infinity;
   if (nextMs > clock.nowMs || job.spec === undefined) return commands;
   // After an outage, only the last of the missed times counts.
-  const dueAtMs = lastTime(job.spec, nextMs, clock.nowMs);
+  const dueAtMs = lastTime({ ...job.spec, schedule: scheduleOf(job) }, nextMs, clock.nowMs);
   return [
     ...commands,
     command("jobDue", { name, version: job.version, dueAtMs, lateMs: clock.nowMs - dueAtMs }),
   ];
 }
+
+/** Needs schedulers of version 0.5 or later. */
+export const planScheduleRewrites = ({ state }: Cluster): Command[] =>
+  Object.entries(state.jobs).flatMap(([name, job]) => {
+    const schedule = scheduleOf(job);
+    return job.spec === undefined || schedule === job.spec.schedule
+      ? []
+      : command("jobScheduleRewritten", { name, version: job.version, schedule });
+  });
 
 export const planJobs = (cluster: Cluster, clock: JobClock, newId: () => string): Command[] =>
   Object.entries(cluster.state.jobs).flatMap(([name, job]) => planJob(cluster, name, job, clock, newId));

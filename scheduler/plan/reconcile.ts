@@ -11,7 +11,7 @@ import { planDrains } from "./drain.ts";
 import { planCheckpoints } from "./checkpoints.ts";
 import { planEntry } from "./entry.ts";
 import { planFences, planStandstills } from "./failover.ts";
-import { planJobs } from "./jobs.ts";
+import { planJobs, planScheduleRewrites } from "./jobs.ts";
 import { planLeavingDrains, planShutdowns } from "./leaving.ts";
 import { MoveLimits } from "./move-limits.ts";
 import { planMigrations } from "./migrations.ts";
@@ -50,6 +50,8 @@ export interface ReconcileOptions {
   readonly voters?: VoterPlanner;
   /** Plans the steps of saving power. */
   readonly planPower?: () => Command[];
+  /** False while some scheduler is too old to read schedules by cron's rule. */
+  readonly rewritesSchedules?: boolean;
   /** False while some scheduler is too old to read log entries about the owners of ports. */
   readonly settlesPorts?: boolean;
   /** False while some scheduler is too old to accept the balancer's moves of containers that share volumes. */
@@ -126,6 +128,7 @@ export const reconcile = (
       { nowMs: options.timeOfDayMs ?? nowMs, leaderSinceMs: observed.leaderSinceMs },
       options.newId,
     ),
+    ...(isTick && options.rewritesSchedules === true ? planScheduleRewrites(cluster) : []),
     ...planAutoRemovals(cluster, observed, nowMs),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {

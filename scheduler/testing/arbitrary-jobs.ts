@@ -36,6 +36,7 @@ export const jobCommands: fc.Arbitrary<Command> = fc.oneof(
   fc
     .tuple(fc.constantFrom("jobRunGivenUp", "jobStopRequested"), fc.record({ name, run: small }))
     .map(([kind, value]) => command(kind, { ...value, reason: "stuck" })),
+  small.map((version) => command("jobScheduleRewritten", { name: "task", version, schedule: "@daily" })),
   fc.record({ name, suspended: fc.boolean() }).map((value) => command("jobSuspended", value)),
   fc
     .tuple(fc.constantFrom("jobRemoveRequested", "jobRemoved"), name)

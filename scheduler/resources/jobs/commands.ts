@@ -8,6 +8,7 @@ import {
   type JobRemoved,
   type JobRemoveRequested,
   type JobsApplied,
+  type JobScheduleRewritten,
   type JobSpec,
   type JobStanding,
   type JobSuspended,
@@ -104,6 +105,7 @@ function applyJob(
   cluster: Cluster,
   spec: JobSpec,
   restored: JobStanding | undefined,
+  followsCron: boolean | undefined,
   context: ApplyContext,
 ): void {
   const known = cluster.state.jobs[spec.name];
@@ -111,7 +113,7 @@ function applyJob(
   const [before, isNew, runs] = [job.spec, isNewRevision(known, spec), startsRun(known, spec, restored)];
   if (!runs && sameValue(before, spec)) return;
   reindexJob(cluster, spec.name, () => {
-    cluster.state.jobs[spec.name] = Object.assign(job, { spec, version: job.version + 1 });
+    cluster.state.jobs[spec.name] = Object.assign(job, { spec, followsCron, version: job.version + 1 });
   });
   dropUnused(cluster, before);
   // A new schedule starts now, so it has no missed runs to catch up on.
@@ -140,7 +142,20 @@ export const jobsApplied = (cluster: Cluster, applied: JobsApplied, context: App
   const refused = jobsCheck(cluster, applied);
   if (refused !== undefined) return refused;
   for (const { restored, spec } of applied.jobs)
-    if (spec !== undefined) applyJob(cluster, spec, restored, context);
+    if (spec !== undefined) applyJob(cluster, spec, restored, applied.followsCron, context);
+  return undefined;
+};
+
+/** The times stay the same, so the job is still as far in its schedule, and a change that was planned for it still fits. */
+export const jobScheduleRewritten = (
+  { state }: Cluster,
+  { name, schedule, version }: JobScheduleRewritten,
+): Outcome => {
+  const job = state.jobs[name];
+  if (job?.spec === undefined) return noSuchJob(name);
+  if (job.version !== version || job.followsCron === true || !job.spec.schedule || !schedule)
+    return reject("refused", `the job ${name} was changed meanwhile`);
+  Object.assign(job, { spec: { ...job.spec, schedule }, followsCron: true });
   return undefined;
 };
 

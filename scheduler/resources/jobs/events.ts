@@ -12,6 +12,8 @@ export const events: Events = {
       const kind = state.jobs[name] === undefined ? "job.created" : "job.changed";
       return event(kind, name, `${template?.image ?? ""}${schedule && `, at ${schedule}`}`);
     }),
+  jobScheduleRewritten: ({ name, schedule }) =>
+    event("job.changed", name, `its schedule is now written ${schedule}, which has the same times`),
   jobRunRequested: ({ name }, { state }) =>
     event("job.requested", name, `run ${(state.jobs[name]?.lastRun ?? 0) + 1}`),
   jobDue({ lateMs, name }, { state }) {

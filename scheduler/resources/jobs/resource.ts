@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
-import { scheduleFault, timeZoneFault } from "../../../proto/contract/schedule.ts";
+import { scheduleFault, timeZoneFault, withCronsDays } from "../../../proto/contract/schedule.ts";
 import { encoded } from "../../../proto/encoded.ts";
 import {
   type JobApplication,
@@ -37,6 +37,7 @@ import {
   jobRemoved,
   jobRemoveRequested,
   jobsApplied,
+  jobScheduleRewritten,
   jobsCheck,
   jobSuspended,
   serviceCleared,
@@ -61,6 +62,11 @@ export class JobOperations extends Operations {
 
   get #clock(): JobClock {
     return { nowMs: this.context.nowMs(), leaderSinceMs: this.context.reports()?.leaderSinceMs ?? Infinity };
+  }
+
+  /** Earlier schedulers have another rule for schedules. */
+  get #followsCron(): true | undefined {
+    return this.logVersion >= SINCE.v0_5 || undefined;
   }
 
   /** Checks the job, and completes its template with what depends on its image and on the cluster. */
@@ -93,13 +99,17 @@ export class JobOperations extends Operations {
     if (before?.diskEnforced && template.limits?.diskEnforced)
       template.limits = { ...template.limits, diskOnXfs: before.diskOnXfs };
     allow(requestCheck(cluster, template));
-    return JobSpec.fromPartial({ ...given, template });
+    return JobSpec.fromPartial({
+      ...given,
+      template,
+      schedule: this.#followsCron ? schedule : withCronsDays(schedule),
+    });
   }
 
   /** Returns the changes and the command that makes them, or throws what the log would reject it with now. */
   #application(applications: readonly JobApplication[]): { changes: JobChange[]; applied: JobsApplied } {
     this.requires(this.since);
-    const applied: JobsApplied = { jobs: [] };
+    const applied: JobsApplied = { jobs: [], followsCron: this.#followsCron };
     const changes = applications.map(({ expectedVersion, restored, spec = JobSpec.create() }): JobChange => {
       const after = this.#resolved(spec);
       const job = this.cluster.state.jobs[after.name];
@@ -197,6 +207,7 @@ export const jobs = {
     jobRunGivenUp,
     jobRunRequested,
     jobsApplied,
+    jobScheduleRewritten,
     jobStopRequested,
     jobSuspended,
     serviceCleared,

@@ -3,7 +3,6 @@
 import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { derivedName } from "../../../proto/contract/full-names.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
-import { scheduleNotice } from "../../../proto/contract/schedule.ts";
 import { hasNewerMounts, isVolume, placesIfApart, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
@@ -136,11 +135,7 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
       pass,
       wave.jobs,
       async (jobs, dryRun) => (await applyJobs(target, { jobs, dryRun }, true)).jobs,
-      (component, job) => {
-        pass.change(component, job.action, { job });
-        const notice = scheduleNotice(component.spec.schedule);
-        if (notice !== undefined) pass.notice(component, `${component.name}: ${notice}`);
-      },
+      (component, job) => pass.change(component, job.action, { job }),
     );
     await together(
       pass,

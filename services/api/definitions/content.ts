@@ -62,8 +62,9 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
     earlierSecrets: inOrder(state.earlierSecrets).filter((secret) => inUse.has(versionKey(secret))),
     jobs: (inOrder(state.jobs) as Job[])
       .filter(({ removing }) => !removing)
-      .map(({ revision, spec, succeededRevision, suspended }) => ({
+      .map(({ followsCron, revision, spec, succeededRevision, suspended }) => ({
         spec,
+        followsCron,
         imageProject: spec?.template && imageOf({ state }, spec.template)?.project,
         standing: { succeeded: succeededRevision === revision, suspended },
       })),

@@ -12,7 +12,7 @@ import {
   type SavedService,
 } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Protection } from "../../../proto/gen/godwit/v1/failover.ts";
-import type { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
+import type { Job } from "../../../proto/gen/godwit/v1/job.ts";
 import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
@@ -187,7 +187,7 @@ export async function* restoreDefinitions(
   }
   // Jobs follow the services, so that none runs before the volumes of the services have their data.
   for (const { name, saved, source } of jobs) {
-    const present = restoring.scheduler.state().jobs[name]?.spec as JobSpec | undefined;
+    const present = restoring.scheduler.state().jobs[name] as Job | undefined;
     yield await take("job", name, source, {
       isSame: present && isSameJob(present, saved),
       create: () => restoreJob(restoring, saved, source.stored),

@@ -122,7 +122,11 @@ export interface SavedJob {
     | undefined;
   /** as in SavedService */
   imageProject?: string | undefined;
-  standing: JobStanding | undefined;
+  standing:
+    | JobStanding
+    | undefined;
+  /** as in Job */
+  followsCron?: boolean | undefined;
 }
 
 export interface SavedService {
@@ -437,7 +441,7 @@ export const Definitions: MessageFns<Definitions> = {
 };
 
 function createBaseSavedJob(): SavedJob {
-  return { spec: undefined, imageProject: undefined, standing: undefined };
+  return { spec: undefined, imageProject: undefined, standing: undefined, followsCron: undefined };
 }
 
 export const SavedJob: MessageFns<SavedJob> = {
@@ -450,6 +454,9 @@ export const SavedJob: MessageFns<SavedJob> = {
     }
     if (message.standing !== undefined) {
       JobStanding.encode(message.standing, writer.uint32(26).fork()).join();
+    }
+    if (message.followsCron !== undefined) {
+      writer.uint32(32).bool(message.followsCron);
     }
     return writer;
   },
@@ -491,6 +498,14 @@ export const SavedJob: MessageFns<SavedJob> = {
             message.standing = JobStanding.decode(reader, reader.uint32());
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.followsCron = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -512,6 +527,11 @@ export const SavedJob: MessageFns<SavedJob> = {
         ? globalThis.String(object.image_project)
         : undefined,
       standing: isSet(object.standing) ? JobStanding.fromJSON(object.standing) : undefined,
+      followsCron: isSet(object.followsCron)
+        ? globalThis.Boolean(object.followsCron)
+        : isSet(object.follows_cron)
+        ? globalThis.Boolean(object.follows_cron)
+        : undefined,
     };
   },
 
@@ -526,6 +546,9 @@ export const SavedJob: MessageFns<SavedJob> = {
     if (message.standing !== undefined) {
       obj.standing = JobStanding.toJSON(message.standing);
     }
+    if (message.followsCron !== undefined) {
+      obj.followsCron = message.followsCron;
+    }
     return obj;
   },
 
@@ -539,6 +562,7 @@ export const SavedJob: MessageFns<SavedJob> = {
     message.standing = (object.standing !== undefined && object.standing !== null)
       ? JobStanding.fromPartial(object.standing)
       : undefined;
+    message.followsCron = object.followsCron ?? undefined;
     return message;
   },
 };

@@ -243,7 +243,7 @@ export interface JobSpec {
   retries: number;
   /** An attempt that has run for this long is stopped, and has failed. 0: no limit. */
   timeoutSeconds: number;
-  /** Five fields of cron, or a word such as "@daily". Empty: none. */
+  /** Five fields as Debian's cron reads them, or a word such as "@daily". Empty: none. */
   schedule: string;
   /** Time zone of the schedule, such as "Europe/Berlin". Empty: UTC. */
   timeZone: string;
@@ -279,6 +279,8 @@ export interface Job {
   createdAtMs: number;
   /** Why the last time of the schedule led to no run. Empty: it led to one. */
   skipped: string;
+  /** Absent: the schedule is from version 0.4 or earlier, where a star with a step did not make day and weekday both count. */
+  followsCron?: boolean | undefined;
 }
 
 export interface JobRun {
@@ -330,6 +332,14 @@ export interface KeptOutput {
  */
 export interface JobsApplied {
   jobs: JobApplication[];
+  followsCron?: boolean | undefined;
+}
+
+/** A schedule of an earlier version gets the text that has the same times by cron's rule. */
+export interface JobScheduleRewritten {
+  name: string;
+  version: number;
+  schedule: string;
 }
 
 /** Somebody asks for a run. */
@@ -892,6 +902,7 @@ function createBaseJob(): Job {
     removing: false,
     createdAtMs: 0,
     skipped: "",
+    followsCron: undefined,
   };
 }
 
@@ -929,6 +940,9 @@ export const Job: MessageFns<Job> = {
     }
     if (message.skipped !== "") {
       writer.uint32(90).string(message.skipped);
+    }
+    if (message.followsCron !== undefined) {
+      writer.uint32(96).bool(message.followsCron);
     }
     return writer;
   },
@@ -1034,6 +1048,14 @@ export const Job: MessageFns<Job> = {
             message.skipped = reader.string();
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.followsCron = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1075,6 +1097,11 @@ export const Job: MessageFns<Job> = {
         ? globalThis.Number(object.created_at_ms)
         : 0,
       skipped: isSet(object.skipped) ? globalThis.String(object.skipped) : "",
+      followsCron: isSet(object.followsCron)
+        ? globalThis.Boolean(object.followsCron)
+        : isSet(object.follows_cron)
+        ? globalThis.Boolean(object.follows_cron)
+        : undefined,
     };
   },
 
@@ -1113,6 +1140,9 @@ export const Job: MessageFns<Job> = {
     if (message.skipped !== "") {
       obj.skipped = message.skipped;
     }
+    if (message.followsCron !== undefined) {
+      obj.followsCron = message.followsCron;
+    }
     return obj;
   },
 
@@ -1132,6 +1162,7 @@ export const Job: MessageFns<Job> = {
     message.removing = object.removing ?? false;
     message.createdAtMs = object.createdAtMs ?? 0;
     message.skipped = object.skipped ?? "";
+    message.followsCron = object.followsCron ?? undefined;
     return message;
   },
 };
@@ -1646,13 +1677,16 @@ export const KeptOutput: MessageFns<KeptOutput> = {
 };
 
 function createBaseJobsApplied(): JobsApplied {
-  return { jobs: [] };
+  return { jobs: [], followsCron: undefined };
 }
 
 export const JobsApplied: MessageFns<JobsApplied> = {
   encode(message: JobsApplied, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.jobs) {
       JobApplication.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.followsCron !== undefined) {
+      writer.uint32(16).bool(message.followsCron);
     }
     return writer;
   },
@@ -1678,6 +1712,14 @@ export const JobsApplied: MessageFns<JobsApplied> = {
             message.jobs.push(JobApplication.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.followsCron = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1693,6 +1735,11 @@ export const JobsApplied: MessageFns<JobsApplied> = {
   fromJSON(object: any): JobsApplied {
     return {
       jobs: globalThis.Array.isArray(object?.jobs) ? object.jobs.map((e: any) => JobApplication.fromJSON(e)) : [],
+      followsCron: isSet(object.followsCron)
+        ? globalThis.Boolean(object.followsCron)
+        : isSet(object.follows_cron)
+        ? globalThis.Boolean(object.follows_cron)
+        : undefined,
     };
   },
 
@@ -1700,6 +1747,9 @@ export const JobsApplied: MessageFns<JobsApplied> = {
     const obj: any = {};
     if (message.jobs?.length) {
       obj.jobs = message.jobs.map((e) => JobApplication.toJSON(e));
+    }
+    if (message.followsCron !== undefined) {
+      obj.followsCron = message.followsCron;
     }
     return obj;
   },
@@ -1710,6 +1760,108 @@ export const JobsApplied: MessageFns<JobsApplied> = {
   fromPartial(object: DeepPartial<JobsApplied>): JobsApplied {
     const message = createBaseJobsApplied();
     message.jobs = object.jobs?.map((e) => JobApplication.fromPartial(e)) || [];
+    message.followsCron = object.followsCron ?? undefined;
+    return message;
+  },
+};
+
+function createBaseJobScheduleRewritten(): JobScheduleRewritten {
+  return { name: "", version: 0, schedule: "" };
+}
+
+export const JobScheduleRewritten: MessageFns<JobScheduleRewritten> = {
+  encode(message: JobScheduleRewritten, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.version !== 0) {
+      writer.uint32(16).uint64(message.version);
+    }
+    if (message.schedule !== "") {
+      writer.uint32(26).string(message.schedule);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): JobScheduleRewritten {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseJobScheduleRewritten();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.version = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.schedule = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): JobScheduleRewritten {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      version: isSet(object.version) ? globalThis.Number(object.version) : 0,
+      schedule: isSet(object.schedule) ? globalThis.String(object.schedule) : "",
+    };
+  },
+
+  toJSON(message: JobScheduleRewritten): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.version !== 0) {
+      obj.version = Math.round(message.version);
+    }
+    if (message.schedule !== "") {
+      obj.schedule = message.schedule;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<JobScheduleRewritten>): JobScheduleRewritten {
+    return JobScheduleRewritten.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<JobScheduleRewritten>): JobScheduleRewritten {
+    const message = createBaseJobScheduleRewritten();
+    message.name = object.name ?? "";
+    message.version = object.version ?? 0;
+    message.schedule = object.schedule ?? "";
     return message;
   },
 };

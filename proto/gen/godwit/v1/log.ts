@@ -41,6 +41,7 @@ import {
   JobRunGivenUp,
   JobRunRequested,
   JobsApplied,
+  JobScheduleRewritten,
   JobStopRequested,
   JobSuspended,
   ServiceCleared,
@@ -560,6 +561,7 @@ export interface Command {
     | { $case: "jobSuspended"; value: JobSuspended }
     | { $case: "jobRemoveRequested"; value: JobRemoveRequested }
     | { $case: "jobRemoved"; value: JobRemoved }
+    | { $case: "jobScheduleRewritten"; value: JobScheduleRewritten }
     | { $case: "serviceCleared"; value: ServiceCleared }
     | { $case: "nodeFenceSet"; value: NodeFenceSet }
     | { $case: "nodeFenced"; value: NodeFenced }
@@ -2333,6 +2335,9 @@ export const Command: MessageFns<Command> = {
       case "jobRemoved":
         JobRemoved.encode(message.command.value, writer.uint32(14490).fork()).join();
         break;
+      case "jobScheduleRewritten":
+        JobScheduleRewritten.encode(message.command.value, writer.uint32(14642).fork()).join();
+        break;
       case "serviceCleared":
         ServiceCleared.encode(message.command.value, writer.uint32(14498).fork()).join();
         break;
@@ -3001,6 +3006,17 @@ export const Command: MessageFns<Command> = {
             }
 
             message.command = { $case: "jobRemoved", value: JobRemoved.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 1830: {
+            if (tag !== 14642) {
+              break;
+            }
+
+            message.command = {
+              $case: "jobScheduleRewritten",
+              value: JobScheduleRewritten.decode(reader, reader.uint32()),
+            };
             continue;
           }
           case 1812: {
@@ -3849,6 +3865,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "jobRemoved", value: JobRemoved.fromJSON(object.jobRemoved) }
         : isSet(object.job_removed)
         ? { $case: "jobRemoved", value: JobRemoved.fromJSON(object.job_removed) }
+        : isSet(object.jobScheduleRewritten)
+        ? { $case: "jobScheduleRewritten", value: JobScheduleRewritten.fromJSON(object.jobScheduleRewritten) }
+        : isSet(object.job_schedule_rewritten)
+        ? { $case: "jobScheduleRewritten", value: JobScheduleRewritten.fromJSON(object.job_schedule_rewritten) }
         : isSet(object.serviceCleared)
         ? { $case: "serviceCleared", value: ServiceCleared.fromJSON(object.serviceCleared) }
         : isSet(object.service_cleared)
@@ -4254,6 +4274,8 @@ export const Command: MessageFns<Command> = {
       obj.jobRemoveRequested = JobRemoveRequested.toJSON(message.command.value);
     } else if (message.command?.$case === "jobRemoved") {
       obj.jobRemoved = JobRemoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "jobScheduleRewritten") {
+      obj.jobScheduleRewritten = JobScheduleRewritten.toJSON(message.command.value);
     } else if (message.command?.$case === "serviceCleared") {
       obj.serviceCleared = ServiceCleared.toJSON(message.command.value);
     } else if (message.command?.$case === "nodeFenceSet") {
@@ -4743,6 +4765,15 @@ export const Command: MessageFns<Command> = {
       case "jobRemoved": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "jobRemoved", value: JobRemoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "jobScheduleRewritten": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = {
+            $case: "jobScheduleRewritten",
+            value: JobScheduleRewritten.fromPartial(object.command.value),
+          };
         }
         break;
       }
