@@ -199,6 +199,45 @@ test("image build sees changes behind links and in mounted files, and inherits a
   expect(state().images["alone"]?.config?.health?.retries).toBe(5);
 });
 
+test("a base's ONBUILD and SHELL work in the same apply and from the cluster, and edits are followed", async () => {
+  const folder = write("heir", {
+    "compose.yaml": "services: {base: {build: base}, web: {build: web}}",
+    "base/Dockerfile": `FROM shell:1
+SHELL ["/bin/env", "WORD=shell", "/bin/sh", "-c"]
+ONBUILD COPY page /app/
+ONBUILD RUN --mount=type=bind,source=mounted,target=/in cp /in /app/mounted
+ONBUILD COPY --from=assets /made /app/`,
+    "web/Dockerfile": `ARG V=1.2
+ARG MAJOR=\${V%.*}
+FROM shell:$MAJOR AS assets
+RUN echo made >/made
+FROM heir-\${V/*/base}
+RUN echo $WORD >/app/word`,
+    ...{ "web/page": "one", "web/mounted": "one" },
+  });
+  const files = { page: "one", mounted: "one", made: "made", word: "shell" };
+  await godwit(`apply --detach ${folder}`);
+  expect((await exported("heir/heir-web")).files).toEqual(files);
+  await godwit(`diff ${folder}`, NO_BUILDER);
+  for (const name of ["page", "mounted"] as const) {
+    files[name] = "two";
+    await godwit(`apply --detach ${write("heir", { [`web/${name}`]: "two" })}`);
+    expect((await exported("heir/heir-web")).files).toEqual(files);
+  }
+  expect(state().images["heir/heir-web"]?.config?.forBuilds?.triggers).toEqual([]);
+});
+
+test("what either ignore file lists stays out", async () => {
+  const folder = write("ignoring", {
+    Dockerfile: "FROM scratch\nCOPY src /app",
+    ".dockerignore": "**/*.log\nsrc/**.js",
+    ".containerignore": "src/key\n!src/a.log",
+    ...{ "src/a.log": "", "src/key": "", "src/main.js": "kept" },
+  });
+  await godwit(`image build ignoring ${folder}`);
+  expect((await exported("ignoring")).files).toEqual({ "main.js": "kept" });
+});
+
 const twoBuilds = (last: string) => ({
   "compose.yaml": `services:
   good: {build: {dockerfile_inline: "FROM shell:1\\nENV A=b"}}
@@ -267,7 +306,9 @@ test("an imported image is used if the file names it or the build is waived, and
 testIf(!WITH_DOCKER, "the private Docker reaches no registry")(
   "a registry supplies a base, and a named image if it has that",
   async () => {
-    const { folder: layout } = await exported("shell:1");
+    const base = write("early", { Dockerfile: "FROM shell:1\nONBUILD COPY page /app/" });
+    await godwit(`image build early ${base}`);
+    const { folder: layout } = await exported("early");
     const [manifest] = (
       JSON.parse(readText(`${layout}/index.json`)) as { manifests: [{ digest: string; mediaType: string }] }
     ).manifests;
@@ -283,12 +324,14 @@ testIf(!WITH_DOCKER, "the private Docker reaches no registry")(
     const folder = write("far", {
       "compose.yaml": `services: {a: {image: "${host}/there", build: .}, b: {image: "${host}/absent", build: .}}`,
       Dockerfile: `FROM ${host}/there\nVOLUME /data`,
+      page: "far",
     });
     await godwit(`apply --detach ${folder}`, { GODWIT_PULL: "missing" });
     expect([templateOf("a.far")?.image, templateOf("b.far")?.image]).toEqual([
       `${host}/there`,
       `far/${host}/absent`,
     ]);
+    expect((await exported(`far/${host}/absent`)).files).toEqual({ page: "far" });
     expect(templateOf("b.far")?.volumes).toMatchObject([{ path: "/data" }]);
     await godwit(`diff ${folder}`, NO_BUILDER);
   },

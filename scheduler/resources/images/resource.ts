@@ -18,6 +18,8 @@ export class ImageOperations extends Operations {
   async add(image: Image): Promise<void> {
     checkImage(image);
     if (image.name !== image.name.toLowerCase()) this.requires(SINCE.v0_4);
+    // Without them, a build on this image would succeed, and lack its files.
+    if (image.config?.forBuilds?.triggers.length) this.requires(SINCE.v0_5);
     await this.propose(
       command("imageAdded", { image: imageForAll(image, this.logVersion), keepsImages: true }),
     );

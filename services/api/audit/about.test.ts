@@ -65,6 +65,7 @@ test("every field of every call is shown, or is declared secret and has its valu
     "ExecRequest.stdin",
     "ExecStart.env",
     "FileEdit.data",
+    "ForBuilds.triggers",
     "HealthCommand.arguments",
     "ImageConfig.cmd",
     "ImageConfig.entrypoint",

@@ -41,6 +41,7 @@ export function mergeConfig(base: ImageConfig, overrides: ImageConfig | undefine
     volumes: [...new Set([...base.volumes, ...overrides.volumes])],
     exposedPorts: [...new Set([...base.exposedPorts, ...overrides.exposedPorts])],
     health: overrides.health ?? (isSameProgram ? base.health : undefined),
+    forBuilds: overrides.forBuilds ?? base.forBuilds,
     // A new entry point makes the old arguments meaningless, as it does for `docker run --entrypoint`.
     entrypoint: overrides.entrypoint.length > 0 ? overrides.entrypoint : base.entrypoint,
     cmd: overrides.cmd.length > 0 ? overrides.cmd : overrides.entrypoint.length > 0 ? [] : base.cmd,

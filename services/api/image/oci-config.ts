@@ -28,6 +28,10 @@ export function readOciConfig(json: Shape, layers: number): OciImageConfig {
   for (const id of diffIds) checkDigest(id);
   const config = json.field("config");
   if (config.absent) return { config: ImageConfig.create(), diffIds, arch: architecture };
+  const [triggers, shell] = [
+    config.field("OnBuild").optionalStrings(),
+    config.field("Shell").optionalStrings(),
+  ];
   return {
     config: {
       entrypoint: config.field("Entrypoint").optionalStrings(),
@@ -39,6 +43,7 @@ export function readOciConfig(json: Shape, layers: number): OciImageConfig {
       volumes: config.field("Volumes").optionalKeys(),
       exposedPorts: config.field("ExposedPorts").optionalKeys(),
       health: healthOf(config.field("Healthcheck")),
+      forBuilds: triggers.length + shell.length > 0 ? { triggers, shell } : undefined,
     },
     diffIds,
     arch: architecture,
@@ -73,7 +78,7 @@ export function ociConfigOf(
   diffIds: readonly string[],
 ): object {
   const setOf = (keys: readonly string[]): object => Object.fromEntries(keys.map((key) => [key, {}]));
-  const { health } = config;
+  const { forBuilds, health } = config;
   const created = new Date(importedAtMs).toISOString();
   return {
     architecture: "amd64",
@@ -90,6 +95,8 @@ export function ociConfigOf(
       StopSignal: config.stopSignal,
       Volumes: setOf(config.volumes),
       ExposedPorts: setOf(config.exposedPorts),
+      OnBuild: forBuilds?.triggers,
+      Shell: forBuilds?.shell,
       Healthcheck:
         health?.probe?.$case === "command"
           ? {

@@ -84,6 +84,8 @@ export class ImageService {
       notices.push(
         "left out its volumes, ports and health check: import it again when all schedulers are upgraded",
       );
+    if (image.config?.forBuilds && !this.#scheduler.state().images[image.name]?.config?.forBuilds)
+      notices.push("left out its SHELL: import it again when all schedulers are upgraded");
     if (losesCase)
       notices.push("stored its tag in lower case: pull it again when all schedulers are upgraded");
     const twins = Object.values(this.#scheduler.state().images).filter(

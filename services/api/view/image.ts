@@ -1,5 +1,7 @@
 /** Describes images as users see them, and lists the layers in use. Pure. */
 
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import { isImageOfContainer } from "../../../proto/contract/image-name.ts";
 import type { ImageInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
@@ -7,6 +9,7 @@ import type { DeepReadonlyState } from "../../../scheduler/mod.ts";
 export type ImageRecord = DeepReadonlyState["images"][string];
 
 export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageInfo {
+  const { forBuilds } = image.config ?? {};
   return {
     name: image.name,
     digest: image.digest,
@@ -23,6 +26,8 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
     project: image.project,
     build: image.build && { inputs: image.build.inputs, bases: [...image.build.bases] },
     pulledId: image.pulledId,
+    forBuildsDigest:
+      forBuilds && bytesToHex(sha256(utf8ToBytes(JSON.stringify([forBuilds.triggers, forBuilds.shell])))),
     diffIds: isImageOfContainer(image.name) ? [] : image.layers.map(({ diffId }) => diffId),
   };
 }

@@ -32,9 +32,9 @@ export const baseCalled = (
     project === undefined ? [] : [project],
   );
 
-/** An image's digest leaves out its health check, ports and volumes, which an image on top of it inherits. */
-export const versionOf = ({ build, digest, pulledId }: ImageInfo): string =>
-  [digest, build?.inputs ?? pulledId].filter(Boolean).join(" ");
+/** An image's digest leaves out its health check, ports, volumes, ONBUILD and SHELL, which an image on top of it inherits. */
+export const versionOf = ({ build, digest, forBuildsDigest, pulledId }: ImageInfo): string =>
+  [digest, build?.inputs ?? pulledId, forBuildsDigest].filter(Boolean).join(" ");
 
 /** @param base If the build took this image from a registry, only a later pull or import counts as a change. */
 export function hasBaseChanged(built: ImageInfo, name: string, base: ImageInfo): boolean {

@@ -73,6 +73,43 @@ async function secretsOf(build: Build, folder: string) {
   return { flags, secrets, environment };
 }
 
+/** Gives the builder each image that the task needs, and tells the Dockerfile of their ONBUILD. Returns their tags. */
+async function provideImages(
+  workshop: Workshop & BuildOptions,
+  task: Task,
+  images: readonly ImageInfo[],
+  earlier: readonly Built[],
+): Promise<Map<string, string>> {
+  const [{ builder, noCache = false, onStep }, { dockerfile }] = [workshop, task];
+  async function pulled(name: string): Promise<string> {
+    if (!mayPull(name))
+      throw new GodwitError(
+        "not-found",
+        `there is no image ${name}: "godwit image pull" or "godwit image import" adds it`,
+      );
+    const tag = withRegistry(name);
+    if (noCache || !(await builder.has(tag))) await builder.pull(tag, (line) => onStep?.(`  ${line}`));
+    return tag;
+  }
+  const tags = new Map<string, string>();
+  // The loop also visits the images that `inherit` adds.
+  for (const name of dockerfile.images) {
+    const [sibling, base] = [siblingCalled(earlier, name, task), baseCalled(images, name, task)];
+    const tag = sibling?.tag ?? (await (base ? lendImage(workshop, base) : pulled(name)));
+    tags.set(name, tag);
+    dockerfile.inherit(name, await builder.triggersOf(tag));
+  }
+  for (const name of dockerfile.inheritedImages) {
+    if (siblingCalled(earlier, name, task) ?? baseCalled(images, name, task))
+      throw new GodwitError(
+        "invalid",
+        `the ONBUILD of its base would get ${name} from a registry, not from the cluster: let it name a stage`,
+      );
+    await pulled(name);
+  }
+  return tags;
+}
+
 async function buildOne(
   workshop: Workshop & BuildOptions,
   task: Task,
@@ -81,23 +118,11 @@ async function buildOne(
 ): Promise<Built> {
   const [{ builder, noCache = false, onStep, signal }, { build, dockerfile }] = [workshop, task];
   onStep?.(`building ${task.name} with ${builder.name}`);
-  if (dockerfile.hasHeredocs && !builder.knowsHeredocs)
-    throw new GodwitError("invalid", "its here-documents need Docker, or buildah 1.33 or later");
   await using folder = await mkdtempDisposable(`${workshop.work}/inputs-`);
   const { flags, ...secrets } = await secretsOf(build, folder.path);
-  const tags = new Map<string, string>();
-  const foreign: string[] = [];
-  for (const name of dockerfile.images) {
-    const [sibling, base] = [siblingCalled(earlier, name, task), baseCalled(images, name, task)];
-    const tag = sibling?.tag ?? (base && (await lendImage(workshop, base)));
-    if (tag !== undefined) tags.set(name, tag);
-    else if (mayPull(name)) foreign.push(withRegistry(name));
-    else
-      throw new GodwitError(
-        "not-found",
-        `there is no image ${name}: "godwit image pull" or "godwit image import" adds it`,
-      );
-  }
+  const tags = await provideImages(workshop, task, images, earlier);
+  if (dockerfile.hasHeredocs && !builder.knowsHeredocs)
+    throw new GodwitError("invalid", "its here-documents need Docker, or buildah 1.33 or later");
   // The folder needs a new name: in a known one, BuildKit treats a file with the same size and mtime as unchanged.
   const context = await mkdtemp(`${folder.path}/context-`);
   const { digest, hashBelow } = await readInputs(build, dockerfile, { copyTo: context, signal });
@@ -107,10 +132,7 @@ async function buildOne(
   const file = `${folder.path}/Dockerfile`;
   await writeFile(
     file,
-    dockerfile.rewritten(
-      (name) => tags.get(name) ?? withRegistry(name),
-      builder.watchesMounts ? undefined : stampOf,
-    ),
+    dockerfile.rewritten((name) => tags.get(name) ?? name, builder.watchesMounts ? undefined : stampOf),
   );
   await writeFile(
     `${file}.dockerignore`,
@@ -121,10 +143,10 @@ async function buildOne(
       ...["--platform=linux/amd64", `--file=${file}`, `--tag=${tag}`, ...flags],
       ...Object.entries(build.args).map(([name, value]) => `--build-arg=${name}=${value}`),
       ...(build.target ? [`--target=${build.target}`] : []),
-      ...(noCache ? ["--no-cache"] : []),
+      ...(noCache || (dockerfile.hasInheritedMounts && !builder.watchesMounts) ? ["--no-cache"] : []),
       context,
     ],
-    { ...secrets, foreign, pull: noCache, network: build.network, onLine: (line) => onStep?.(`  ${line}`) },
+    { ...secrets, network: build.network, onLine: (line) => onStep?.(`  ${line}`) },
   );
   return { ...task, tag, inputs: digest, folder: await saveImage(workshop, tag) };
 }

@@ -11,10 +11,6 @@ import { type ProgramOptions, runProgram } from "./program.ts";
 
 interface Order extends Omit<ProgramOptions, "signal"> {
   readonly network: Build["network"];
-  /** The builder gets these images from their registries. */
-  readonly foreign: readonly string[];
-  /** Pulls the `foreign` images even if the builder already has them. */
-  readonly pull: boolean;
 }
 
 /** Archives have the format of `docker save`. */
@@ -25,6 +21,9 @@ export interface Builder extends AsyncDisposable {
   readonly watchesMounts: boolean;
   has(tag: string): Promise<boolean>;
   load(archive: string): Promise<void>;
+  pull(image: string, onLine: Order["onLine"]): Promise<void>;
+  /** Returns the ONBUILD instructions of an image that the builder has. */
+  triggersOf(tag: string): Promise<string[]>;
   /** @param args Flags that both Docker and buildah accept. */
   build(args: readonly string[], order: Order): Promise<void>;
   save(tag: string, archive: string): Promise<void>;
@@ -46,10 +45,21 @@ async function answerOf(program: string, args: string[], signal: AbortSignal): P
   return result?.code === 0 ? result.stdout : undefined;
 }
 
+/** Returns the JSON that a program prints. */
+async function jsonOf<T>(run: (output: Pick<ProgramOptions, "onOutput">) => Promise<void>): Promise<T> {
+  const lines: string[] = [];
+  await run({ onOutput: (line) => lines.push(line) });
+  return JSON.parse(lines.join("\n")) as T;
+}
+
+interface Configuration {
+  readonly OnBuild?: string[] | null;
+}
+
 async function docker(_work: string, signal: AbortSignal): Promise<Builder | undefined> {
   if ((await answerOf("docker", ["version"], signal)) === undefined) return undefined;
   if (!(await answerOf("docker", ["build", "--help"], signal))?.includes("--secret")) return undefined;
-  const run = (args: string[], order?: Order): Promise<void> =>
+  const run = (args: string[], order?: Partial<Order>): Promise<void> =>
     runProgram(["docker", ...args], {
       ...order,
       signal,
@@ -61,12 +71,15 @@ async function docker(_work: string, signal: AbortSignal): Promise<Builder | und
     watchesMounts: true,
     has: (tag) => succeeds(run(["image", "inspect", tag])),
     load: (archive) => run(["load", "--input", archive]),
-    async build(args, order) {
-      // The flag --pull would look for the cluster's images in a registry too.
-      for (const image of order.pull ? order.foreign : [])
-        await run(["pull", "--platform=linux/amd64", image], order);
-      await run(["build", "--progress=plain", `--network=${order.network ?? "default"}`, ...args], order);
+    pull: (image, onLine) => run(["pull", "--platform=linux/amd64", image], { onLine }),
+    async triggersOf(tag) {
+      const [image] = await jsonOf<[{ Config?: Configuration }]>((output) =>
+        run(["image", "inspect", tag], output),
+      );
+      return image.Config?.OnBuild ?? [];
     },
+    build: (args, order) =>
+      run(["build", "--progress=plain", `--network=${order.network ?? "default"}`, ...args], order),
     save: (tag, archive) => run(["save", "--output", archive, tag]),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
@@ -82,25 +95,29 @@ async function buildah(work: string, signal: AbortSignal): Promise<Builder | und
   const store = resolve(process.env["XDG_CACHE_HOME"] || `${homedir()}/.cache`, "godwit/buildah");
   await mkdir(store, { recursive: true, mode: 0o700 });
   const command = ["--no-fork", store, "buildah", `--root=${store}/root`, `--runroot=${store}/run`];
-  const run = (args: string[], order?: Order): Promise<void> =>
+  const run = (args: string[], order?: Partial<Order>): Promise<void> =>
     runProgram(["flock", "--shared", ...command, ...args], {
       ...order,
       signal,
       environment: { ...order?.environment, TMPDIR: work },
     });
-  const has = (tag: string): Promise<boolean> => succeeds(run(["inspect", "--type=image", tag]));
   return {
     name: `buildah ${version}`,
     knowsHeredocs: version.localeCompare("1.33", "en", { numeric: true }) >= 0,
     watchesMounts: false,
-    has,
+    has: (tag) => succeeds(run(["inspect", "--type=image", tag])),
     load: (archive) => run(["pull", `docker-archive:${archive}`]),
+    async pull(image, onLine) {
+      const insecure = isOnLoopback(image) ? ["--tls-verify=false"] : [];
+      await run(["pull", "--policy=always", "--platform=linux/amd64", ...insecure, image], { onLine });
+    },
+    async triggersOf(tag) {
+      const image = await jsonOf<{ Config: string }>((output) =>
+        run(["inspect", "--type=image", tag], output),
+      );
+      return (JSON.parse(image.Config) as { config?: Configuration }).config?.OnBuild ?? [];
+    },
     async build(args, order) {
-      for (const image of order.foreign) {
-        const insecure = isOnLoopback(image) ? ["--tls-verify=false"] : [];
-        if (order.pull || !(await has(image)))
-          await run(["pull", "--policy=always", "--platform=linux/amd64", ...insecure, image], order);
-      }
       // OCI's format has no health checks. A network of buildah's own would change the firewall of a cluster's host.
       const own = ["--format=docker", `--network=${order.network ?? "host"}`];
       await run(["build", ...own, "--layers", "--force-rm", "--pull-never", ...args], order);

@@ -24,6 +24,20 @@ export function readDockerfile(build: Build): Dockerfile {
   throw new GodwitError("not-found", `${shownPath(dockerfilePath(build))} does not exist`);
 }
 
+/**
+ * Docker and buildah look for different files, and a path is left out if either would leave it out. So an image does not
+ * depend on the builder, and nothing that somebody has listed gets into it.
+ */
+function ignoreRulesOf(build: Build): IgnoreRules[] {
+  const ofDockerfile = (kind: string) =>
+    build.dockerfileInline === undefined ? textAt(`${dockerfilePath(build)}.${kind}`) : undefined;
+  const own = ofDockerfile("dockerignore");
+  return [
+    own ?? textAt(`${build.context}/.dockerignore`),
+    ofDockerfile("containerignore") ?? own ?? textAt(`${build.context}/.containerignore`),
+  ].map((text = "") => new IgnoreRules(text));
+}
+
 interface Entry {
   readonly path: string;
   readonly stats: Stats;
@@ -32,12 +46,7 @@ interface Entry {
 /** Lists each folder before what is in it. The files of secrets are left out, so that `COPY . .` misses them. */
 async function entriesOf(build: Build, sources: readonly string[], signal?: AbortSignal): Promise<Entry[]> {
   const { context } = build;
-  const rules = new IgnoreRules(
-    textAt(`${dockerfilePath(build)}.dockerignore`) ??
-      textAt(`${context}/.dockerignore`) ??
-      textAt(`${context}/.containerignore`) ??
-      "",
-  );
+  const rules = ignoreRulesOf(build);
   const secrets = await Promise.all(build.secrets.map(({ file = "" }) => stat(file).catch(() => undefined)));
   const patterns = sources.map((source) => new Pattern(source));
   const entries: Entry[] = [];
@@ -46,14 +55,14 @@ async function entriesOf(build: Build, sources: readonly string[], signal?: Abor
       signal?.throwIfAborted();
       const path = join(folder, name);
       if (!patterns.some((one) => one.covers(path) || one.passes(path))) continue;
-      const isIgnored = rules.ignores(path);
-      if (isIgnored && !rules.mayExceptBelow(path)) continue;
+      const ignoring = rules.filter((one) => one.ignores(path));
+      if (ignoring.some((one) => !one.mayExceptBelow(path))) continue;
       const stats = await lstat(join(context, path));
       if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink()) continue;
       if (secrets.some((one) => one?.ino === stats.ino && one.dev === stats.dev)) continue;
       const count = entries.push({ path, stats });
       if (stats.isDirectory()) await walk(path);
-      if (isIgnored && entries.length === count) entries.pop();
+      if (ignoring.length > 0 && entries.length === count) entries.pop();
     }
   }
   await walk("");
@@ -70,6 +79,7 @@ async function copy(
   to: string,
   signal?: AbortSignal,
 ): Promise<void> {
+  await chmod(to, (await stat(from)).mode | 0o700);
   for (const { path, stats } of entries) {
     signal?.throwIfAborted();
     const [source, target] = [join(from, path), join(to, path)];
@@ -97,13 +107,25 @@ interface Inputs {
   readonly hashBelow: (source: string) => string;
 }
 
+/** Only a builder can tell whether a base reads the context, so the digest records that for later comparisons. */
+const READ_BY_BASE = "onbuild:";
+
+/** Whether a build has the inputs that an earlier one had. */
+export async function hasInputs(build: Build, dockerfile: Dockerfile, digest: string): Promise<boolean> {
+  const { sources, text } = dockerfile;
+  return (
+    digest ===
+    (await readInputs(build, { sources, text, isReadByBase: digest.startsWith(READ_BY_BASE) })).digest
+  );
+}
+
 /** @param options.copyTo The files are copied into this folder first, and the digest is that of the copy. */
 export async function readInputs(
   build: Build,
-  dockerfile: Dockerfile,
+  { isReadByBase, sources, text }: Pick<Dockerfile, "isReadByBase" | "sources" | "text">,
   { copyTo, signal }: { readonly copyTo?: string; readonly signal?: AbortSignal } = {},
 ): Promise<Inputs> {
-  const entries = await entriesOf(build, dockerfile.sources, signal);
+  const entries = await entriesOf(build, isReadByBase ? ["."] : sources, signal);
   if (copyTo !== undefined) await copy(entries, build.context, copyTo, signal);
   const files: [path: string, content: string][] = [];
   for (const entry of entries)
@@ -111,7 +133,7 @@ export async function readInputs(
   const args = Object.entries(build.args).map((pair) => pair.join("="));
   const secrets = build.secrets.map(({ id }) => id);
   return {
-    digest: `sha256:${hashOf(dockerfile.text, build.target ?? "", args.sort(), secrets.sort(), files)}`,
+    digest: `${isReadByBase ? READ_BY_BASE : ""}sha256:${hashOf(text, build.target ?? "", args.sort(), secrets.sort(), files)}`,
     hashBelow(source) {
       const pattern = new Pattern(source);
       return hashOf(followsLink(entries, [pattern]) ? files : files.filter(([path]) => pattern.covers(path)));

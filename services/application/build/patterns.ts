@@ -3,20 +3,29 @@
 import { posix } from "node:path";
 import { GodwitError } from "../../../shared/error.ts";
 
-const WILDCARDS: Readonly<Record<string, string>> = {
-  "**/": "(.*/)?",
-  "**": ".*",
-  "*": "[^/]*",
-  "?": "[^/]",
+const WILDCARDS: Readonly<Record<string, string>> = { "*": "[^/]*", "?": "[^/]" };
+const CLASSES: Readonly<Record<string, string>> = {
+  ...{ alnum: "0-9A-Za-z", alpha: "A-Za-z", blank: "\\t ", digit: "0-9", lower: "a-z" },
+  ...{ space: "\\t-\\r ", upper: "A-Z", word: "\\w", xdigit: "0-9A-Fa-f" },
 };
 
-function expressionOf(pattern: string): RegExp {
-  const source = pattern.replace(
-    /\*\*\/?|\[(?:\\.|[^\]\\])+\]|\\?./gs,
-    (part) => WILDCARDS[part] ?? (/^\[./s.test(part) ? part : RegExp.escape(part.slice(-1))),
+const literal = (part: string): string => RegExp.escape(part.replace(/^\\(?=.)/s, ""));
+
+/** A class without an entry in `CLASSES` makes the expression invalid. */
+const setOf = (part: string): string =>
+  part.replace(/\[:(\w+):\]|\\./gsu, (one, name?: string) =>
+    name ? (CLASSES[name] ?? "\\c") : literal(one),
   );
+
+/** As in Docker, "**" stands for whole folders, except at the end, and at the start if no other wildcard follows. */
+function expressionOf(pattern: string): RegExp {
+  const isSuffix = /^\*\*[^/*?[\]\\][^*?[\]\\]*$/.test(pattern);
+  const source = pattern.replace(/\*\*\/?|\[(?:\[:\w+:\]|\\.|[^\]\\])+\]|\\?./gsu, (part, at: number) => {
+    if (part.startsWith("**")) return isSuffix || at + part.length === pattern.length ? ".*" : "(.*/)?";
+    return WILDCARDS[part] ?? (/^\[./s.test(part) ? setOf(part) : literal(part));
+  });
   try {
-    return new RegExp(`^${source || ".*"}(/|$)`, "s");
+    return new RegExp(`^${source || ".*"}(/|$)`, "su");
   } catch (cause) {
     throw new GodwitError("invalid", `invalid pattern ${JSON.stringify(pattern)}`, { cause });
   }

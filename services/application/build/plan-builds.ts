@@ -14,7 +14,7 @@ import type { Application, Place } from "../model.ts";
 import type { PlanOptions, Refusal } from "../plan.ts";
 import { mayPull } from "../pull.ts";
 import { baseCalled, hasBaseChanged, siblingCalled, type Target } from "./bases.ts";
-import { readDockerfile, readInputs } from "./inputs.ts";
+import { hasInputs, readDockerfile } from "./inputs.ts";
 
 export interface PlannedBuild extends Target {
   /** Why the cluster's image is replaced; undefined if the cluster has no such image yet. */
@@ -49,10 +49,11 @@ async function compare(wish: Wish, present: ImageInfo | undefined, images: reado
   if (!isBuildableName(wish.storedName))
     throw new GodwitError("invalid", "a built image cannot have this name");
   const dockerfile = readDockerfile(wish.build);
-  const bases = [...dockerfile.images];
+  // The ONBUILD of a base may have needed further stages.
+  const bases = [...dockerfile.images, ...(present?.build?.bases ?? []).map(({ name }) => name)];
   if (present?.build === undefined)
     return { bases, reason: present && "the cluster's was not built from these files" };
-  if (present.build.inputs !== (await readInputs(wish.build, dockerfile)).digest)
+  if (!(await hasInputs(wish.build, dockerfile, present.build.inputs)))
     return { bases, reason: "its files or settings have changed" };
   const changed = bases.find((name) => {
     const base = baseCalled(images, name, wish);

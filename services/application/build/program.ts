@@ -14,6 +14,8 @@ export interface ProgramOptions {
   readonly signal: AbortSignal;
   readonly environment?: Readonly<Record<string, string>>;
   readonly onLine?: ((line: string) => void) | undefined;
+  /** Gets only the lines of the standard output. */
+  readonly onOutput?: (line: string) => void;
   /** These values are replaced in all that the program prints. */
   readonly secrets?: readonly string[];
 }
@@ -64,7 +66,7 @@ export async function runProgram(
   [program = "", ...args]: readonly string[],
   options: ProgramOptions,
 ): Promise<void> {
-  const { environment, onLine, secrets = [], signal } = options;
+  const { environment, onLine, onOutput, secrets = [], signal } = options;
   signal.throwIfAborted();
   // Ctrl-C must not reach the builder's helpers, through which it stops its containers.
   const child = spawn(program, args, {
@@ -79,6 +81,7 @@ export async function runProgram(
     createInterface({ input }).on("line", (raw) => {
       const line = hidden.reduce((text, secret) => text.replaceAll(secret, "***"), raw);
       if (input === child.stderr) reason = line.trim().replace(/^error: /i, "") || reason;
+      else onOutput?.(line);
       onLine?.(line);
     });
   await once(child, "close");

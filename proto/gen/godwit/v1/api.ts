@@ -342,6 +342,8 @@ export interface ImageInfo {
    * their files, if this image is shared or of the same project.
    */
   diffIds: string[];
+  /** changes with its ONBUILD and SHELL; absent: it has neither */
+  forBuildsDigest?: string | undefined;
   build?: ImageBuild | undefined;
 }
 
@@ -2936,6 +2938,7 @@ function createBaseImageInfo(): ImageInfo {
     project: undefined,
     pulledId: undefined,
     diffIds: [],
+    forBuildsDigest: undefined,
     build: undefined,
   };
 }
@@ -2974,6 +2977,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     }
     for (const v of message.diffIds) {
       writer.uint32(3538).string(v!);
+    }
+    if (message.forBuildsDigest !== undefined) {
+      writer.uint32(3546).string(message.forBuildsDigest);
     }
     if (message.build !== undefined) {
       ImageBuild.encode(message.build, writer.uint32(30962).fork()).join();
@@ -3082,6 +3088,14 @@ export const ImageInfo: MessageFns<ImageInfo> = {
             message.diffIds.push(reader.string());
             continue;
           }
+          case 443: {
+            if (tag !== 3546) {
+              break;
+            }
+
+            message.forBuildsDigest = reader.string();
+            continue;
+          }
           case 3870: {
             if (tag !== 30962) {
               break;
@@ -3141,6 +3155,11 @@ export const ImageInfo: MessageFns<ImageInfo> = {
         : globalThis.Array.isArray(object?.diff_ids)
         ? object.diff_ids.map((e: any) => globalThis.String(e))
         : [],
+      forBuildsDigest: isSet(object.forBuildsDigest)
+        ? globalThis.String(object.forBuildsDigest)
+        : isSet(object.for_builds_digest)
+        ? globalThis.String(object.for_builds_digest)
+        : undefined,
       build: isSet(object.build) ? ImageBuild.fromJSON(object.build) : undefined,
     };
   },
@@ -3180,6 +3199,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     if (message.diffIds?.length) {
       obj.diffIds = message.diffIds;
     }
+    if (message.forBuildsDigest !== undefined) {
+      obj.forBuildsDigest = message.forBuildsDigest;
+    }
     if (message.build !== undefined) {
       obj.build = ImageBuild.toJSON(message.build);
     }
@@ -3202,6 +3224,7 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     message.project = object.project ?? undefined;
     message.pulledId = object.pulledId ?? undefined;
     message.diffIds = object.diffIds?.map((e) => e) || [];
+    message.forBuildsDigest = object.forBuildsDigest ?? undefined;
     message.build = (object.build !== undefined && object.build !== null)
       ? ImageBuild.fromPartial(object.build)
       : undefined;

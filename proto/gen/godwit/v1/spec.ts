@@ -1052,7 +1052,18 @@ export interface ImageConfig {
   volumes: string[];
   /** such as "80/tcp" */
   exposedPorts: string[];
-  health: HealthCheck | undefined;
+  health:
+    | HealthCheck
+    | undefined;
+  /** no part of the digest either */
+  forBuilds?: ForBuilds | undefined;
+}
+
+/** What only a build on top of the image reads. */
+export interface ForBuilds {
+  /** its ONBUILD instructions, without that word */
+  triggers: string[];
+  shell: string[];
 }
 
 /** A layer blob in the image store (JetStream object store "godwit-images"). */
@@ -6079,6 +6090,7 @@ function createBaseImageConfig(): ImageConfig {
     volumes: [],
     exposedPorts: [],
     health: undefined,
+    forBuilds: undefined,
   };
 }
 
@@ -6110,6 +6122,9 @@ export const ImageConfig: MessageFns<ImageConfig> = {
     }
     if (message.health !== undefined) {
       HealthCheck.encode(message.health, writer.uint32(74).fork()).join();
+    }
+    if (message.forBuilds !== undefined) {
+      ForBuilds.encode(message.forBuilds, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -6199,6 +6214,14 @@ export const ImageConfig: MessageFns<ImageConfig> = {
             message.health = HealthCheck.decode(reader, reader.uint32());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.forBuilds = ForBuilds.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6238,6 +6261,11 @@ export const ImageConfig: MessageFns<ImageConfig> = {
         ? object.exposed_ports.map((e: any) => globalThis.String(e))
         : [],
       health: isSet(object.health) ? HealthCheck.fromJSON(object.health) : undefined,
+      forBuilds: isSet(object.forBuilds)
+        ? ForBuilds.fromJSON(object.forBuilds)
+        : isSet(object.for_builds)
+        ? ForBuilds.fromJSON(object.for_builds)
+        : undefined,
     };
   },
 
@@ -6270,6 +6298,9 @@ export const ImageConfig: MessageFns<ImageConfig> = {
     if (message.health !== undefined) {
       obj.health = HealthCheck.toJSON(message.health);
     }
+    if (message.forBuilds !== undefined) {
+      obj.forBuilds = ForBuilds.toJSON(message.forBuilds);
+    }
     return obj;
   },
 
@@ -6289,6 +6320,94 @@ export const ImageConfig: MessageFns<ImageConfig> = {
     message.health = (object.health !== undefined && object.health !== null)
       ? HealthCheck.fromPartial(object.health)
       : undefined;
+    message.forBuilds = (object.forBuilds !== undefined && object.forBuilds !== null)
+      ? ForBuilds.fromPartial(object.forBuilds)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseForBuilds(): ForBuilds {
+  return { triggers: [], shell: [] };
+}
+
+export const ForBuilds: MessageFns<ForBuilds> = {
+  encode(message: ForBuilds, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.triggers) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.shell) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ForBuilds {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseForBuilds();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.triggers.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.shell.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): ForBuilds {
+    return {
+      triggers: globalThis.Array.isArray(object?.triggers) ? object.triggers.map((e: any) => globalThis.String(e)) : [],
+      shell: globalThis.Array.isArray(object?.shell) ? object.shell.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: ForBuilds): unknown {
+    const obj: any = {};
+    if (message.triggers?.length) {
+      obj.triggers = message.triggers;
+    }
+    if (message.shell?.length) {
+      obj.shell = message.shell;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<ForBuilds>): ForBuilds {
+    return ForBuilds.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ForBuilds>): ForBuilds {
+    const message = createBaseForBuilds();
+    message.triggers = object.triggers?.map((e) => e) || [];
+    message.shell = object.shell?.map((e) => e) || [];
     return message;
   },
 };
