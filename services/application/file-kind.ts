@@ -11,18 +11,19 @@ export type FileKind = "application" | "service" | "compose";
 export function kindOf({ name, text }: Input): FileKind | undefined {
   for (const { contents } of documentsOf(new Source(name, text))) {
     if (!isMap(contents)) continue;
-    const withContainers = (key: string): boolean => {
+    const hasEntryWith = (key: string, inner: string): boolean => {
       const section = contents.get(key);
-      return isMap(section) && section.items.some(({ value }) => isMap(value) && value.has("container"));
+      return isMap(section) && section.items.some(({ value }) => isMap(value) && value.has(inner));
     };
     if (contents.has("container")) return "service";
     if (
       typeof contents.get("application") === "string" ||
-      withContainers("services") ||
-      withContainers("jobs")
+      hasEntryWith("services", "container") ||
+      hasEntryWith("jobs", "container")
     )
       return "application";
-    if (isMap(contents.get("services")) || contents.has("include")) return "compose";
+    if (isMap(contents.get("services")) || contents.has("include") || hasEntryWith("jobs", "triggers"))
+      return "compose";
   }
   return undefined;
 }

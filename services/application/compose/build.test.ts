@@ -19,6 +19,14 @@ test("override files merge the short and the long form of a build, and both form
   });
 });
 
+test("no_cache_filter is accepted with a remark, and umask only with the value that containers have", () => {
+  const { mistakes, said } = project(web("build: {no_cache_filter: [last]}, umask: 0022"));
+  expect([mistakes, said]).toEqual([[], [expect.stringContaining("--no-cache")]]);
+  expect(project(web("build: ., umask: 0077")).mistakes).toEqual([
+    expect.stringContaining("begins with 022"),
+  ]);
+});
+
 test.each(["'https://example.org/a.git'", "{ssh: [default]}", "{secrets: [absent]}", "{contxt: a}", "[a]"])(
   "the build %s stops only a service that has no image",
   (build) => {

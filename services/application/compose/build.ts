@@ -32,6 +32,8 @@ function buildOf(value: Value, declarations: Declarations): Build {
   section.ignore("cache_from", "cache_to", "labels", "platforms", "provenance", "sbom", "tags");
   for (const flag of [section.get("no_cache"), section.get("pull")])
     if (flag.flag() === true) flag.remark("only 'godwit apply --no-cache' builds an image afresh");
+  const stages = section.get("no_cache_filter");
+  if (stages.items().length > 0) stages.remark("only 'godwit apply --no-cache' builds a stage afresh");
   section.refuse(
     [
       "additional_contexts",

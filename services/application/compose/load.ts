@@ -10,7 +10,7 @@ import { findingsOf, placeOf } from "../findings.ts";
 import type { Input } from "../input.ts";
 import { parseEnvFile } from "./env-file.ts";
 import { type Files, pathOf, readTextFile, whyMissing } from "./files.ts";
-import { merged } from "./merge.ts";
+import { KINDS_OF_WORKLOADS, merged } from "./merge.ts";
 import type { ComposeOptions } from "./options.ts";
 import { BYTES_OF_A_VALUE, type Report } from "./report.ts";
 import { Value } from "./section.ts";
@@ -22,7 +22,7 @@ const MAX_FILES = 100;
 const MAX_EXTENDS = 32;
 /** Aliases can nest values more deeply than the text does. */
 const MAX_LEVELS = 64;
-const KINDS_OF_THINGS = ["services", "volumes", "networks", "configs", "secrets"];
+const KINDS_OF_THINGS = [...KINDS_OF_WORKLOADS, "volumes", "networks", "configs", "secrets"];
 
 export interface Loaded {
   /** This is undefined if no file could be parsed, or all are empty. */
@@ -152,16 +152,17 @@ export class Loader {
   }
 
   #withExtended(root: Tree): Tree {
-    const services = childOf(root, "services");
-    if (services === undefined) return root;
-    const all = entriesOf(services).map(
-      ([name, tree]) => [name, this.#extended(root, tree, name, [])] as const,
-    );
-    return withEntries(root, [["services", withEntries(services, all)]]);
+    return KINDS_OF_WORKLOADS.reduce((result, kind) => {
+      const list = childOf(root, kind);
+      const all = entriesOf(list).map(
+        ([name, tree]) => [name, this.#extended(root, kind, tree, name, [])] as const,
+      );
+      return list === undefined ? result : withEntries(result, [[kind, withEntries(list, all)]]);
+    }, root);
   }
 
   /** @param chain The services that extend this one. */
-  #extended(root: Tree, service: Tree, owner: string, chain: readonly Tree[]): Tree {
+  #extended(root: Tree, kind: string, service: Tree, owner: string, chain: readonly Tree[]): Tree {
     const given = childOf(service, "extends");
     if (given === undefined) return service;
     const value = this.#value(given, "extends", owner);
@@ -170,15 +171,15 @@ export class Loader {
     value.finish();
     const other = file?.text() ? this.#baseFile(file) : root;
     if (other === undefined) return service;
-    const base = entriesOf(childOf(other, "services")).find(([one]) => one === name)?.[1];
+    const base = entriesOf(childOf(other, kind)).find(([one]) => one === name)?.[1];
     if (base === undefined)
-      value.mistake(name === undefined ? '"service" is missing' : `there is no service ${name}`);
+      value.mistake(name === undefined ? '"service" is missing' : `there is no ${kind.slice(0, -1)} ${name}`);
     else if (chain.includes(base)) value.mistake(`${name} extends itself in the end`);
     else if (chain.length >= MAX_EXTENDS)
       value.mistake(`more than ${MAX_EXTENDS} services extend each other`);
     else {
-      const whole = this.#extended(other, base, name ?? "", [...chain, service]);
-      return merged(mapTexts(whole, this.#report, String), service, ["services", owner]);
+      const whole = this.#extended(other, kind, base, name ?? "", [...chain, service]);
+      return merged(mapTexts(whole, this.#report, String), service, [kind, owner]);
     }
     return service;
   }

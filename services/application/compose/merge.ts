@@ -2,7 +2,10 @@
 
 import { asMapping, childOf, itemsOf, type Tree } from "../../yaml/tree.ts";
 
-/** These rules name keys of a service. */
+/** The keys at the top of a file whose entries describe containers. */
+export const KINDS_OF_WORKLOADS = ["services", "jobs"];
+
+/** These rules name keys of a service or a job. */
 const REPLACED =
   /^(command|entrypoint|healthcheck\.test|ulimits\.[^.]+|(environment|build\.args|(deploy\.)?labels)\..+)$/s;
 const LISTS_OR_MAPPINGS =
@@ -27,7 +30,7 @@ function hasOtherDriver(base: Tree, over: Tree): boolean {
 export function merged(base: Tree | undefined, over: Tree, path: readonly string[] = []): Tree {
   if (base === undefined || base.tag === "!reset" || over.tag === "!reset" || over.tag === "!override")
     return over;
-  const key = path[0] === "services" ? path.slice(2).join(".") : "";
+  const key = KINDS_OF_WORKLOADS.includes(path[0] ?? "") ? path.slice(2).join(".") : "";
   if (REPLACED.test(key) || (key === "logging" && hasOtherDriver(base, over))) return over;
   if (over.kind === "null") return base;
   const [first, second] = [longForm(base, key), longForm(over, key)];

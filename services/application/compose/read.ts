@@ -10,12 +10,13 @@ import { Binds } from "./binds.ts";
 import { Declarations, type SourcedValue } from "./declarations.ts";
 import { type Files, localFiles, NO_FILES } from "./files.ts";
 import { type Loaded, Loader } from "./load.ts";
+import { KINDS_OF_WORKLOADS } from "./merge.ts";
 import { plainName } from "../../../shared/text/path-name.ts";
 import type { ComposeOptions } from "./options.ts";
 import { Report, TooLarge } from "./report.ts";
 import { Value } from "./section.ts";
 import { servicesOf } from "./services.ts";
-import { childOf, type Tree } from "../../yaml/tree.ts";
+import { childOf, entriesOf, type Tree } from "../../yaml/tree.ts";
 import { overridesOf } from "./usual-files.ts";
 
 export interface ComposeApplication extends Application {
@@ -59,7 +60,7 @@ function applicationOf(
       .map((one) => one.trim()) ??
     [];
   const binds = new Binds(declarations, tree.origin.file.folder);
-  const { jobs, services } = servicesOf(top.get("services"), {
+  const { jobs, services } = servicesOf(top, {
     application: name,
     profiles,
     declarations,
@@ -115,8 +116,7 @@ export function readCompose(
     });
     remarkOnOverride(inputs, files, report);
     ({ tree } = loaded);
-    const services = childOf(tree, "services");
-    if (tree !== undefined && services?.kind === "map" && services.entries.size > 0)
+    if (tree !== undefined && KINDS_OF_WORKLOADS.some((kind) => entriesOf(childOf(tree, kind)).length > 0))
       application = report.hasInvalidYaml ? undefined : applicationOf(tree, loaded, compose, files, report);
     else if (report.mistakes.length === 0)
       report.mistakeAt(

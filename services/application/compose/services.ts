@@ -1,4 +1,4 @@
-/** Makes Godwit's services and jobs of the services of a compose file. */
+/** Makes Godwit's services and jobs of the services and jobs of a compose file. */
 
 import { MAX_RETRIES } from "../../../proto/contract/jobs.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
@@ -32,6 +32,7 @@ import { BYTES_OF_A_VALUE } from "./report.ts";
 import { completeRoutes, type Routable } from "./routes.ts";
 import { sandboxOf } from "./sandbox.ts";
 import type { Section, Value } from "./section.ts";
+import { triggersOf } from "./triggers.ts";
 
 export interface Surroundings {
   readonly application: string;
@@ -83,6 +84,12 @@ function refuseTheRest(service: Section): void {
     "Godwit has no such setting",
     ["false", "runc", "default"],
   ); // prettier-ignore
+  service.refuse(["umask"], "a container begins with 022; let its command set another", [
+    "022",
+    "0022",
+    "0o22",
+    "0o022",
+  ]);
   service.within("deploy").refuse(["endpoint_mode"], "a service has one address", ["vip"]);
   service
     .within("deploy")
@@ -102,19 +109,26 @@ class Services {
   readonly #byTitle = new Map<string, Service>();
   readonly #switchedOff = new Set<string>();
   readonly #jobs = new Set<Service>();
+  /** The entries under `jobs`, which run only when their triggers say so. */
+  readonly #triggered = new Set<Service>();
 
-  constructor(list: Value, around: Surroundings) {
+  constructor(top: Section, around: Surroundings) {
     this.#around = around;
     this.#neighbourhood = new Neighbourhood(around.declarations);
     const names = new Register<undefined>();
-    for (const [title, entry] of list.entries()) {
+    const ofJobs = new Set(top.get("jobs").entries());
+    for (const pair of [...top.get("services").entries(), ...ofJobs]) {
+      const [title, entry] = pair;
       const value = entry.child(entry.tree, "", title);
       if (!this.#isOn(value)) this.#switchedOff.add(title);
+      else if (this.#byTitle.has(title)) value.mistake("this is the name of a service too");
       else if (this.#byTitle.size === MAX_SERVICES_APPLIED)
         value.report.stop(value.place, `more than ${MAX_SERVICES_APPLIED} services`);
       else {
         names.claim(plainName(title), title, value, () => undefined);
-        this.#byTitle.set(title, this.#service(title, value.section()));
+        const service = this.#service(title, value.section());
+        this.#byTitle.set(title, service);
+        if (ofJobs.has(pair)) for (const set of [this.#jobs, this.#triggered]) set.add(service);
       }
     }
     for (const { entries, name, replicas, volumes } of this.#byTitle.values())
@@ -157,6 +171,8 @@ class Services {
         : `there is no service ${title}`;
       if (on === undefined)
         return isRequired ? value.lose(why) : value.remark(`${why}, so nothing waits for it`);
+      if (this.#triggered.has(on) && !this.#triggered.has(service))
+        return value.mistake(`a service cannot wait for the job ${title}`);
       if (condition === Condition.SUCCEEDED) this.#jobs.add(on);
       if (!service.waitsFor.some((one) => one.on === on)) service.waitsFor.push({ on, condition, value });
       return on;
@@ -275,6 +291,7 @@ class Services {
       retries,
       after: this.#after(service),
       manual: replicas === 0,
+      ...(this.#triggered.has(service) && triggersOf(section.get("triggers"))),
     });
   }
 
@@ -330,5 +347,5 @@ class Services {
   }
 }
 
-export const servicesOf = (list: Value, around: Surroundings): Pick<Application, "services" | "jobs"> =>
-  new Services(list, around).declared();
+export const servicesOf = (top: Section, around: Surroundings): Pick<Application, "services" | "jobs"> =>
+  new Services(top, around).declared();

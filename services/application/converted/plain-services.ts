@@ -3,6 +3,7 @@
  * settings, because an unchanged file must not replace their containers. Pure.
  */
 
+import { runsOnApply } from "../../../proto/contract/jobs.ts";
 import { isLoopbackPort } from "../../../proto/contract/network.ts";
 import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { kindOf } from "../../../proto/contract/secrets.ts";
@@ -54,7 +55,9 @@ function plainService(spec: ServiceSpec | JobSpec, { implied, project, titles }:
         : [];
     }),
   });
-  return ServiceSpec.fromPartial({ name, replicas: "replicas" in spec ? spec.replicas : 1, template });
+  // A job that waits for its time or for a person must not run at once.
+  const replicas = "replicas" in spec ? spec.replicas : Number(runsOnApply(spec));
+  return ServiceSpec.fromPartial({ name, replicas, template });
 }
 
 export const plainServices = ({ jobs, services }: Application, origin: ComposeOrigin): Application => ({
