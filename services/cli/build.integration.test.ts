@@ -209,6 +209,8 @@ ONBUILD RUN --mount=type=bind,source=mounted,target=/in cp /in /app/mounted
 ONBUILD COPY --from=assets /made /app/`,
     "web/Dockerfile": `ARG V=1.2
 ARG MAJOR=\${V%.*}
+FROM absent AS unused
+RUN false
 FROM shell:$MAJOR AS assets
 RUN echo made >/made
 FROM heir-\${V/*/base}

@@ -143,10 +143,15 @@ async function buildOne(
       ...["--platform=linux/amd64", `--file=${file}`, `--tag=${tag}`, ...flags],
       ...Object.entries(build.args).map(([name, value]) => `--build-arg=${name}=${value}`),
       ...(build.target ? [`--target=${build.target}`] : []),
-      ...(noCache || (dockerfile.hasInheritedMounts && !builder.watchesMounts) ? ["--no-cache"] : []),
+      ...(noCache ? ["--no-cache"] : []),
       context,
     ],
-    { ...secrets, network: build.network, onLine: (line) => onStep?.(`  ${line}`) },
+    {
+      ...secrets,
+      network: build.network,
+      hasHiddenInputs: dockerfile.hasHiddenInputs,
+      onLine: (line) => onStep?.(`  ${line}`),
+    },
   );
   return { ...task, tag, inputs: digest, folder: await saveImage(workshop, tag) };
 }

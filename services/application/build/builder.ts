@@ -11,6 +11,8 @@ import { type ProgramOptions, runProgram } from "./program.ts";
 
 interface Order extends Omit<ProgramOptions, "signal"> {
   readonly network: Build["network"];
+  /** An ONBUILD reads mounts or stages. */
+  readonly hasHiddenInputs: boolean;
 }
 
 /** Archives have the format of `docker save`. */
@@ -120,6 +122,8 @@ async function buildah(work: string, signal: AbortSignal): Promise<Builder | und
     async build(args, order) {
       // OCI's format has no health checks. A network of buildah's own would change the firewall of a cluster's host.
       const own = ["--format=docker", `--network=${order.network ?? "host"}`];
+      // buildah looks only at the Dockerfile to decide which stages it needs and which steps are cached.
+      if (order.hasHiddenInputs) own.push("--no-cache", "--skip-unused-stages=false");
       await run(["build", ...own, "--layers", "--force-rm", "--pull-never", ...args], order);
     },
     save: (tag, archive) => run(["push", tag, `docker-archive:${archive}`]),

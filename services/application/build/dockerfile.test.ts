@@ -54,7 +54,7 @@ test("a base's ONBUILD can need the context, further stages and other images", (
   expect(dockerfile).toMatchObject({ isReadByBase: false, sources: ["x"], inheritedImages: new Set(["d"]) });
   expect([...dockerfile.images]).toEqual(["a", "c", "b"]);
   dockerfile.inherit("b", ["RUN --mount=target=/in make"]);
-  expect(dockerfile).toMatchObject({ isReadByBase: true, hasInheritedMounts: true });
+  expect(dockerfile).toMatchObject({ isReadByBase: true, hasHiddenInputs: true });
 });
 
 test.each([

@@ -86,10 +86,14 @@ const bindsOf = ({ flags }: Instruction): (string | undefined)[] =>
       /[=,]from=/.test(flag) ? undefined : plainPath(/[=,](?:source|src)=([^,]+)/.exec(flag)?.[1] ?? "."),
     );
 
+const isCopyFrom = ({ flags }: Instruction): boolean => flags.some((flag) => flag.startsWith("--from="));
+const hasOtherInputs = (instruction: Instruction): boolean =>
+  isCopyFrom(instruction) || bindsOf(instruction).length > 0;
+
 function sourcesOf(instruction: Instruction): string[] {
-  const { flags, keyword, operands } = instruction;
+  const { keyword, operands } = instruction;
   if (keyword !== "COPY" && keyword !== "ADD") return bindsOf(instruction).filter((one) => one !== undefined);
-  if (flags.some((flag) => flag.startsWith("--from="))) return [];
+  if (isCopyFrom(instruction)) return [];
   const isList = /^\[(\s*"[^"\\]*"\s*,?)+\]\s*$/.test(operands);
   const words = isList ? operands.split('"').filter((_, at) => at % 2 === 1) : operands.trim().split(/\s+/);
   return words
@@ -122,8 +126,8 @@ export class Dockerfile {
   /** These patterns cover all that the Dockerfile itself can read of its context. */
   readonly sources: string[] = [];
   hasHeredocs = false;
-  /** Whether a RUN with bind mounts comes from an ONBUILD, where `rewritten` cannot stamp it. */
-  hasInheritedMounts = false;
+  /** Whether an ONBUILD runs that has a bind mount, or copies from a stage or an image. */
+  hasHiddenInputs = false;
   /** Whether the ONBUILD of a base image reads the context. */
   isReadByBase = false;
   /** The images that the ONBUILD of a base image names. `rewritten` cannot rename them. */
@@ -186,7 +190,7 @@ export class Dockerfile {
     const { instruction } = step;
     this.sources.push(...sourcesOf(instruction));
     this.hasHeredocs ||= instruction.hasHeredoc;
-    this.hasInheritedMounts ||= instruction.isTrigger && bindsOf(instruction).length > 0;
+    this.hasHiddenInputs ||= instruction.isTrigger && hasOtherInputs(instruction);
     this.#resolved(stage, step, (name, other) => {
       if (other === undefined) this.images.add(name);
       else this.#need(other);
@@ -203,7 +207,7 @@ export class Dockerfile {
       for (const instruction of base === image ? triggers.flatMap((one) => [...instructionsOf(one)]) : []) {
         this.isReadByBase ||= sourcesOf(instruction).length > 0;
         this.hasHeredocs ||= instruction.hasHeredoc;
-        this.hasInheritedMounts ||= bindsOf(instruction).length > 0;
+        this.hasHiddenInputs ||= hasOtherInputs(instruction);
         const variables = stage.steps[0]?.variables ?? new Map<string, string>();
         this.#resolved(stage, { instruction, variables }, (name, other) => {
           if (other === undefined) this.inheritedImages.add(name);
@@ -255,6 +259,11 @@ export class Dockerfile {
       });
       if (NEWER_FORM.test(instruction.operands))
         replace(instruction, [instruction.keyword, ...filled].join(" "));
+    }
+    // The builder may then have to build every stage, so those that are not needed become empty.
+    for (const [at, stage] of this.hasHiddenInputs ? this.#stages.entries() : []) {
+      const [start = 0, end] = [stage, this.#stages[at + 1]].map((one) => one?.steps[0]?.instruction.first);
+      if (!this.#needed.has(stage)) lines.fill("", start, end)[start] = "FROM scratch";
     }
     const bases = new Set(this.#needed.values());
     for (const stage of this.#needed.keys())
