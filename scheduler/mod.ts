@@ -20,6 +20,7 @@ export { refOf, refsOf, secretOf, versionKey, withoutVersions } from "./state/se
 export { leavingWord } from "./state/leaving.ts";
 export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, hasRun, isResting, whyItWaits } from "./state/failover.ts";
+export { ownDataOf } from "./state/own-data.ts";
 export { openRequestOf } from "./state/sleep.ts";
 export { verificationOf } from "./state/verification.ts";
 export { type DeclaredRoute, declaredRoutesOf, type ServedRoute } from "./state/routes.ts";

@@ -34,6 +34,21 @@ export function parseKeep(text: string): Map<Period, number> {
   return counts;
 }
 
+const OF_VOLUME = "volume/";
+
+/** A volume that no lasting container mounts is backed up alone. This name stands in the place of a container's. */
+export const backupNameOf = (volume: string): string => OF_VOLUME + volume;
+/** Returns undefined for the backup of a container. */
+export const volumeInBackupName = (name: string): string | undefined =>
+  name.startsWith(OF_VOLUME) ? name.slice(OF_VOLUME.length) : undefined;
+
+type Lineage = Pick<Volume, "id" | "generation" | "rewoundAtMs">;
+const lineageOf = ({ generation, id, rewoundAtMs = 0 }: Lineage): string =>
+  `${id}.${generation}.${rewoundAtMs}`;
+
+/** It differs from that of a replica with this volume, whose backups also have its image and settings. */
+export const identityOfVolume = (volume: Lineage): string => `${lineageOf(volume)}.alone`;
+
 type Owner = Pick<Container, "id" | "service" | "allocation" | "lastBackup">;
 
 /** Returns the lineage of a container's own files. Moves keep it once a backup has recorded it. */
@@ -44,14 +59,10 @@ export const filesEpochOf = ({ allocation, lastBackup }: Owner): number =>
  * Returns the identity that a backup of the container would get now. If a service's replica has volumes, only they
  * count, so the containers that replace it continue its series of backups.
  */
-export function identityOf(
-  container: Owner,
-  volumes: readonly Pick<Volume, "id" | "generation" | "rewoundAtMs">[],
-): string {
+export function identityOf(container: Owner, volumes: readonly Lineage[]): string {
   const own =
     container.service !== "" && volumes.length > 0 ? [] : [`${container.id}.${filesEpochOf(container)}`];
-  const mounted = volumes.map(({ generation, id, rewoundAtMs = 0 }) => `${id}.${generation}.${rewoundAtMs}`);
-  return [...own, ...mounted.sort()].join("+");
+  return [...own, ...volumes.map(lineageOf).sort()].join("+");
 }
 
 /** Two backups are of the same period if they have the same value. Days are those of UTC, and weeks begin on Monday. */

@@ -188,7 +188,11 @@ const discardedAllocation = (
   const isReplaced = retiring && cluster.state.services[service]?.removing === false;
   const holds = allocation?.node === node || cluster.index.leaving.get(node)?.has(id) === true;
   if (!holds || isReplaced || cluster.state.nodes[node]?.info?.keepsCopies !== true) return undefined;
-  return { ...allocationFor(cluster, container, Role.OWNER, allocation?.epoch ?? 0), discard: true };
+  return {
+    ...allocationFor(cluster, container, Role.OWNER, allocation?.epoch ?? 0),
+    discard: true,
+    ...(container.job !== undefined && { ofJob: true }),
+  };
 };
 
 const ownedAllocation = (

@@ -37,7 +37,7 @@ function fateOf(cluster: Cluster, seen: ObservedNodes, container: Container): st
       ? `restarts from its image on ${volume.replicaNode}, with its volumes as they were at ${formatTime(atMs)}`
       : `waits, because ${obstacle}`;
   }
-  const [checkpoint] = needsItsFiles(container) ? completeCheckpoints(cluster, container.id) : [];
+  const [checkpoint] = needsItsFiles(cluster, container) ? completeCheckpoints(cluster, container.id) : [];
   if (checkpoint !== undefined)
     return `is restored from its checkpoint of ${formatTime(checkpoint.startedAtMs)} as soon as ${checkpoint.keepers.join(" or ")} can take it`;
   const placement = choosePlacement(cluster, container);

@@ -5,8 +5,9 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { newReplicaCheck, takeOverCheck } from "../resources/volumes/commands.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
-import { type Cluster, nextEpoch } from "../state/cluster.ts";
-import { isFenced, isGivenUp, unfencedStorage } from "../state/failover.ts";
+import { type Cluster, nameOf, nextEpoch } from "../state/cluster.ts";
+import { isFenced, isGivenUp, needsItsFiles, unfencedStorage } from "../state/failover.ts";
+import { ownDataOf } from "../state/own-data.ts";
 import { targetCheck } from "../state/move-check.ts";
 import { userOf, usersBeside, volumesNeededBy } from "../state/sharing.ts";
 import { groupOf } from "../state/volumes.ts";
@@ -22,6 +23,16 @@ const MAX_LOST_MS = 120_000;
 
 export const replicated = ({ index, state }: Cluster): Volume[] =>
   [...index.volumes.replicated].flatMap((name) => state.volumes[name] ?? []).filter(({ made }) => made);
+
+/** Says which data the volume's group would leave behind if it continued with its replicas. */
+export const unreplicatedData = (cluster: Cluster, volume: Volume): string | undefined => {
+  for (const user of usersBeside(cluster, volume)) {
+    const [path] = ownDataOf(cluster, user.spec);
+    if (path !== undefined && !user.removing && needsItsFiles(cluster, user))
+      return `${nameOf(user)} has data in ${path}, which is in no volume`;
+  }
+  return undefined;
+};
 
 /** Returns the container that should continue with this volume's replica now, if that node takes it. */
 export const dueTakeOver = (
@@ -43,6 +54,7 @@ export const dueTakeOver = (
   const replicaAtMs = allCopiedAtMs(cluster, observed, container);
   // By removing the node or with `start --anew`, an operator accepts an older replica.
   const isAccepted = home === undefined || isGivenUp(container);
+  if (!isAccepted && unreplicatedData(cluster, volume) !== undefined) return undefined;
   const isRecent = observed.leaseUntilMs(volume.node) - replicaAtMs <= MAX_LOST_MS;
   return replicaAtMs > 0 && (isAccepted || isRecent) ? { container, replicaAtMs } : undefined;
 };

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 
 import { AllocationState, NodeState, RolloutState } from "../../proto/gen/godwit/v1/log.ts";
-import { HealthState, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { HealthState, ImageConfig, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
+import { sampleImage } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
 import { command } from "./command.ts";
 
@@ -55,4 +56,17 @@ test("a global service follows the nodes that are ready, and stays on one that i
   expect(after(command("nodeStateChanged", { node: "n2", state: NodeState.LOST, reason: "" }))).toBe(2);
   expect(world.plan()).toEqual([]);
   expect(after(command("nodeStateChanged", { node: "n2", state: NodeState.READY, reason: "" }))).toBe(3);
+});
+
+test("a failed update does not return to a revision that has no volume for its image's data", () => {
+  const world = new ServiceWorld();
+  const image = { ...sampleImage("store", "b"), config: ImageConfig.create({ volumes: ["/data"] }) };
+  world.drive.must(command("imageAdded", { image }));
+  const template = { image: image.name, imageDigest: image.digest };
+  world.behaviour.set("b", "crashes");
+  for (const value of ["a", "b"]) {
+    world.apply(webSpec(value, { replicas: 1, template }));
+    world.settle();
+  }
+  expect(world.service.rollout?.state).toBe(RolloutState.PAUSED);
 });

@@ -18,6 +18,7 @@ import { budgetOf, TRIAL_MS, updateRules, type UpdateRules } from "../model/serv
 import { isAvailable } from "../state/availability.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { hasCompleted, hasEnded, isReviving } from "../state/ended.ts";
+import { hasOwnData } from "../state/own-data.ts";
 import { command } from "./command.ts";
 import { disruptionCheck, needsStandIn, type PlannedDisruptions } from "./disruption.ts";
 import { planGate } from "./service-gate.ts";
@@ -308,6 +309,21 @@ const hasDependents = (look: Look): boolean =>
     return [...active, ...retiring].some((container) => !isLost(look, container));
   });
 
+/** Ends a roll-out that has failed. It does not return to a revision whose containers would begin without their data. */
+const giveUp = (
+  { cluster, name, service }: Look,
+  how: { failure: string; failedContainer: string },
+): Command => {
+  const stable = service.history.find(({ revision }) => revision === service.stableRevision)?.template;
+  const pauses = hasOwnData(cluster, stable);
+  return command("serviceRolloutEnded", {
+    name,
+    revision: service.revision,
+    ...how,
+    ...(pauses && { pauses }),
+  });
+};
+
 const planService = (look: Look): Command[] => {
   const { isRolling, members, name, service, wanted } = look;
   const cleared = removeRetired(look);
@@ -323,8 +339,7 @@ const planService = (look: Look): Command[] => {
   if (gated !== undefined) return [...cleared, ...gated];
   const { revision } = service;
   const failed = failureOf(look);
-  if (failed !== undefined)
-    return [...cleared, command("serviceRolloutEnded", { name, revision, ...failed })];
+  if (failed !== undefined) return [...cleared, giveUp(look, failed)];
   if (isDone(look)) return [...cleared, command("serviceRolloutEnded", { name, revision, failure: "" })];
   const amended = isRolling
     ? members.amendable
@@ -335,9 +350,7 @@ const planService = (look: Look): Command[] => {
   const replaced = isRolling && fitted.length === 0 ? nextBatch(look) : [];
   const steps = [...cleared, ...amended, ...fitted, ...replaced];
   const stall = steps.length === 0 ? stallOf(look) : undefined;
-  return stall === undefined
-    ? steps
-    : [command("serviceRolloutEnded", { name, revision, failure: stall, failedContainer: "" })];
+  return stall === undefined ? steps : [giveUp(look, { failure: stall, failedContainer: "" })];
 };
 
 /**
@@ -346,8 +359,9 @@ const planService = (look: Look): Command[] => {
  */
 const standIns = (cluster: Cluster, service: Service, { active }: Members, nowMs: number): number => {
   if (service.removing || service.spec === undefined || budgetOf(service.spec) > 0) return 0;
-  // A stand-in would need the volumes on another node.
-  if (service.spec.template?.volumes.some(isVolume) === true) return 0;
+  // A stand-in would need the volumes or the data on another node.
+  const { template } = service.spec;
+  if (template?.volumes.some(isVolume) === true || hasOwnData(cluster, template)) return 0;
   return active.some((container) => needsStandIn(cluster, container, nowMs)) ? 1 : 0;
 };
 

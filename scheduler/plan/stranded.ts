@@ -12,6 +12,7 @@ import { nameOf, type Cluster } from "../state/cluster.ts";
 import { needsItsFiles, needsItsMemory, unfencedStorage, whyPoliciesWait } from "../state/failover.ts";
 import { volumesNeededBy, volumesOf } from "../state/sharing.ts";
 import { heldBackReason } from "./held-back.ts";
+import { unreplicatedData } from "./replicas.ts";
 import { formatTime } from "../model/quantity.ts";
 
 const MAX_NAMES = 5;
@@ -22,7 +23,7 @@ const MAX_NAMES = 5;
  */
 export const keepsItsFiles = (cluster: Cluster, container: Container): boolean =>
   unfencedStorage(cluster.state.nodes, container) !== undefined ||
-  (needsItsFiles(container) &&
+  (needsItsFiles(cluster, container) &&
     (cluster.state.nodes[container.allocation?.node ?? ""] !== undefined ||
       completeCheckpoints(cluster, container.id).length > 0));
 
@@ -35,14 +36,14 @@ export interface Stranding {
   readonly onlyCopy?: "files" | "volume" | undefined;
 }
 
-const volumeReason = (
-  cluster: Cluster,
-  container: Container,
-  { name, node, replicaNode }: Volume,
-): string => {
+const volumeReason = (cluster: Cluster, container: Container, volume: Volume): string => {
+  const { name, node, replicaNode } = volume;
   const where = `its volume ${name} is on ${node}, which ${cluster.state.nodes[node] === undefined ? "was removed" : "is lost"}`;
   if (replicaNode === "")
     return `${where}, and has no replica: it continues when ${node} is back; "godwit kept ls" and "godwit backup ls" list other copies`;
+  const unreplicated = node in cluster.state.nodes ? unreplicatedData(cluster, volume) : undefined;
+  if (unreplicated !== undefined)
+    return `${where}, and ${unreplicated}: it continues when ${node} is back; "godwit start --anew ${nameOf(container)}" gives that data up`;
   const obstacle = takeOverCheck(cluster, container, replicaNode)?.message;
   if (obstacle !== undefined) return `${where}: it cannot continue with the replica yet, because ${obstacle}`;
   return `${where}: it continues with the replica on ${replicaNode} if that is complete and recent; "godwit start --anew ${nameOf(container)}" accepts an older one`;

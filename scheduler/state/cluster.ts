@@ -303,7 +303,7 @@ const indexContainer = (cluster: Cluster, container: Container, sign: 1 | -1): v
   }
   const hasNode = state.nodes[allocation?.node ?? ""] !== undefined;
   const waits = (): boolean =>
-    needsItsFiles(container) || unfencedStorage(state.nodes, container) !== undefined;
+    needsItsFiles(cluster, container) || unfencedStorage(state.nodes, container) !== undefined;
   if (index.unplaced.has(id) && hasNode && waits()) index.stranded.add(id);
   else index.stranded.delete(id);
 

@@ -17,6 +17,7 @@ import {
   type Node,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { FailoverPolicy, RestartPolicy, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
+import { hasOwnData, type WithImages } from "./own-data.ts";
 
 /** Exit code that an agent reports for a container that it could not start. */
 const NOT_STARTED = 127;
@@ -122,11 +123,11 @@ export const beginsAnew = ({ service, spec }: Pick<Waiter, "service" | "spec">):
 
 /**
  * Whether the container's files are not given up automatically: without its node it continues from a
- * checkpoint or not at all.
+ * checkpoint or not at all. No policy gives up the data of an image's VOLUME.
  */
-export const needsItsFiles = (container: Container): boolean =>
+export const needsItsFiles = (cluster: WithImages, container: Container): boolean =>
   container.allocation !== undefined &&
-  !beginsAnew(container) &&
+  (!beginsAnew(container) || hasOwnData(cluster, container.spec)) &&
   !isGivenUp(container) &&
   (hasRun(container.allocation) || container.keptOrigin?.epoch === container.allocation.epoch);
 

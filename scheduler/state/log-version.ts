@@ -143,7 +143,7 @@ const NEWER_FIELDS: {
   containerCreated: { checksPorts: SINCE.v0_3 },
   containerUpdated: { checksPorts: SINCE.v0_3 },
   servicesApplied: { checksPorts: SINCE.v0_3 },
-  serviceRolloutEnded: { failedContainer: SINCE.v0_3 },
+  serviceRolloutEnded: { failedContainer: SINCE.v0_3, pauses: SINCE.v0_5 },
   serviceRemoveRequested: { dependents: SINCE.v0_4 },
   serviceRolledBack: { checksPorts: SINCE.v0_3 },
   containerRestored: { checksRoom: SINCE.v0_2 },

@@ -7,6 +7,7 @@ import { Protection, type ProtectionSet } from "../../proto/gen/godwit/v1/failov
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MIN_BACKUP_SECONDS } from "../../proto/contract/backups.ts";
 import type { Cluster } from "./cluster.ts";
+import { hasOwnData } from "./own-data.ts";
 import { type Outcome, reject } from "./rejection.ts";
 
 interface Protected {
@@ -25,17 +26,25 @@ function settingOf(
 export const defaultCopies = (state: Protected, project: string): number =>
   settingOf(state, project, "copies") ?? 1;
 
-/** Returns the container's own schedule, or else the default if it has volumes; 0 means none. */
-export function backupSecondsOf(state: Protected, { job, spec }: Pick<Container, "job" | "spec">): number {
+/** 0 means that the project has no scheduled backups by default. */
+export const defaultBackupSeconds = (state: Protected, project: string): number =>
+  settingOf(state, project, "backupEverySeconds") ?? 0;
+
+/**
+ * Returns the container's own schedule, or else the default if it has volumes or other data; 0 means none. A job's
+ * container does not last, so its volumes are backed up alone.
+ */
+export function backupSecondsOf(
+  cluster: Pick<Cluster, "state">,
+  { job, spec }: Pick<Container, "job" | "spec">,
+): number {
   if (spec === undefined || job !== undefined) return 0;
-  return (
-    spec.backupEverySeconds ||
-    (spec.volumes.some(isVolume) ? (settingOf(state, spec.project, "backupEverySeconds") ?? 0) : 0)
-  );
+  const hasData = spec.volumes.some(isVolume) || (spec.autoRemove !== true && hasOwnData(cluster, spec));
+  return spec.backupEverySeconds || (hasData ? defaultBackupSeconds(cluster.state, spec.project) : 0);
 }
 
 export function protectionSet(
-  { state }: Cluster,
+  { state }: { readonly state: Pick<Cluster["state"], "protections"> },
   { protection = Protection.create() }: ProtectionSet,
 ): Outcome {
   const { backupEverySeconds, copies, project } = protection;

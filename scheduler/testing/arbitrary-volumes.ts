@@ -66,6 +66,9 @@ export const volumeCommands: fc.Arbitrary<Command>[] = [
     .record({ containerId, backupId: fc.constant("b"), error: fc.constantFrom("", "full") })
     .map((value) => command("backupEnded", { ...value, series: BackupSeries.create() })),
   fc
+    .record({ name, volumeId, backupId: fc.constant("b"), error: fc.constantFrom("", "full") })
+    .map((value) => command("volumeBackupEnded", value)),
+  fc
     .record(
       { verifyEverySeconds: fc.constantFrom(0, 60), cleanUpError: fc.constantFrom("", "locked") },
       { requiredKeys: [] },

@@ -1,12 +1,13 @@
 /** Plans, applies, prunes and takes down applications, with a real API and simulated agents. */
 
 import { mkdir, writeFile } from "node:fs/promises";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
 import { Definitions } from "../../proto/gen/godwit/v1/definitions.ts";
+import { JobSpec, JobStanding } from "../../proto/gen/godwit/v1/job.ts";
 import type { Project } from "../../proto/gen/godwit/v1/log.ts";
-import { ServiceSpec, UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
+import { ServiceSpec, UpdateOrder, UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { type ContainerSpec, ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeAnswer, VolumeQuestion } from "../../proto/gen/godwit/v1/volume.ts";
 import { declaredRoutesOf } from "../../scheduler/mod.ts";
@@ -409,16 +410,114 @@ test("secrets and quotas need their own rights, also in a plan", async () => {
   );
 });
 
-test("a plan points out a folder in which the image keeps data, unless a volume is there", async () => {
-  const config = ImageConfig.create({ volumes: ["/data/", "/other"] });
-  await cluster.scheduler.images.add({ ...sampleImage("store", "b"), config });
-  const services = [
-    service("db", { image: "store", volumes: [{ name: "data", path: "/data", shared: true }] }),
-  ];
-  const { notices } = await planApplication(root, app("unkept", { services, volumes: [volume("data")] }));
-  expect(notices).toEqual([
-    "db.unkept: its image keeps data in /other, which each update loses: mount a volume there",
-  ]);
+describe("an image's VOLUME", () => {
+  const image = "store";
+  const cli = async (line: string) => await secured.cli(line.split(" "));
+  const mountsOf = (spec: Pick<ContainerSpec, "volumes"> | undefined) =>
+    spec?.volumes.map(({ copies, name, path }) => `${name}:${path}${copies > 1 ? " twice" : ""}`);
+  const containerMounts = async (nameOrId: string) =>
+    mountsOf((await root.call("inspectContainer", { nameOrId, prefix: false })).spec);
+  const applyPlain = async (spec: ServiceSpec) =>
+    (await root.call("applyServices", { services: [{ spec }], dryRun: false })).services[0];
+  /** Makes a service as version 0.4 did, without a volume. */
+  async function older(spec: ServiceSpec): Promise<void> {
+    await cluster.scheduler.services.apply([{ spec }]);
+    await vi.waitFor(
+      () => expect(cluster.scheduler.state().services[spec.name]?.stableRevision).toBe(1),
+      20_000,
+    );
+  }
+  const update = UpdatePolicy.create({ monitorMs: 1 });
+  beforeAll(() =>
+    cluster.scheduler.images.add({
+      ...sampleImage(image, "b"),
+      config: ImageConfig.create({ volumes: ["/data/"] }),
+    }),
+  );
+
+  test("is a volume of a container, and of the next one with its name", async () => {
+    expect((await cli("run -d --name keeper store")).stderr).toContain(
+      "/data is the new volume keeper-data-",
+    );
+    const first = await containerMounts("keeper");
+    await cli("rm -f keeper");
+    expect((await cli("run -d --name keeper store")).stderr).toContain("the data of an earlier keeper");
+    expect(await containerMounts("keeper")).toEqual(first);
+
+    await cli("rename keeper former");
+    await cli("run -d --name keeper store");
+    const second = await containerMounts("keeper");
+    expect(second).toEqual([first?.[0]?.replace(":", "-2:")]);
+    await cli("rm -f keeper former");
+    await cli("run -d --name keeper store");
+    expect(await containerMounts("keeper")).toEqual(second);
+
+    await cli("run -d --name brief --rm store");
+    await cli("run -d --name cache --tmpfs /data store");
+    expect([await containerMounts("brief"), await containerMounts("cache")]).toEqual([[], []]);
+    await cli("rm -f keeper brief cache");
+  });
+
+  test("is a volume of services and jobs, with a replica if their other volumes have one", async () => {
+    const job = JobSpec.fromPartial({ name: "dump", manual: true, template: { image } });
+    const wanted = app("kept", {
+      services: [service("db", { image, volumes: [{ name: "logs", path: "/logs", shared: true }] })],
+      jobs: [{ ...service("dump"), spec: job }],
+      volumes: [volume("logs", { copies: 2 })],
+    });
+    await apply(wanted);
+    const { jobs, services } = cluster.scheduler.state();
+    expect(mountsOf(services["db.kept"]?.spec?.template as ContainerSpec)).toEqual([
+      "logs.kept:/logs",
+      "data:/data twice",
+    ]);
+    const [ofJob] = jobs["dump.kept"]?.spec?.template?.volumes ?? [];
+    expect(ofJob?.path).toBe("/data");
+    expect(await componentsOf("kept")).toContain(`volume ${ofJob?.name}`);
+    expect(changesAnything(await planApplication(root, wanted))).toBe(false);
+    expect(mountsOf((await applyPlain(service("single", { image }).spec))?.after?.template)).toEqual([
+      "data:/data",
+    ]);
+  });
+
+  test.each([
+    [{ global: true }, "a global service has no volumes"],
+    [{ update: { order: UpdateOrder.START_FIRST } }, "start-first"],
+    [{ template: { image, checkpointEverySeconds: 60 } }, "leave out its checkpoints"],
+  ])("refuses a service with %j, whose updates would lose it", async (settings, words) => {
+    const spec = ServiceSpec.fromPartial({ ...service("lossy", { image }).spec, ...settings });
+    await expect(applyPlain(spec)).rejects.toThrow(words);
+  });
+
+  test("among the own files of an older service is not replaced until it has been copied", async () => {
+    const old = service("old.aged", { image, project: "aged" }, 1);
+    const spec = { ...old.spec, update };
+    await older(spec);
+    expect(await applyPlain(spec)).toMatchObject({ action: "none" });
+    const changed = { ...service("old.aged", { image, project: "aged", env: { A: "b" } }, 1).spec, update };
+    await expect(applyPlain(changed)).rejects.toThrow("would begin with the empty volume old-1-data.aged");
+    expect((await cli("service restart old.aged")).stderr).toContain("new containers would begin empty");
+    const plan = await planApplication(root, app("aged", { services: [{ ...old, spec: changed }] }), {
+      adopt: true,
+    });
+    expect(plan.refusals).toEqual([]);
+    expect(
+      plan.changes.flatMap(({ earlier, name }) => (earlier ? [name, earlier.container, earlier.path] : [])),
+    ).toEqual(["old-1-data.aged", "old-1.aged", "/data"]);
+    await cli("service rm old.aged");
+  });
+
+  test("does not make an older job run again", async () => {
+    const spec = JobSpec.fromPartial({ name: "once", template: { image } });
+    await cluster.scheduler.jobs.apply([{ spec, restored: JobStanding.create({ succeeded: true }) }]);
+    const planned = async (one: JobSpec) =>
+      (await root.call("applyJobs", { jobs: [{ spec: one }], dryRun: true })).jobs[0];
+    expect(await planned(spec)).toMatchObject({ action: "none", runs: false });
+    const changed = await planned(
+      JobSpec.fromPartial({ name: "once", template: { image, env: { A: "b" } } }),
+    );
+    expect(changed?.after?.template?.volumes).toMatchObject([{ path: "/data" }]);
+  });
 });
 
 test("only an admin sets and lifts the rule of isolation, by the command or a file, and a backup has it", async () => {
@@ -493,4 +592,14 @@ test("protect and apply name the services that would not fail over to their repl
   const { stderr } = await secured.cli(["protect", "safe", "--copies", "2"]);
   expect(stderr.match(/.*fail over.*/g)).toEqual([notice]);
   expect((await planApplication(root, app("safe", { services }))).notices).toEqual([notice]);
+});
+
+test("protect gives a replica to the volumes that exist, and respects later exceptions", async () => {
+  await apply(app("spare", { volumes: [volume("a"), volume("b")] }));
+  const copies = () => ["a.spare", "b.spare"].map((name) => cluster.scheduler.state().volumes[name]?.copies);
+  await secured.cli(["protect", "spare", "--copies", "2"]);
+  expect(copies()).toEqual([2, 2]);
+  await secured.cli(["volume", "copies", "b.spare", "1"]);
+  await secured.cli(["protect", "spare", "--copies", "2"]);
+  expect(copies()).toEqual([2, 1]);
 });

@@ -48,7 +48,7 @@ export function addSnapshotVerbs(program: Command): void {
 
 export function addBackupVerbs(program: Command): void {
   const verbs = () => import("./verb/backup.ts");
-  const BACKUP = "its id, or a container's name for the newest one";
+  const BACKUP = "its id; or a container's name, or volume/NAME, for the newest one";
   const backup = program
     .command("backup")
     .description(
@@ -79,7 +79,7 @@ export function addBackupVerbs(program: Command): void {
     .action(async (wanted: string | undefined, _: unknown, self: Command) => {
       await (await verbs()).verifyBackups(wanted ?? "", self.optsWithGlobals());
     });
-  verb(backup, "restore", "create and start a container from a backup; nothing that exists is replaced")
+  verb(backup, "restore", "create a container or a volume from a backup; nothing that exists is replaced")
     .argument("[backup]", BACKUP)
     .option(
       "--all",

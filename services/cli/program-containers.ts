@@ -164,7 +164,7 @@ export function addContainerVerbs(program: Command): void {
   addEndVerbs(program);
   program
     .command("rm")
-    .description("remove containers and their files")
+    .description("remove containers and their files; volumes and the data below an image's VOLUME stay")
     .argument("<names...>")
     .option("-f, --force", "also remove running containers", false)
     .addOption(detachOption())

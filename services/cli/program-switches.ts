@@ -36,12 +36,12 @@ export function addSwitchVerbs(program: Command): void {
     .command("protect")
     .description("show or set the replicas and backups that volumes get by default")
     .argument("[project]", "if left out, the whole cluster")
-    .option("--copies <count>", "2 gives new volumes a replica on another node", (text) =>
+    .option("--copies <count>", "2 gives volumes a replica on another node", (text) =>
       parseCount(text, "copies", 1),
     )
     .option(
       "--backup-every <duration>",
-      "back up containers with volumes this often, such as 24h, or never",
+      "back up all volumes, with their containers, this often, such as 24h, or never",
       (text) => (text === "never" ? 0 : parseDurationMs(text)),
     )
     .addOption(new Option("--reset", "remove both settings").conflicts(["copies", "backupEvery"]))

@@ -79,13 +79,13 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     docker: "A service that others await with `service_completed_successfully` runs at each `up`.",
-    godwit: "It is a job, and runs once for each change. Its image's `VOLUME`s are no volumes.",
+    godwit: "It is a job, and runs once for each change.",
     allows: only("job", 2, /^Docker: .* run run$|^Godwit: .*:0 run$/),
   },
   {
     docker: "`deploy.mode: global` gives one container.",
     godwit:
-      "It gives one on each node, as in a swarm, without volumes for the image. A service with volumes has one.",
+      "It gives one on each node, as in a swarm, and needs a tmpfs at each `VOLUME` of its image. A service with volumes has one.",
     allows: only("global", 1, /^Godwit: watcher-[23] /),
   },
   {
@@ -100,8 +100,7 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     docker: "Every `VOLUME` of an image is a volume, which `volumes_from` lends.",
-    godwit:
-      "One in another mount or below `/run` is not, nor those of a system container. Name the path under `volumes` to lend it.",
+    godwit: "One in another mount or below `/run` is not. Name the path under `volumes` to lend it.",
   },
   {
     docker: "`:ro` does not change what a mounted file has.",

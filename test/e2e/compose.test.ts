@@ -38,10 +38,10 @@ test.concurrent(
   "files are carried into an image's VOLUME, and nested mounts move and take edits",
   async () => {
     const write = (name: string, text: string): void => writeFileSync(`${folder}/site/${name}`, text);
-    const apply = (keys: string): Promise<string> => {
+    const apply = (keys: string, image = "store"): Promise<string> => {
       write(
         "compose.yaml",
-        `{services: {web: {image: store, ${SLEEPER}, ${keys}}}, networks: {edge: {external: true}}}`,
+        `{services: {web: {image: ${image}, ${SLEEPER}, ${keys}}}, networks: {edge: {external: true}}}`,
       );
       return cluster.must("apply", `${folder}/site`);
     };
@@ -52,8 +52,8 @@ test.concurrent(
     await cluster.must(
       ..."run --project proxy --network edge --stop-signal KILL proxy plain -- sleep 9999".split(" "),
     );
-    await apply("x-godwit: {likeCompose: false}");
-    await sh("echo upload >/store/upload");
+    await apply("init: false", "plain");
+    await sh("cp -a /seeded /store; echo upload >/store/upload");
 
     const keys = `x-godwit: {sleepAfter: 1h}, networks: [edge], group_add: [staff], extra_hosts: ["far:192.0.2.1"], tmpfs: ["/store/cache:mode=750,uid=7,noexec"],
     volumes: [./theme:/store/theme, "./settings:/store/settings:ro"]`;

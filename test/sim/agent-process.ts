@@ -140,7 +140,17 @@ const hostOf = (
       },
     },
     checkpoints: new SimCheckpoints(machine, changed),
-    kept: { isOn: true, keep: done, follow: () => undefined, load: {}, list: () => [], remove: noSuchCopy },
+    kept: {
+      isOn: true,
+      keep: ({ containerId }: { containerId: string }) => {
+        context().kernel.keepFiles(machine, containerId);
+        return done();
+      },
+      follow: () => undefined,
+      load: {},
+      list: () => [],
+      remove: noSuchCopy,
+    },
     volumes:
       context().data === undefined
         ? {

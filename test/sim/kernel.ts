@@ -6,6 +6,7 @@
 import type { Hold } from "../../agent/model/volume-tolerance.ts";
 import { CpuNeeds } from "./cpu-needs.ts";
 import type { Copy, Machine, ReceivedImage, SleepFiles } from "./machine.ts";
+import { hasOwnData } from "./own-data.ts";
 import { disturbSleepers } from "./sleep/rules.ts";
 import type { World } from "./world.ts";
 
@@ -17,6 +18,8 @@ export interface Ruling {
   isExcused(containerId: string, restartGeneration: number): boolean;
   /** Returns true if the same is true of the container's files. */
   isForgotten(containerId: string): boolean;
+  /** Returns true if the container is being removed, or is gone. */
+  isRemoved(containerId: string): boolean;
   /** Returns true if the node must keep the checkpoint. */
   isKept(checkpointId: string, node: string): boolean;
 }
@@ -38,6 +41,7 @@ export class Kernel {
     wasGiven: () => true,
     isExcused: () => true,
     isForgotten: () => true,
+    isRemoved: () => false,
     isKept: () => false,
   };
   /**
@@ -54,6 +58,8 @@ export class Kernel {
   /** The newest set of files of each container. */
   readonly #files = new Map<string, number>();
   readonly #filesExcused = new Set<string>();
+  /** The sets of files that some host has among its kept files. */
+  readonly #keptFiles = new Set<number | undefined>();
   /** For each container, those that were switched with it in its last move. */
   readonly groups = new Map<string, readonly string[]>();
   #nextLife = 1;
@@ -412,14 +418,22 @@ export class Kernel {
     return this.ruling.isExcused(containerId, record?.restartGeneration ?? 0);
   }
 
+  keepFiles(machine: Machine, containerId: string): void {
+    this.#keptFiles.add(machine.files.get(containerId));
+  }
+
   /** Removes the container's writable layer and its record. */
   removeFiles(machine: Machine, containerId: string): void {
+    const hasRunHere = this.#ranOn.get(this.#lives.get(containerId) ?? 0) === machine;
     this.dropSleep(machine, containerId);
     machine.records.delete(containerId);
     const files = machine.files.get(containerId);
     machine.files.delete(containerId);
     if (files === undefined || this.#files.get(containerId) !== files) return;
     if ([...this.machines.values()].some((other) => other.files.get(containerId) === files)) return;
+    const hasData = hasOwnData(this.#world.seed) && hasRunHere && !this.#filesExcused.has(containerId);
+    if (hasData && this.ruling.isRemoved(containerId) && !this.#keptFiles.has(files))
+      this.#world.violated(`the data of ${containerId} was deleted from ${machine.name} with the container`);
     if (!this.#areFilesOver(containerId))
       this.#world.violated(
         `the last files of ${containerId} were removed from ${machine.name}, and nobody asked for that`,

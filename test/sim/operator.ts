@@ -77,7 +77,7 @@ export class Operator {
   #importImage(): void {
     const { world, referee } = this.cluster;
     if (referee.state.images["redis"] !== undefined) return;
-    this.ask("image", () => silent((scheduler) => scheduler.images.add(image())));
+    this.ask("image", () => silent((scheduler) => scheduler.images.add(image(world.seed))));
     world.after(1_000, undefined, () => this.#importImage());
   }
 

@@ -592,6 +592,28 @@ export const PLANTED: readonly Planted[] = [
       },
     ],
   },
+  {
+    name: "data-fails-over-empty",
+    what: "A container with data below its image's VOLUME starts elsewhere from its image",
+    rewrites: [
+      {
+        file: "scheduler/state/failover.ts",
+        line: " || hasOwnData(cluster, container.spec)",
+        instead: "",
+      },
+    ],
+  },
+  {
+    name: "data-removed-with-container",
+    what: "A host deletes the data below the image's VOLUME when its container is removed",
+    rewrites: [
+      {
+        file: "agent/supervisor/allocation/allocation.ts",
+        line: " && data.length === 0) return;",
+        instead: ") return;",
+      },
+    ],
+  },
   ...PLANTED_IN_STORAGE,
   ...PLANTED_IN_SLEEP,
   ...PLANTED_IN_SHUTDOWNS,

@@ -22,6 +22,7 @@ import { Replica, stateHash } from "../../scheduler/log/replica.ts";
 import type { StoredEntry } from "../../scheduler/log/log-store.ts";
 import { movesWith } from "../../scheduler/state/sharing.ts";
 import type { Kernel, Ruling } from "./kernel.ts";
+import { hasOwnData, ownDataBreach } from "./own-data.ts";
 import { Refusals } from "./refusals.ts";
 import { rebootBreach } from "./shutdowns.ts";
 import { sleepBreach } from "./sleep/rules.ts";
@@ -137,6 +138,7 @@ export class Referee implements Ruling {
         this.#breach(command) ??
           this.#zones.breach(this.state, command) ??
           sleepBreach(this.state, command) ??
+          (hasOwnData(this.#world.seed) ? ownDataBreach(this.state, command) : undefined) ??
           outdatedCopyBreach(this.state, command),
       );
       if (this.#requests.has(command.requestId ?? "")) this.#repeated = this.#contentHash();
@@ -453,11 +455,15 @@ export class Referee implements Ruling {
     return checkpoint?.state === CheckpointState.STORED && checkpoint.keepers.includes(node);
   }
 
+  isRemoved(containerId: string): boolean {
+    return this.state.containers[containerId]?.removing !== false;
+  }
+
   isForgotten(containerId: string): boolean {
     const container = this.state.containers[containerId];
     if (container === undefined || container.removing || container.retiring) return true;
     if (this.#explained.has(containerId)) return true;
     // A container that was stopped to make room still has its files, unless it restarts from its image.
-    return container.preemption !== undefined && beginsAnew(container);
+    return container.preemption !== undefined && beginsAnew(container) && !hasOwnData(this.#world.seed);
   }
 }

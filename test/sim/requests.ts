@@ -21,6 +21,7 @@ import {
 import type { Scheduler } from "../../scheduler/mod.ts";
 import { MIB, type SimCluster } from "./cluster.ts";
 import { silent } from "./silent.ts";
+import { hasOwnData } from "./own-data.ts";
 import type { Random } from "./random.ts";
 
 const DIGEST = `sha256:${"a".repeat(64)}`;
@@ -48,12 +49,13 @@ const KINDS = ["front", "back"] as const;
  */
 const KEPT_OFF_MS = 40_000;
 
-export const image = (): Image =>
+export const image = (seed: number): Image =>
   Image.fromPartial({
     name: "redis",
     digest: DIGEST,
     layers: [{ diffId: LAYER, object: "c", sizeBytes: 10 }],
     sizeBytes: 10,
+    ...(hasOwnData(seed) && { config: { volumes: ["/data"] } }),
   });
 
 /** Something that the answer to a request has promised. At the end, the log must contain it. */

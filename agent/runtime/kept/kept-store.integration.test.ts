@@ -140,6 +140,30 @@ test("expired copies are removed, but none before a leader has set how long they
   }
 });
 
+test("files with data below a VOLUME never expire, unless a job has left them", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  try {
+    await using store = KeptStore.open(folder, logger);
+    store.follow(60);
+    for (const [epoch, hasData, ofJob] of [
+      [1, true, false],
+      [2, false, false],
+      [3, true, true],
+      [4, false, true],
+    ] as const) {
+      const paths = write("other");
+      mkdirSync(join(paths.upper, "var/db"), { recursive: true });
+      if (hasData) writeFileSync(join(paths.upper, "var/db/rows"), "");
+      await store.keep({ ...record, epoch }, paths, { data: ["/var/db"], ofJob });
+    }
+    expect(store.list().map(({ epoch }) => epoch)).toEqual([1, 2, 3]);
+    await pass(70_000, () => readdirSync(folder).join() === `${ID}-1`);
+    expect(store.list()).toMatchObject([{ epoch: 1, stays: true }]);
+  } finally {
+    vi.useRealTimers();
+  }
+});
+
 test("when the disk fills up, the oldest copies are removed first, and no more than necessary", async () => {
   const MIB = 1024 * 1024;
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=16m", "tmpfs", root]);

@@ -3,13 +3,21 @@
  * a checkpoint.
  *
  * The host keeps them for the time that is set for the cluster. If its disk is too full for that, it removes
- * the oldest ones earlier.
+ * the oldest ones earlier. Files with data below the image's VOLUME stay until somebody removes them.
  *
  * A kept copy is a folder `<container>-<epoch>` with a description and the writable layer, or the file system
  * of a disk quota. That is moved by one rename, so it is always complete and in one of the two places.
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 
 import type { Logger } from "pino";
@@ -109,7 +117,9 @@ export class KeptStore implements AsyncDisposable {
     return {
       keptBytes,
       keptCopies: this.#copies.size,
-      keptUntilFreeBytes: this.#copies.size === 0 ? 0 : this.#disk().reserveBytes,
+      keptUntilFreeBytes: this.#copies.values().every(({ copy }) => copy.stays)
+        ? 0
+        : this.#disk().reserveBytes,
     };
   }
 
@@ -117,16 +127,25 @@ export class KeptStore implements AsyncDisposable {
    * Moves the writable layer of a container without running processes into the store. Safe to call again after a crash
    * at any point. If the description does not fit on the disk even without older copies, it throws, and the layer stays
    * where it is.
+   * @param what `data` names the folders with data. A job leaves files only if it has written there, and they expire.
    */
-  async keep(record: ContainerRecord, { data, upper }: ContainerPaths): Promise<void> {
+  async keep(
+    record: ContainerRecord,
+    { data, upper }: ContainerPaths,
+    what: { readonly data: readonly string[]; readonly ofJob: boolean } = { data: [], ofJob: false },
+  ): Promise<void> {
     const { containerId, epoch, spec } = record;
     removeUnchangedEtc(upper, record);
     const files = filesIn(data);
     if (!hasEntries(existsSync(upper) ? upper : files)) return;
+    // The layer of a disk quota that is not mounted cannot be looked at.
+    const hasData = what.data.some((path) => !existsSync(upper) || hasWrittenBelow(upper, path));
+    if (what.ofJob && !hasData) return;
+    const stays = hasData && !what.ofJob;
     await unmountBelow(files);
     const id = `${containerId}-${epoch}`;
     const kept = {
-      copy: KeptCopy.fromPartial({ id, containerId, epoch, spec, keptAtMs: Date.now() }),
+      copy: KeptCopy.fromPartial({ id, containerId, epoch, spec, stays, keptAtMs: Date.now() }),
       sinceMs: performance.now(),
     };
     for (;;) {
@@ -146,7 +165,7 @@ export class KeptStore implements AsyncDisposable {
     this.#copies.set(id, kept);
     this.#logger.info(
       { copy: id, container: spec.name },
-      "kept the files of a container that was replaced by another copy",
+      "kept the files of a container that was replaced or removed",
     );
     this.#queue(() => this.#measure(id));
   }
@@ -212,7 +231,8 @@ export class KeptStore implements AsyncDisposable {
       );
       if (isId(containerId))
         this.#copies.set(id, {
-          copy: KeptCopy.fromPartial({ id, containerId, keptAtMs: Date.now() }),
+          // The files may hold data.
+          copy: KeptCopy.fromPartial({ id, containerId, stays: true, keptAtMs: Date.now() }),
           sinceMs: performance.now(),
         });
     }
@@ -258,7 +278,7 @@ export class KeptStore implements AsyncDisposable {
     const notes = nowMs - this.#notedAtMs > NOTE_AGE_MS;
     if (notes) this.#notedAtMs = nowMs;
     const age = async (id: string, kept: Kept): Promise<void> => {
-      if (this.isOn && ageOf(kept) >= this.#keepMs) {
+      if (this.isOn && !kept.copy.stays && ageOf(kept) >= this.#keepMs) {
         this.#logger.info({ copy: id }, "removing kept files that have expired");
         await this.#remove(id);
       } else if (notes) this.#describe(kept);
@@ -285,7 +305,7 @@ export class KeptStore implements AsyncDisposable {
 
   /** Returns false when there is no copy to remove. */
   async #removeOldest(why: string): Promise<boolean> {
-    const [oldest] = this.list();
+    const oldest = this.list().find(({ stays }) => !stays);
     if (oldest === undefined) return false;
     this.#logger.warn(
       { copy: oldest.id, container: oldest.spec?.name },
@@ -299,6 +319,17 @@ export class KeptStore implements AsyncDisposable {
     const { freeBytes, sizeBytes } = roomIn(this.#folder);
     return { freeBytes, reserveBytes: Math.min(MAX_FREE_BYTES, Math.floor(sizeBytes * FREE_SHARE)) };
   }
+}
+
+/** Follows no symbolic link, because the container has made them. One on the way may lead to the data, so it counts. */
+function hasWrittenBelow(layer: string, path: string): boolean {
+  let folder = layer;
+  for (const name of path.split("/").slice(1)) {
+    folder = join(folder, name);
+    const found = lstatSync(folder, { throwIfNoEntry: false });
+    if (found?.isDirectory() !== true) return found !== undefined;
+  }
+  return hasEntries(folder);
 }
 
 function hasEntries(folder: string): boolean {

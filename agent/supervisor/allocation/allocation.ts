@@ -5,6 +5,7 @@ import { attemptAll } from "../../../shared/attempt-all.ts";
 import { type Seen, type Sight } from "../../../proto/contract/report-book.ts";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { unmountedVolumes } from "../../../proto/contract/image-volumes.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { silentStorageBlocker } from "../../../proto/contract/blockers.ts";
 import { DumpRefused } from "../../criu/dump-refused.ts";
@@ -94,7 +95,7 @@ export class Allocation {
   readonly #watchdog: Watchdog;
   readonly #leaves: (reason: "moved" | "removed") => Promise<void>;
   #desired: DesiredAllocation | undefined;
-  #isDiscarded = false;
+  #discardedBy: "job" | "user" | undefined;
   /** Whether the leader has sent orders since this agent started. Until then, nothing that runs is touched. */
   #ordered = false;
   readonly #currentStep = new CurrentStep();
@@ -182,14 +183,14 @@ export class Allocation {
     );
   }
 
-  /** Removes the container without keeping its files, since a user has asked for that. */
-  discard(): void {
-    this.#isDiscarded = true;
+  /** Removes the container, and keeps its files only if they hold data. */
+  discard(by: "job" | "user"): void {
+    this.#discardedBy = by;
     this.setDesired(undefined);
   }
 
   setDesired(desired: DesiredAllocation | undefined): void {
-    if (desired !== undefined) this.#isDiscarded = false;
+    if (desired !== undefined) this.#discardedBy = undefined;
     this.#desired = desired;
     if (!this.#ordered) this.#account.failUnfinished(desired);
     this.#ordered = true;
@@ -645,7 +646,9 @@ export class Allocation {
     const wasOwner = status !== undefined && status.kind !== "restoring";
     // Only a user's removal ends the connections here. Those of any other copy have moved, or were severed long ago.
     const isEnding =
-      this.#isDiscarded && status?.kind === "running" && this.runtime.storage.silent === undefined;
+      this.#discardedBy !== undefined &&
+      status?.kind === "running" &&
+      this.runtime.storage.silent === undefined;
     if (isEnding) await this.runtime.killAndDeliver(0);
     await this.#keepFiles();
     await this.runtime.remove();
@@ -655,15 +658,18 @@ export class Allocation {
     this.#departure.gone(this.#desired?.role === Role.RELEASED ? this.#desired.migration?.id : undefined);
   }
 
-  /** Saves the container's files as a kept copy, unless another host has them too or the user discards them. */
+  /** Saves the container's files as a kept copy, unless another host has them too, or they are discarded and hold no data. */
   async #keepFiles(): Promise<void> {
     const { host, record } = this.#container;
-    if (record === undefined || this.#isDiscarded || !host.kept.isOn) return;
-    const { status } = record;
+    if (record === undefined || !host.kept.isOn) return;
+    const { image, spec, status } = record;
+    // With --rm, the user has asked for the data to go too.
+    const data = spec.autoRemove === true ? [] : unmountedVolumes(spec, image);
+    if (this.#discardedBy !== undefined && data.length === 0) return;
     const hasRunHere = status.kind !== "restoring" || status.stage === "ran";
     if (this.#desired?.role === Role.RELEASED || !hasRunHere) return;
     await this.runtime.tearDown();
-    await host.kept.keep(record, this.runtime.paths);
+    await host.kept.keep(record, this.runtime.paths, { data, ofJob: this.#discardedBy === "job" });
   }
 
   async #copy(migrationId: string): Promise<void> {

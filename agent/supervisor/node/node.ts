@@ -210,7 +210,7 @@ export class Node implements AsyncDisposable {
     }
     for (const id of taken.changed) {
       const wanted = orders.allocations.get(id);
-      if (wanted?.discard === true) this.#allocation(id).discard();
+      if (wanted?.discard === true) this.#allocation(id).discard(wanted.ofJob === true ? "job" : "user");
       else this.#allocation(id).setDesired(wanted);
     }
     this.#host.checkpoints.follow([...orders.keptCheckpoints.values()]);

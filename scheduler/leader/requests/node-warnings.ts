@@ -57,7 +57,7 @@ export const lostWarning = (cluster: Cluster, watch: Watch | undefined, name: st
 /** Warns before kept files are removed for lack of space, because containers may still have a use for them. */
 const keptWarning = (name: string, load: Load | undefined): string[] => {
   const { diskBytesFree = 0, keptBytes = 0, keptCopies = 0, keptUntilFreeBytes = 0 } = load ?? {};
-  return keptCopies === 0 || diskBytesFree > 2 * keptUntilFreeBytes
+  return keptUntilFreeBytes === 0 || diskBytesFree > 2 * keptUntilFreeBytes
     ? []
     : [
         `the disk of ${name} has ${formatBytes(diskBytesFree)} left: below ${formatBytes(keptUntilFreeBytes)}, the oldest of ${keptCopies} kept copies (${formatBytes(keptBytes)}) are deleted; "godwit kept ls" lists them`,

@@ -214,7 +214,8 @@ class Attempt {
   }
 
   /** Whether the container is only stopped, so that its files stay on the node. */
-  readonly #leavesFiles = (victim: Container): boolean => this.#stops.has(victim) && needsItsFiles(victim);
+  readonly #leavesFiles = (victim: Container): boolean =>
+    this.#stops.has(victim) && needsItsFiles(this.#cluster, victim);
 
   #move(victim: Container): boolean {
     return usualMode(victim) !== MigrationMode.COLD && this.#depart(victim);

@@ -69,7 +69,7 @@ const releases = (cluster: Cluster, observed: ObservedNodes): Command[] =>
     if (container === undefined || allocation === undefined || container.removing) return [];
     if (isResting(container) || !hasStopped(cluster, observed, container)) return [];
     const { node, epoch } = allocation;
-    return needsItsFiles(container)
+    return needsItsFiles(cluster, container)
       ? command("containerRested", { containerId, node, epoch })
       : command("allocationReleased", { containerId, node, epoch });
   });

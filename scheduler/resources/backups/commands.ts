@@ -7,6 +7,7 @@ import {
   BackupHealth,
   type BackupHealthNoted,
   type ContainerReverted,
+  type VolumeBackupEnded,
 } from "../../../proto/gen/godwit/v1/backup.ts";
 import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -81,6 +82,17 @@ export const backupEnded = (
     ...(series && { series: { epoch: filesEpochOf(container) } }),
   };
   cluster.index.backedUp.add(containerId);
+  return undefined;
+};
+
+export const volumeBackupEnded = (
+  { state }: Cluster,
+  { error, name, volumeId }: VolumeBackupEnded,
+  { atMs }: ApplyContext,
+): Outcome => {
+  const volume = state.volumes[name];
+  if (volume?.id !== volumeId) return reject("not-found", `there is no volume ${name}`);
+  volume.lastBackup = { endedAtMs: atMs, error: shorten(error, LONGEST_WORDS) };
   return undefined;
 };
 

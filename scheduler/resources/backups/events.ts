@@ -1,5 +1,6 @@
 /** The events of backups and container snapshots. */
 
+import { backupNameOf } from "../../../proto/contract/backups.ts";
 import { containerName, event, type Events } from "../event.ts";
 import { healthAfter } from "./commands.ts";
 
@@ -9,6 +10,13 @@ export const events: Events = {
   backupEnded({ backupId, containerId, error }, cluster) {
     const name = containerName(cluster, containerId);
     return error === "" ? event("backup.stored", name, backupId) : event("backup.failed", name, error);
+  },
+  volumeBackupEnded({ backupId, error, name }, { state }) {
+    const subject = backupNameOf(name);
+    return {
+      ...(error === "" ? event("backup.stored", subject, backupId) : event("backup.failed", subject, error)),
+      project: state.volumes[name]?.project ?? "",
+    };
   },
   backupHealthNoted({ damage, round }, { state }) {
     const known = new Set(state.backupHealth?.damage?.backups.map(({ id }) => id));

@@ -2,17 +2,28 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MIN_BACKUP_SECONDS } from "../../../proto/contract/backups.ts";
-import type { BackupEnded, BackupHealthNoted } from "../../../proto/gen/godwit/v1/backup.ts";
+import type {
+  BackupEnded,
+  BackupHealthNoted,
+  VolumeBackupEnded,
+} from "../../../proto/gen/godwit/v1/backup.ts";
 import type { Container, DefinitionsNoted } from "../../../proto/gen/godwit/v1/log.ts";
+import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { command } from "../../plan/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { roomCheck } from "../../state/resting.ts";
 import { allow, Operations } from "../operations.ts";
-import { revertCheck, backupEnded, backupHealthNoted, containerReverted } from "./commands.ts";
+import {
+  revertCheck,
+  backupEnded,
+  backupHealthNoted,
+  containerReverted,
+  volumeBackupEnded,
+} from "./commands.ts";
 import { definitionsNoted } from "./definitions.ts";
 import { events } from "./events.ts";
-import { dueVerification, isNews, nextBackup } from "./schedule.ts";
+import { dueVerification, dueVolumes, isNews, nextBackup } from "./schedule.ts";
 
 export class BackupOperations extends Operations {
   #container(id: string): Container {
@@ -66,6 +77,17 @@ export class BackupOperations extends Operations {
     return nextBackup(this.cluster, this.context.nowMs());
   }
 
+  /** Returns the volumes whose backup without a container is due. */
+  dueVolumes(): Pick<Volume, "id" | "name">[] {
+    // An earlier scheduler could not record it, and would take it for a damaged backup of a container.
+    return this.logVersion < SINCE.v0_5 ? [] : dueVolumes(this.cluster, this.context.nowMs());
+  }
+
+  async noteVolumeEnd(outcome: VolumeBackupEnded): Promise<void> {
+    this.requires(SINCE.v0_5);
+    await this.record(command("volumeBackupEnded", outcome));
+  }
+
   async noteEnd(outcome: BackupEnded): Promise<void> {
     this.#container(outcome.containerId);
     await this.record(command("backupEnded", outcome));
@@ -73,7 +95,7 @@ export class BackupOperations extends Operations {
 }
 
 export const backups = {
-  commands: { backupEnded, backupHealthNoted, containerReverted, definitionsNoted },
+  commands: { backupEnded, backupHealthNoted, containerReverted, definitionsNoted, volumeBackupEnded },
   events,
   Operations: BackupOperations,
 };

@@ -5,6 +5,7 @@ import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   FailoverPolicy,
   HealthState,
+  ImageConfig,
   RestartPolicy,
   VolumeMount,
 } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -13,8 +14,8 @@ import { command } from "../../plan/command.ts";
 import { placeOne } from "../../plan/placement/choose-node.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
-import { memoryLimit, MIB, sampleNode } from "../../testing/sample.ts";
-import { nextBackup } from "../backups/schedule.ts";
+import { memoryLimit, MIB, sampleImage, sampleNode } from "../../testing/sample.ts";
+import { backupWarnings, dueVolumes, nextBackup } from "../backups/schedule.ts";
 import { whatIf } from "./what-if.ts";
 
 const restart = RestartPolicy.ALWAYS;
@@ -127,4 +128,45 @@ test("a volume's own copies come before its project's default, and that before t
   rack.create(4, "c", { ...volume("c"), project: "blue" });
   expect(["a", "b", "c"].map((name) => rack.cluster.state.volumes[name]?.copies)).toEqual([2, 1, 1]);
   expect(nextBackup(rack.cluster, 1_000)).toBe(idOf(1));
+});
+
+/** Imports an image with the VOLUME /store, and returns the settings of a container that mounts nothing there. */
+function withOwnData(rack: Rack) {
+  const image = { ...sampleImage("store", "b"), config: ImageConfig.create({ volumes: ["/store"] }) };
+  rack.must(command("imageAdded", { image }));
+  return { image: image.name, imageDigest: image.digest, restart, ...memoryLimit(10) };
+}
+
+test("data below an image's VOLUME waits for its host, whatever the policy and the replicas are", () => {
+  const rack = new Rack();
+  const own = withOwnData(rack);
+  rack.run(2, "auto", "n3", { ...own, failover: FailoverPolicy.AUTO, failoverSaid: true });
+  rack.run(3, "half", "n3", { ...own, ...volume("half", 2) });
+  rack.must(command("volumeReplicaSet", { name: "half", node: "n1" }));
+  const { generation = 0, id: volumeId = "" } = rack.cluster.state.volumes["half"] ?? {};
+  rack.seen.report("n1", [], true, { replicas: [{ volumeId, generation, copiedAtMs: 700 }] });
+  expect(rack.lose(["n3"]).fates).toMatchObject([
+    { container: "auto", way: "waits" },
+    { container: "half", way: "waits", reason: "half has data in /store, which is in no volume" },
+  ]);
+});
+
+test("protect backs up a container's own data, and every volume that no lasting container has", () => {
+  const rack = new Rack();
+  const due = (nowMs: number): string[] => dueVolumes(rack.cluster, nowMs).map(({ name }) => name);
+  rack.run(2, "own", "n3", withOwnData(rack));
+  rack.run(3, "dump-run1", "n3", volume("dumps"));
+  rack.container(3).job = "dump";
+  expect(due(1_000)).toEqual([]);
+  rack.must(command("protectionSet", { protection: { project: "", backupEverySeconds: 3_600 } }));
+  rack.must(command("backupEnded", { containerId: idOf(1), backupId: "b", error: "" }));
+  expect(nextBackup(rack.cluster, 1_000)).toBe(idOf(2));
+  expect(due(1_000)).toEqual(["dumps"]);
+
+  const { id: volumeId = "" } = rack.cluster.state.volumes["dumps"] ?? {};
+  rack.must(command("volumeBackupEnded", { name: "dumps", volumeId, backupId: "", error: "it is full" }));
+  expect(backupWarnings(rack.cluster)).toEqual(["the last backup of volume/dumps failed: it is full"]);
+  rack.must(command("containerRemoveRequested", { id: idOf(1), force: true }));
+  rack.must(command("containerRemoved", { id: idOf(1) }));
+  expect([due(1_000), due(3_000_000)]).toEqual([["data"], ["data", "dumps"]]);
 });

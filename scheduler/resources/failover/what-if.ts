@@ -19,7 +19,7 @@ import { fenced } from "../../plan/failover.ts";
 import type { ObservedCluster, ObservedNodes } from "../../plan/observed-cluster.ts";
 import { WaitingRoom } from "../../plan/placement/waiting-room.ts";
 import { planNodes } from "../../plan/reconcile.ts";
-import { planReplicas } from "../../plan/replicas.ts";
+import { planReplicas, unreplicatedData } from "../../plan/replicas.ts";
 import { byName, type Cluster, nameOf } from "../../state/cluster.ts";
 import { decodeFirstFormat } from "../../state/decode.ts";
 import { needsItsFiles, needsItsMemory, unfencedStorage, whyItWaits } from "../../state/failover.ts";
@@ -77,7 +77,10 @@ function sequelOf({ state }: Cluster, { command: given }: Command): Command[] {
   const victim = state.containers[given.value.containerId];
   return [
     command("allocationObserved", { ...given.value, ...ended }),
-    command(victim && needsItsFiles(victim) ? "containerRested" : "allocationReleased", given.value),
+    command(
+      victim && needsItsFiles({ state }, victim) ? "containerRested" : "allocationReleased",
+      given.value,
+    ),
   ];
 }
 
@@ -149,6 +152,8 @@ function whyWaits(copy: Cluster, container: Container, loss: Loss): Partial<Fate
   if (storage !== undefined)
     return { reason: `it writes to the storage ${storage}, which is not in fencedStorage` };
   const volumes = volumesNeededBy(copy, container);
+  const unreplicated = volumes[0] && unreplicatedData(copy, volumes[0]);
+  if (unreplicated !== undefined) return { reason: unreplicated };
   const single = volumes.filter(({ copies }) => copies < 2).map(({ name }) => name);
   if (single.length > 0)
     return {

@@ -106,6 +106,11 @@ export class JobOperations extends Operations {
     });
   }
 
+  /** Whether applying the specification would start a run. */
+  wouldRun(spec: JobSpec): boolean {
+    return startsRun(this.cluster.state.jobs[spec.name], this.#resolved(spec));
+  }
+
   /** Returns the changes and the command that makes them, or throws what the log would reject it with now. */
   #application(applications: readonly JobApplication[]): { changes: JobChange[]; applied: JobsApplied } {
     this.requires(this.since);

@@ -290,7 +290,7 @@ const mayReturnTo = (stable: ContainerSpec, { likeCompose, template = stable }: 
 
 export const serviceRolloutEnded = (
   cluster: Cluster,
-  { failedContainer, failure, name, revision }: ServiceRolloutEnded,
+  { failedContainer, failure, name, pauses, revision }: ServiceRolloutEnded,
   { atMs }: ApplyContext,
 ): Outcome => {
   const service = cluster.state.services[name];
@@ -321,6 +321,7 @@ export const serviceRolloutEnded = (
   const isRolledBack =
     state === RolloutState.RUNNING &&
     updateRules(service.spec).rollsBack &&
+    pauses !== true &&
     stable?.template !== undefined &&
     stable.revision !== revision &&
     mayReturnTo(stable.template, service.spec) &&

@@ -34,6 +34,7 @@ import {
   withNetworking,
   withSecretFiles,
 } from "../../state/log-version.ts";
+import { ownDataOf } from "../../state/own-data.ts";
 import { claimsOf } from "../../state/port-claims.ts";
 import { portNotices, portsCheck } from "../../state/port-owners.ts";
 import { presentVersion, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
@@ -283,6 +284,11 @@ export class ServiceOperations extends Operations {
     return this.#application(applications).plans;
   }
 
+  /** Whether applying the specification would replace the service's containers. */
+  replaces(spec: ServiceSpec): boolean {
+    return this.#changes([{ spec }]).some(({ how }) => how.includes("rolling"));
+  }
+
   /** Applies all of them or none. */
   async apply(applications: readonly ServiceApplication[]): Promise<ServicePlan[]> {
     const { applied, plans } = this.#application(applications);
@@ -315,7 +321,20 @@ export class ServiceOperations extends Operations {
     // The log checks the ports only once all schedulers are upgraded.
     const template = service.history.find((one) => one.revision === to)?.template;
     allow(portsCheck(this.cluster, { kind: "service", id: name }, template));
+    const present = service.spec?.template;
+    if (template && present && templateChange(present, template) === "rolling")
+      this.#checkMountsData(`revision ${to} of ${name}`, template);
     await this.propose(command("serviceRolledBack", { name, revision: to, checksPorts: true }));
+  }
+
+  /** Refuses to replace containers by those of a template from before version 0.5, which would begin without their data. */
+  #checkMountsData(what: string, template: ContainerSpec): void {
+    const [path] = ownDataOf(this.cluster, template);
+    if (path !== undefined)
+      throw new GodwitError(
+        "refused",
+        `${what} has no volume at ${path}, where its image keeps data, so new containers would begin empty: apply a file that mounts a volume there, or a tmpfs if those files are temporary`,
+      );
   }
 
   /** Makes a revision that replaces all containers, and has the present secrets. */
@@ -323,6 +342,7 @@ export class ServiceOperations extends Operations {
     const { spec, version } = this.#service(name);
     this.requires(SINCE.v0_3);
     if (this.isRequestDone || spec?.template === undefined) return;
+    this.#checkMountsData(name, spec.template);
     const template = this.#pinned(spec.template);
     const services = [{ spec: { ...spec, template }, expectedVersion: version, restarts: true }];
     await this.propose(command("servicesApplied", { services }));

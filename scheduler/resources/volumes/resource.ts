@@ -1,7 +1,8 @@
 /** Volumes, their replicas and their moves. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { featureOfVolume } from "../../../proto/contract/volumes.ts";
+import { featureOfVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import type { ProtectionSet } from "../../../proto/gen/godwit/v1/failover.ts";
 import { type CreateVolumeRequest, Volume, type VolumeChanged } from "../../../proto/gen/godwit/v1/volume.ts";
 import { formatBytes } from "../../model/quantity.ts";
 import { checkVolumeName, checkVolumeSettings } from "../../../proto/settings/check/volumes.ts";
@@ -15,12 +16,19 @@ import { SINCE } from "../../state/log-version.ts";
 import { userOf, usersBeside, usersOf } from "../../state/sharing.ts";
 import { carriedCheck } from "../../state/volumes.ts";
 import { allow, Operations } from "../operations.ts";
-import { holderCheck, volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./commands.ts";
+import {
+  holderCheck,
+  volumeChangeCheck,
+  volumeChanged,
+  volumeCreated,
+  volumeRemoved,
+  volumeReplicaSet,
+} from "./commands.ts";
 import { events } from "./events.ts";
 import { volumeMoveBegun, volumeMoveEnded } from "./move.ts";
 import { volumeRestored, volumeTakenOver } from "./rescue.ts";
 import { defaultFileSystem } from "../../state/default-file-system.ts";
-import { defaultCopies } from "../../state/protection.ts";
+import { defaultCopies, protectionSet } from "../../state/protection.ts";
 
 export class VolumeOperations extends Operations {
   protected override readonly since = SINCE.v0_2;
@@ -83,6 +91,31 @@ export class VolumeOperations extends Operations {
     if (change.copies === 1 && why !== undefined && this.cluster.state.volumes[change.name]?.replicaNode)
       throw new GodwitError("refused", `${why}, so its replica may be all that is left of it`);
     await this.propose(command("volumeChanged", change));
+  }
+
+  /**
+   * Gives a replica to each volume whose default this protection raises to two copies, unless a mount asks for one.
+   * Call this before the protection is set, so that a repeated request finishes the work.
+   */
+  async replicateFor(set: ProtectionSet): Promise<void> {
+    const { cluster } = this;
+    const { state } = cluster;
+    const after = { protections: state.protections };
+    this.requires(SINCE.v0_4);
+    allow(protectionSet({ state: after }, set));
+    const asksForOne = (volume: Volume): boolean =>
+      usersOf(cluster, volume).some((user) =>
+        user.spec?.volumes.some((mount) => mount.copies === 1 && volumeNameOf(user, mount) === volume.name),
+      );
+    const changes = Object.values(state.volumes)
+      .filter(
+        ({ copies, project }) =>
+          Math.max(copies, defaultCopies(state, project)) < defaultCopies(after, project),
+      )
+      .filter((volume) => !asksForOne(volume))
+      .map(({ name }) => ({ name, copies: 2, imported: false }));
+    for (const change of changes) allow(volumeChangeCheck(cluster, change));
+    for (const change of changes) await this.record(command("volumeChanged", change));
   }
 
   /**

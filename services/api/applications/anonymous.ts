@@ -1,57 +1,25 @@
 /**
- * An anonymous volume belongs to one path of one replica, and is named after both. This gives each VOLUME of an image
- * one, and finds the files that it must begin with when a service is renamed or scaled, or had no volume there. Pure.
+ * An anonymous volume belongs to one path of one replica, and is named after both. This adds those of the images'
+ * VOLUMEs to an application, and finds the files that it must begin with when a service is renamed or scaled, or had no volume there. Pure.
  */
 
-import { APPLICATION_VOLUME_BYTES } from "../../../proto/contract/applications.ts";
-import { derivedName, isFullName, shortName } from "../../../proto/contract/full-names.ts";
-import { secretFolders, targetOf } from "../../../proto/contract/secrets.ts";
+import { derivedName, shortName } from "../../../proto/contract/full-names.ts";
 import { isOwnVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import { ApplicationVolume, EarlierFiles } from "../../../proto/gen/godwit/v1/api.ts";
-import { type ServiceSpec, UpdateOrder } from "../../../proto/gen/godwit/v1/service.ts";
-import { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
-import { type DeepReadonlyState, hasRun, isPlainPath, isWithin, runsInit } from "../../../scheduler/mod.ts";
-import { digestOf, nameOfPath } from "../../../shared/text/path-name.ts";
+import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
+import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { type DeepReadonlyState, hasRun, isWithin, ownDataOf } from "../../../scheduler/mod.ts";
 import { storedImageName } from "../access/images.ts";
 import type { Names } from "../access/own-names.ts";
+import {
+  type CopiesOf,
+  jobWithImageVolumes,
+  predecessorsOf,
+  serviceWithImageVolumes,
+} from "../image-volumes.ts";
 import type { StateContainer } from "../view/container.ts";
 import { formerNames, isAnonymous } from "./leftovers.ts";
 import type { Wanted, Component, WantedVolume } from "./wanted.ts";
-
-/** These paths get no volume: their files are temporary, and most images have symbolic links among them. */
-const TRANSIENT = /^(\/var)?\/(run|lock)(\/|$)|^\/(dev|proc|sys)(\/|$)/;
-
-function imagePaths(state: DeepReadonlyState, { global, likeCompose, template }: ServiceSpec): string[] {
-  if (!likeCompose || global || template === undefined || template.sandbox?.system === true) return [];
-  const config = state.images[storedImageName(state, template.image, [template.project])]?.config;
-  if (config === undefined || runsInit(template.command, config)) return [];
-  const paths = [...new Set(config.volumes.map((path) => path.replace(/\/+$/, "")))];
-  const mounts = [...template.volumes, ...(template.sandbox?.tmpfs ?? [])].map(({ path }) => path);
-  const taken = [...mounts, ...secretFolders(template.secrets), ...template.secrets.map(targetOf)];
-  return paths
-    .filter((path) => isPlainPath(path) && !TRANSIENT.test(path))
-    .filter(
-      (path) => ![...taken, ...paths.filter((one) => one !== path)].some((outer) => isWithin(path, outer)),
-    )
-    .sort();
-}
-
-function withImageVolumes(state: DeepReadonlyState, spec: ServiceSpec): ServiceSpec {
-  const { template, update } = spec;
-  const mounts = imagePaths(state, spec).map((path) => {
-    const fits = isFullName(derivedName(spec.name, `999-${nameOfPath(path)}`));
-    const name = fits ? nameOfPath(path) : digestOf(path).slice(0, 4);
-    return VolumeMount.create({ name, path, sizeBytes: APPLICATION_VOLUME_BYTES });
-  });
-  if (template === undefined || mounts.length === 0) return spec;
-  return {
-    ...spec,
-    template: { ...template, volumes: [...template.volumes, ...mounts] },
-    // The new container cannot start first, because it needs the volume of the old one.
-    update:
-      update?.order === UpdateOrder.START_FIRST ? { ...update, order: UpdateOrder.UNSPECIFIED } : update,
-  };
-}
 
 /** Finds the container's files that must be copied into the volume `target`. Returns undefined if there is nothing to copy. */
 function earlierFiles(
@@ -114,11 +82,7 @@ function* carriedOver(
 ): Generator<WantedVolume> {
   const state = names.state();
   const before = state.services[former];
-  if (spec.likeCompose !== true || before === undefined || before.removing) return;
-  const replica = (number: number) => {
-    const container = state.containers[names.idOf(derivedName(former, number)) ?? ""];
-    return container?.service === former && !container.removing ? container : undefined;
-  };
+  if (before === undefined || before.removing) return;
   const { image = "", project = "", volumes = [] } = spec.template ?? {};
   const ofImage = state.images[storedImageName(state, image, [project])]?.config?.volumes ?? [];
   for (const mount of volumes) {
@@ -126,19 +90,21 @@ function* carriedOver(
     const isAsBefore = before.spec?.template?.volumes.some((one) => one.name === name && one.path === path);
     if (isAsBefore && former === spec.name) continue;
     const declared = wanted.volumes.find((one) => mount.shared && one.name === name);
-    if (declared?.spec.filled && mount.subpath)
+    if (spec.likeCompose && declared?.spec.filled && mount.subpath)
       for (const earlier of earlierConfigs(state, former, mount)) yield { ...declared, earlier };
     if (!isAnonymous(spec.name, mount) || declared?.spec.filled) continue;
     const count = isOwnVolume(mount) ? Math.min(spec.replicas, before.spec?.replicas ?? 0) : 1;
-    for (let number = 1; number <= count; number += 1) {
+    for (const [number, container] of predecessorsOf(state, former, count)) {
       const target = volumeNameOf(
         { service: spec.name, spec: { name: derivedName(spec.name, number) } },
         mount,
       );
-      const container = replica(number);
-      const earlier = container && earlierFiles(state, container, mount, target);
-      if (earlier === undefined || (earlier.volume === "" && !ofImage.some((one) => isWithin(one, path))))
-        continue;
+      const earlier = earlierFiles(state, container, mount, target);
+      if (earlier === undefined) continue;
+      const data = [...(spec.likeCompose ? ofImage : []), ...ownDataOf({ state }, container.spec)];
+      const holdsData = data.some((one) => isWithin(one, path));
+      // In Godwit's own files, another name means another volume. A volume at "/" has the layout of a layer.
+      if (earlier.volume === "" ? !holdsData || path === "/" : !spec.likeCompose) continue;
       const [given, old] = [declared?.spec ?? mount, state.volumes[earlier.volume]];
       const settings = ApplicationVolume.create({
         ...{ name: target, filled: true, fileSystem: given.fileSystem ?? old?.fileSystem },
@@ -159,11 +125,24 @@ function* carriedOver(
   }
 }
 
+/** The application owns the volumes of its jobs' images, so that `down --volumes` finds them. They are mounted by `applyJobs`. */
+function volumesOfJobs(state: DeepReadonlyState, { jobs }: Wanted, copiesOf: CopiesOf): WantedVolume[] {
+  return jobs.flatMap(({ spec }) =>
+    (jobWithImageVolumes(state, spec, copiesOf).template?.volumes ?? [])
+      .slice(spec.template?.volumes.length)
+      .map(({ copies, name, sizeBytes }) => ({
+        ...{ kind: "volume", name, given: shortName(name), external: false },
+        spec: ApplicationVolume.create({ name, sizeBytes, copies }),
+      })),
+  );
+}
+
 /** @param filled The client has just filled these volumes. */
 export function withAnonymousVolumes(names: Names, given: Wanted, filled: readonly string[]): Wanted {
+  const copiesOf: CopiesOf = (name) => given.volumes.find((one) => one.name === name)?.spec.copies;
   const services = given.services.map((component): Component<ServiceSpec> => ({
     ...component,
-    spec: withImageVolumes(names.state(), component.spec),
+    spec: serviceWithImageVolumes(names.state(), component.spec, copiesOf),
   }));
   const wanted = { ...given, services };
   const former = formerNames(names.state(), wanted);
@@ -174,5 +153,5 @@ export function withAnonymousVolumes(names: Names, given: Wanted, filled: readon
     first ? { ...first, otherConfigs: rest.flatMap(({ earlier }) => (earlier?.config ? earlier : [])) } : [],
   );
   const others = given.volumes.filter(({ name }) => !carried.some((one) => one.name === name));
-  return { ...wanted, volumes: [...carried, ...others] };
+  return { ...wanted, volumes: [...carried, ...others, ...volumesOfJobs(names.state(), given, copiesOf)] };
 }

@@ -7,7 +7,7 @@ import { hasNewerMounts, isVolume, placesIfApart, volumeNameOf } from "../../../
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { defaultCopies, isWithin } from "../../../scheduler/mod.ts";
+import { defaultCopies } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { failoverNotice } from "../../text/failover.ts";
 import { seesImage } from "../access/images.ts";
@@ -72,18 +72,6 @@ async function together<T extends Workload, C>(
   }
 }
 
-/** Docker gives each VOLUME of an image a volume that outlasts updates, and people rely on that without knowing. */
-function noteUnkeptData(pass: Pass, component: Component, template: ContainerSpec | undefined): void {
-  if (template === undefined) return;
-  const mounts = [...template.volumes, ...(template.sandbox?.tmpfs ?? [])];
-  for (const path of pass.target.state().images[template.image]?.config?.volumes ?? [])
-    if (!mounts.some((mount) => isWithin(path, mount.path) || isWithin(mount.path, path)))
-      pass.notice(
-        component,
-        `${component.name}: its image keeps data in ${path}, which each update loses: mount a volume there`,
-      );
-}
-
 /** Somebody who has asked for replicas expects failover. */
 function noteNoFailover(pass: Pass, service: Component<ServiceSpec>): void {
   const [state, notice] = [pass.target.state(), failoverNotice(service.spec)];
@@ -146,7 +134,6 @@ export async function convergeWorkloads(pass: Pass): Promise<void> {
         pass.change(component, service.action, { service });
         for (const notice of service.notices) pass.notice(component, notice);
         noteNoFailover(pass, component);
-        if (service.action !== "none") noteUnkeptData(pass, component, service.after?.template);
       },
     );
   }

@@ -5,6 +5,7 @@
  * and restic's host name is the container's name. The tags of the manifest have all that a list shows.
  */
 
+import { volumeInBackupName } from "../../../proto/contract/backups.ts";
 import { BackupInfo, type ListBackupsResponse } from "../../../proto/gen/godwit/v1/backup.ts";
 
 /** It is written last, so a backup without one is incomplete. */
@@ -83,7 +84,8 @@ function backupOf(id: string, parts: readonly ResticSnapshot[], isWhole: boolean
     return BackupInfo.fromPartial({ id, container: last.hostname, takenAtMs: Date.parse(last.time), damage });
   }
   const volumes = valuesOf(manifest, "volume");
-  const missing = [FILES, IMAGE, ...volumes.map((name) => volumePart({ name }))].find(
+  const ofContainer = volumeInBackupName(manifest.hostname) === undefined ? [FILES, IMAGE] : [];
+  const missing = [...ofContainer, ...volumes.map((name) => volumePart({ name }))].find(
     (wanted) => !parts.some((part) => partOf(part) === wanted),
   );
   const [verdict] = verdictsAmong(parts);

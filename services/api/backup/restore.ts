@@ -1,6 +1,7 @@
-/** Creates a container, its image and its volumes from a backup. It replaces nothing that exists. */
+/** Creates a container with its image and its volumes, or a single volume, from a backup. It replaces nothing that exists. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import { volumeInBackupName } from "../../../proto/contract/backups.ts";
 import { mountsOfCopy, specOfCopy } from "../../../proto/contract/spec-copy.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
@@ -75,6 +76,9 @@ export const keptWords = (kept: readonly VolumeMount[]): string[] =>
       `the shared volume ${name} exists, so it keeps its files and does not get those of the backup`,
   );
 
+const volumeExists = (name: string): GodwitError =>
+  new GodwitError("exists", `there is a volume named ${name} already: remove it, or use --name`);
+
 /** Returns notices about what was not restored. */
 export async function restoreBackup(
   { scheduler, settings, volumes }: Copying,
@@ -85,6 +89,16 @@ export async function restoreBackup(
   const saved = await reader.spec();
   const project = projectOfSpec(saved);
   demand(project, "run");
+  if (volumeInBackupName(saved.name) !== undefined) {
+    for (const mount of saved.volumes) {
+      const { copies, fileSystem, sizeBytes } = mount;
+      const name = request.name || mount.name;
+      if (Object.hasOwn(scheduler.state().volumes, name)) throw volumeExists(name);
+      const wanted = { name, sizeBytes, copies, fileSystem, node: request.node, project: saved.project };
+      await volumes.refill(wanted, reader.part(volumePart(mount)), signal);
+    }
+    return [];
+  }
   const name = request.name || saved.name;
   const mounts = name === saved.name ? saved.volumes : mountsOfCopy(saved.volumes, name);
   const state = scheduler.state();
@@ -94,11 +108,7 @@ export async function restoreBackup(
   const taken = mounts.find(
     (mount) => isVolume(mount) && !kept.includes(mount) && Object.hasOwn(state.volumes, mount.name),
   );
-  if (taken !== undefined)
-    throw new GodwitError(
-      "exists",
-      `there is a volume named ${taken.name} already: remove it, or use --name`,
-    );
+  if (taken !== undefined) throw volumeExists(taken.name);
 
   async function create(made: Image): Promise<void> {
     const { isNew, name: image } = await addRestoredImage(scheduler, project, made);

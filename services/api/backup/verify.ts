@@ -1,6 +1,7 @@
 /** Restores a backup without running it, and compares the result with the backup. */
 
 import { createHash } from "node:crypto";
+import { volumeInBackupName } from "../../../proto/contract/backups.ts";
 import { fileSystemOf, isVolume } from "../../../proto/contract/volumes.ts";
 import type { TarHeader } from "../../../shared/tar/header.ts";
 import { TarScanner } from "../../../shared/tar/read.ts";
@@ -49,7 +50,8 @@ export async function verifyBackup(
   signal: AbortSignal,
 ): Promise<void> {
   const spec = await reader.spec();
-  await withImageOf(copying, reader, `restored/${spec.name}`, () => Promise.resolve(), signal);
+  if (volumeInBackupName(spec.name) === undefined)
+    await withImageOf(copying, reader, `restored/${spec.name}`, () => Promise.resolve(), signal);
   await removeScratch(copying);
   for (const mount of spec.volumes.filter(isVolume)) {
     const [stored, restored] = [new FilesSum(), new FilesSum()];

@@ -3,6 +3,7 @@
  * replica starts before its data is there, and a failure leaves nothing.
  */
 
+import { backupNameOf, volumeInBackupName } from "../../../proto/contract/backups.ts";
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { DEFAULT_PROJECT, projectOfSpec } from "../../../proto/contract/rights.ts";
 import { hasSharedVolume, isOwnVolume, isVolume } from "../../../proto/contract/volumes.ts";
@@ -32,7 +33,7 @@ import { backupsByReplica, emptiestNode, replicaBackups, newerWith } from "./rep
 import type { StoredDefinitions } from "./store.ts";
 
 export interface Restoring extends Copying {
-  /** All backups of containers. */
+  /** All backups of containers and volumes. */
   readonly backups: readonly BackupInfo[];
   readonly signal: AbortSignal;
   open(backup: BackupInfo): BackupReader;
@@ -171,11 +172,14 @@ async function restoreVolumes(
   const sources = new Map<number, () => AsyncIterable<Buffer>>();
   for (const [at, mount] of saved.volumes.entries()) {
     if (!mounts.includes(mount)) continue;
-    const newer = mount.shared ? newerWith(mount.name, backup, work.backups) : undefined;
+    const others = work.backups.filter(
+      ({ container }) => mount.shared || container === backupNameOf(mount.name),
+    );
+    const newer = newerWith(mount.name, backup, others);
     sources.set(at, () => work.open(newer ?? backup).part(volumePart(mount)));
     if (newer !== undefined)
       work.notes.push(
-        `the shared volume ${mount.name} gets its files from the newer backup ${newer.id} of ${newer.container}`,
+        `the ${mount.shared ? "shared " : ""}volume ${mount.name} gets its files from the newer backup ${newer.id} of ${newer.container}`,
       );
   }
   await volumes.fillFor(
@@ -204,7 +208,10 @@ async function restoreReplica(work: Work, name: string, backup: BackupInfo, runs
     return `${name} does not get ${source}, which belongs to the project ${projectOfSpec(saved)}`;
   const newer = work.backups.filter(({ takenAtMs }) => takenAtMs > backup.takenAtMs);
   const heir = newer.find(
-    (one) => one.container !== name && one.volumes.some((volume) => backup.volumes.includes(volume)),
+    (one) =>
+      one.container !== name &&
+      volumeInBackupName(one.container) === undefined &&
+      one.volumes.some((volume) => backup.volumes.includes(volume)),
   );
   if (!runs && heir !== undefined) return `the volumes of ${name} went to ${heir.container}`;
   if (!(await restoreVolumes(work, name, backup, saved)))

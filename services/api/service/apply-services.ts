@@ -5,13 +5,14 @@ import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import type { ApplyServicesRequest, ApplyServicesResponse } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
-import type { Operable } from "../../../scheduler/mod.ts";
+import { type Operable, ownDataOf } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { charge } from "../access/call-meter.ts";
 import { fullName } from "../access/own-names.ts";
 import { demand, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
 import { checkUnowned } from "../applications/ownership.ts";
+import { checkDataCopied, checkDataMounted, serviceWithImageVolumes } from "../image-volumes.ts";
 import { serviceChange } from "../view/service.ts";
 import type { VolumeService } from "./volumes.ts";
 
@@ -31,7 +32,7 @@ export async function applyServices(
       "invalid",
       `${services.length} services are too many for one request; send at most ${MAX_SERVICES_APPLIED}`,
     );
-  const applications = services.map(({ expectedVersion, spec }) => {
+  const given = services.map(({ expectedVersion, spec }) => {
     if (spec === undefined) throw new GodwitError("invalid", "the request has a service without a spec");
     return {
       spec: authorize(scheduler, spec),
@@ -40,15 +41,33 @@ export async function applyServices(
       ...(expectedVersion === undefined ? {} : { expectedVersion }),
     };
   });
+  const state = scheduler.state();
+  // An application has added the volumes of its images, and copied the data into them.
+  const applications =
+    owner === undefined
+      ? given.map((one) => ({ ...one, spec: withImageVolumes(scheduler, one.spec) }))
+      : given;
   const planned = scheduler.services.plan(applications);
-  if (owner === undefined)
-    for (const { spec } of applications) checkUnowned(scheduler.state(), "service", spec);
+  if (owner === undefined) for (const { spec } of applications) checkUnowned(state, "service", spec);
+  for (const { action, after, how } of planned) {
+    if (action !== "create" && !how.includes("rolling")) continue;
+    checkDataMounted(state, after);
+    if (owner === undefined) checkDataCopied(state, after);
+  }
   for (const { name, sizeBytes } of planned.flatMap(({ volumes }) => volumes))
     await volumes.checkSize(name, sizeBytes);
   if (dryRun) return { services: planned.map(serviceChange) };
   const specs = applications.map(({ spec }) => spec);
   const plans = await charged(scheduler, specs, () => scheduler.services.apply(applications));
   return { services: plans.map(serviceChange) };
+}
+
+/** A service from before version 0.5 gets the volumes of its image only when its containers are replaced anyway. */
+function withImageVolumes(scheduler: Operable, spec: ServiceSpec): ServiceSpec {
+  const state = scheduler.state();
+  const before = state.services[spec.name]?.spec?.template;
+  const isKept = ownDataOf({ state }, before).length > 0 && !scheduler.services.replaces(spec);
+  return isKept ? spec : serviceWithImageVolumes(state, spec);
 }
 
 /** Charges the caller's project for the replicas that a successful change adds or removes. */

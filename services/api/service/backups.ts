@@ -10,7 +10,7 @@ import {
   unreadableWords,
 } from "../../../proto/contract/backup-choice.ts";
 import { projectInName } from "../../../proto/contract/full-names.ts";
-import { DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
+import { backupNameOf, DEFAULT_KEEP } from "../../../proto/contract/backups.ts";
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
@@ -33,7 +33,7 @@ import { fileOf } from "../backup/one-file.ts";
 import { BackupReader } from "../backup/parts.ts";
 import type { Repository } from "../backup/repository.ts";
 import { restoreBackup } from "../backup/restore.ts";
-import { takeBackup } from "../backup/take.ts";
+import { takeBackup, takeVolumeBackup } from "../backup/take.ts";
 import { RepositoryTurns } from "../backup/turns.ts";
 import { Upkeep } from "../backup/upkeep.ts";
 import { removeScratch } from "../backup/verify.ts";
@@ -45,10 +45,21 @@ import { type Handlers, inCluster, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 
 const LOOK_EVERY_MS = 5_000;
+const ALONE_AFTER_MS = 30_000;
 const HINT = "'godwit backup ls' lists them";
 
 function hintFor({ unreadable }: Catalog): string {
   return unreadable.length === 0 ? HINT : unreadableWords(unreadable);
+}
+
+/** A container or a volume that is backed up. */
+interface Subject {
+  readonly name: string;
+  readonly project: string | undefined;
+  readonly take: (backup: BackupInfo, signal: AbortSignal) => Promise<void>;
+  readonly noteEnd: (backupId: string, error: string) => Promise<void>;
+  /** Returns the present rule for old backups, which may change while one is taken. */
+  readonly keep: () => string;
 }
 
 export class BackupService {
@@ -56,6 +67,8 @@ export class BackupService {
   readonly #copying: Copying;
   readonly #configured: Repository | undefined;
   readonly #turns = new RepositoryTurns();
+  /** Says, by the id of each volume whose backup is due, since when that is known. */
+  #dueSinceMs = new Map<string, number>();
 
   constructor(copying: Copying, repository: Repository | undefined, sealKey?: string) {
     const shared = { repository: () => this.#repository, turns: this.#turns };
@@ -107,38 +120,54 @@ export class BackupService {
     return { backup: lookUp(named, wanted, "backup", hintFor(catalog)).backup, notices: [] };
   }
 
-  #begin(nameOrId: string, scheduled: boolean, signal: AbortSignal) {
-    const { scheduler, settings } = this.#copying;
+  #containerSubject(nameOrId: string): Subject {
+    const { scheduler } = this.#copying;
     const { id: containerId, spec } = findContainer(scheduler.state(), nameOrId);
-    const backup = BackupInfo.fromPartial({
-      id: randomBytes(6).toString("hex"),
-      container: spec?.name ?? "",
+    return {
+      name: spec?.name ?? "",
       project: projectOfSpec(spec),
-      scheduled,
-    });
-    const noteEnd = (backupId: string, error: string): Promise<void> =>
-      scheduler.backups.noteEnd({ containerId, backupId, error, series: BackupSeries.create() });
+      take: (backup, signal) => takeBackup(this.#copying, this.#repository, containerId, backup, signal),
+      noteEnd: (backupId, error) =>
+        scheduler.backups.noteEnd({ containerId, backupId, error, series: BackupSeries.create() }),
+      keep: () => scheduler.state().containers[containerId]?.spec?.backupKeep || DEFAULT_KEEP,
+    };
+  }
+
+  #volumeSubject(given: string): Subject {
+    const { id: volumeId, name, project } = this.#copying.volumes.find(given);
+    return {
+      name: backupNameOf(name),
+      project,
+      take: (backup, signal) => takeVolumeBackup(this.#copying, this.#repository, name, backup, signal),
+      noteEnd: (backupId, error) =>
+        this.#copying.scheduler.backups.noteVolumeEnd({ name, volumeId, backupId, error }),
+      keep: () => DEFAULT_KEEP,
+    };
+  }
+
+  #begin({ keep, name, noteEnd, project, take }: Subject, scheduled: boolean, signal: AbortSignal) {
+    const { settings } = this.#copying;
+    const id = randomBytes(6).toString("hex");
+    const backup = BackupInfo.fromPartial({ id, container: name, project, scheduled });
     const done = this.#turns.run(signal, async () => {
       try {
         await this.definitions.saveWithBackup(signal);
         backup.takenAtMs = settings.nowMs();
-        await takeBackup(this.#copying, this.#repository, containerId, backup, signal);
+        await take(backup, signal);
       } catch (error) {
         // A backup that was cancelled has not failed. The next leader takes a scheduled one again.
         if (!signal.aborted) await noteEnd("", messageOf(error));
         throw error;
       }
       await noteEnd(backup.id, "");
-      // The rule may have changed while the backup was taken.
-      const keep = scheduler.state().containers[containerId]?.spec?.backupKeep || DEFAULT_KEEP;
-      if (scheduled) await this.#upkeep.cleanUp(backup, keep, signal);
+      if (scheduled) await this.#upkeep.cleanUp(backup, keep(), signal);
     });
     return { backup, done };
   }
 
   async *create(container: string, signal: AbortSignal): AsyncGenerator<BackupProgress> {
     const waits = this.#turns.notices();
-    const { backup, done } = this.#begin(container, false, signal);
+    const { backup, done } = this.#begin(this.#containerSubject(container), false, signal);
     for await (const _ of ticksUntil(done))
       yield { bytes: backup.bytes, backup: undefined, notices: waits.splice(0) };
     yield { bytes: backup.bytes, backup, notices: [] };
@@ -298,18 +327,35 @@ export class BackupService {
     }
   }
 
+  /** Returns a volume that has been due for a while. One that only waits for its next container is left to that. */
+  #nextVolume(): string | undefined {
+    const { scheduler, settings } = this.#copying;
+    const [due, nowMs] = [scheduler.backups.dueVolumes(), settings.nowMs()];
+    this.#dueSinceMs = new Map(due.map(({ id }) => [id, this.#dueSinceMs.get(id) ?? nowMs]));
+    return due.find(({ id }) => nowMs - (this.#dueSinceMs.get(id) ?? nowMs) >= ALONE_AFTER_MS)?.name;
+  }
+
   async #keepTaking(term: () => AbortSignal, stopping: AbortSignal): Promise<void> {
     const { scheduler, settings } = this.#copying;
     while (!stopping.aborted) {
-      const id = scheduler.leads ? scheduler.backups.next() : undefined;
-      try {
-        if (id !== undefined) {
-          await this.#begin(id, true, AbortSignal.any([term(), stopping])).done;
-          continue;
+      // Containers and volumes take turns, so that neither waits for ever.
+      const [id, volume] = scheduler.leads ? [scheduler.backups.next(), this.#nextVolume()] : [];
+      const subjects = [
+        ...(id === undefined ? [] : [() => this.#containerSubject(id)]),
+        ...(volume === undefined ? [] : [() => this.#volumeSubject(volume)]),
+      ];
+      let stored = 0;
+      for (const subject of subjects)
+        try {
+          await this.#begin(subject(), true, AbortSignal.any([term(), stopping])).done;
+          stored += 1;
+        } catch (error) {
+          settings.logger.warn(
+            { container: id, volume, reason: messageOf(error) },
+            "a scheduled backup failed",
+          );
         }
-      } catch (error) {
-        settings.logger.warn({ container: id, reason: messageOf(error) }, "a scheduled backup failed");
-      }
+      if (stored > 0) continue;
       await delay(LOOK_EVERY_MS, undefined, { signal: stopping }).catch(() => undefined);
     }
   }

@@ -19,11 +19,12 @@ import type {
 import { GodwitError } from "../../../shared/error.ts";
 import { signalNumber } from "../../../shared/linux/signals.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
-import { concernsHost, type Scheduler } from "../../../scheduler/mod.ts";
+import { concernsHost, formatBytes, sameValue, type Scheduler } from "../../../scheduler/mod.ts";
 import { demand, sight } from "../access/scope.ts";
 import { authorizeSpec, checkPrivileges, checkProcesses } from "../access/specs.ts";
 import { findContainer, findNode } from "../find.ts";
 import { follow, waitFor } from "../follow.ts";
+import { containerWithImageVolumes } from "../image-volumes.ts";
 import { sendSignal } from "../session/signal.ts";
 import { containerInfo } from "../view/container.ts";
 import { migrationInfo, type MigrationRecord } from "../view/migration.ts";
@@ -47,11 +48,26 @@ export class ContainerService {
 
   async run(request: RunRequest): Promise<ContainerInfo> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const container = await this.#scheduler.containers.create(authorizeSpec(this.#scheduler, request.spec));
+    const given = authorizeSpec(this.#scheduler, request.spec);
+    const spec = containerWithImageVolumes(this.#scheduler, given);
+    const { volumes } = this.#scheduler.state();
+    const notices = spec.volumes
+      .slice(given.volumes.length)
+      .map(({ name, path, sizeBytes }) =>
+        volumes[name] === undefined
+          ? `${path} is the new volume ${name} of ${formatBytes(sizeBytes)}`
+          : `${path} is the volume ${name}, with the data of an earlier ${spec.name}`,
+      );
+    const container = await this.#scheduler.containers.create(spec);
     // Check the project again: the client may have reused the id of a request that created another project's container.
     const info = this.#info(container.id);
     demand(projectOfSpec(info.spec));
-    return this.#withNotice(info);
+    // A repeated request has created nothing.
+    const isAsPlanned = sameValue(
+      info.spec?.volumes.map(({ name }) => name),
+      spec.volumes.map(({ name }) => name),
+    );
+    return this.#withNotice(info, isAsPlanned ? notices : []);
   }
 
   #withNotice(info: ContainerInfo, others: readonly string[] = []): ContainerInfo {

@@ -54,6 +54,7 @@ export const failoverHandlers = (calls: Calls, scheduler: Scheduler, hasReposito
             "refused",
             "there is no backup repository: set backupRepository in the configuration of each API",
           );
+        await scheduler.volumes.replicateFor(request);
         await scheduler.failover.setProtection(request);
         return protectionsOf(scheduler);
       }),

@@ -1,6 +1,7 @@
 /** Handles the API's calls about jobs. */
 
 import { GodwitError } from "../../../shared/error.ts";
+import { runsOnApply } from "../../../proto/contract/jobs.ts";
 import { MAX_SERVICES_APPLIED } from "../../../proto/contract/limits.ts";
 import type { LookUpOptions } from "../../../proto/contract/lookup.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
@@ -10,7 +11,7 @@ import type {
   JobInfo,
   JobSpec,
 } from "../../../proto/gen/godwit/v1/job.ts";
-import type { Scheduler } from "../../../scheduler/mod.ts";
+import { ownDataOf, type Scheduler } from "../../../scheduler/mod.ts";
 import { fullName, type Names } from "../access/own-names.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
@@ -18,6 +19,7 @@ import { authorizeSpec } from "../access/specs.ts";
 import { checkUnowned } from "../applications/ownership.ts";
 import type { Calls } from "../calls.ts";
 import { follow } from "../follow.ts";
+import { checkDataMounted, jobWithImageVolumes } from "../image-volumes.ts";
 import type { JobOutput } from "../job-output/keeper.ts";
 import { readJobOutput } from "../job-output/read.ts";
 
@@ -34,6 +36,16 @@ function authorize(names: Names, { template, ...spec }: JobSpec): JobSpec {
   };
 }
 
+/** A job from before version 0.5 that has had its run stays as it is, because a new revision would run again. */
+function withImageVolumes(scheduler: Names & Pick<Scheduler, "jobs">, given: JobSpec): JobSpec {
+  const state = scheduler.state();
+  const isOlder = ownDataOf({ state }, state.jobs[given.name]?.spec?.template).length > 0;
+  if (isOlder && runsOnApply(given) && !scheduler.jobs.wouldRun(given)) return given;
+  const spec = jobWithImageVolumes(state, given);
+  checkDataMounted(state, spec);
+  return spec;
+}
+
 /** @param ofApplication is true if the caller has checked who owns the jobs */
 export async function applyJobs(
   scheduler: Names & Pick<Scheduler, "jobs">,
@@ -47,7 +59,7 @@ export async function applyJobs(
     );
   const applications = jobs.map(({ expectedVersion, spec }) => {
     if (spec === undefined) throw new GodwitError("invalid", "the request has a job without a spec");
-    return { spec: authorize(scheduler, spec), expectedVersion };
+    return { spec: withImageVolumes(scheduler, authorize(scheduler, spec)), expectedVersion };
   });
   if (!ofApplication) for (const { spec } of applications) checkUnowned(scheduler.state(), "job", spec);
   return { jobs: dryRun ? scheduler.jobs.plan(applications) : await scheduler.jobs.apply(applications) };

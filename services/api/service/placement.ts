@@ -17,6 +17,7 @@ import type { ProjectView, Scheduler } from "../../../scheduler/mod.ts";
 import { may } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
 import { findNode } from "../find.ts";
+import { containerWithImageVolumes } from "../image-volumes.ts";
 import { callLimitsOf } from "../../../proto/contract/call-limits.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
 import { nodeSummary } from "../view/node.ts";
@@ -32,7 +33,8 @@ export class PlacementService {
 
   async planRun(request: RunRequest): Promise<PlacementReport> {
     if (request.spec === undefined) throw new GodwitError("invalid", "the request has no spec");
-    const view = this.#scheduler.containers.plan(authorizeSpec(this.#scheduler, request.spec));
+    const spec = containerWithImageVolumes(this.#scheduler, authorizeSpec(this.#scheduler, request.spec));
+    const view = this.#scheduler.containers.plan(spec);
     return {
       node: view.node ?? "",
       why: view.why,

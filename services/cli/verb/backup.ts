@@ -2,6 +2,7 @@
 
 import { hash } from "node:crypto";
 import { planRestores, unreadableWords } from "../../../proto/contract/backup-choice.ts";
+import { backupNameOf, volumeInBackupName } from "../../../proto/contract/backups.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type {
   BackupInfo,
@@ -153,6 +154,7 @@ async function restore(
   );
   const backup = required(last.backup);
   say(`backup ${backup.id} of ${backup.container} restored; it is ${ageOf(backup)} old`);
+  if (volumeInBackupName(backup.container) !== undefined) return;
   const info = await api.call("inspectContainer", { nameOrId: name || backup.container });
   await reportStart(api, info, { detach, output: "table" });
 }
@@ -169,10 +171,12 @@ export async function restoreBackups(wanted: string | undefined, options: Restor
     LONGEST_LIST_MS,
   );
   const { containers } = await api.call("listContainers", { node: "" });
-  const { leftOut, names } = planRestores(
-    backups,
-    containers.map(({ id, spec }) => ({ id, name: spec?.name ?? "" })),
-  );
+  const hasVolumes = backups.some(({ container }) => volumeInBackupName(container) !== undefined);
+  const { volumes } = hasVolumes ? await api.call("listVolumes", {}) : { volumes: [] };
+  const { leftOut, names } = planRestores(backups, [
+    ...containers.map(({ id, spec }) => ({ id, name: spec?.name ?? "" })),
+    ...volumes.map(({ volume }) => ({ id: "", name: backupNameOf(volume?.name ?? "") })),
+  ]);
   for (const line of leftOut) remark(line);
   const missing = withoutReplicas(names, outcomes);
   if (names.length === 0 && unreadable.length === 0 && outcomes.every(isLeftAlone))

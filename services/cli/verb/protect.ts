@@ -46,10 +46,7 @@ export async function protect(
   }));
   if (project !== "" && !(await api.call("listProjects", {})).projects.some(({ name }) => name === project))
     remark(`notice: there is no project ${project} yet`);
-  if (copies !== undefined)
-    remark(
-      `notice: volumes that exist keep their copies; 'godwit volume copies NAME ${copies}' changes those`,
-    );
+  if (copies === 1) remark("notice: volumes keep their replicas; 'godwit volume copies NAME 1' drops one");
   if (copies !== 2) return;
   const notices = (await api.call("listServices", {})).services.flatMap(({ spec }) =>
     spec && ["", projectOfSpec(spec.template)].includes(project) ? (failoverNotice(spec) ?? []) : [],

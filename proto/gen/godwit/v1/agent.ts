@@ -754,11 +754,15 @@ export interface DesiredAllocation {
     | RestoreOrder
     | undefined;
   /**
-   * The container was removed by an operator: delete everything of it. A container that is no longer listed
-   * at all was replaced elsewhere, or removed while this node was away, and its files are kept. Only for
-   * nodes with NodeInfo.keeps_copies.
+   * The container was removed by an operator: delete everything of it, unless it has data below its image's VOLUME. A
+   * container that is no longer listed at all was replaced elsewhere, or removed while this node was away, and its
+   * files are kept. Only for nodes with NodeInfo.keeps_copies.
    */
   discard: boolean;
+  /** With `discard`: it was an attempt of a job. Each run leaves such data, so that expires like other kept files. */
+  ofJob?:
+    | boolean
+    | undefined;
   /** For OWNER: id of the kept files on this node with which the container begins. Empty: none. */
   keptCopy: string;
   addresses?:
@@ -4652,6 +4656,7 @@ function createBaseDesiredAllocation(): DesiredAllocation {
     checkpoint: undefined,
     restore: undefined,
     discard: false,
+    ofJob: undefined,
     keptCopy: "",
     addresses: undefined,
     paused: undefined,
@@ -4707,6 +4712,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     }
     if (message.discard !== false) {
       writer.uint32(1840).bool(message.discard);
+    }
+    if (message.ofJob !== undefined) {
+      writer.uint32(40800).bool(message.ofJob);
     }
     if (message.keptCopy !== "") {
       writer.uint32(1850).string(message.keptCopy);
@@ -4862,6 +4870,14 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
             message.discard = reader.bool();
             continue;
           }
+          case 5100: {
+            if (tag !== 40800) {
+              break;
+            }
+
+            message.ofJob = reader.bool();
+            continue;
+          }
           case 231: {
             if (tag !== 1850) {
               break;
@@ -4951,6 +4967,11 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
       checkpoint: isSet(object.checkpoint) ? CheckpointOrder.fromJSON(object.checkpoint) : undefined,
       restore: isSet(object.restore) ? RestoreOrder.fromJSON(object.restore) : undefined,
       discard: isSet(object.discard) ? globalThis.Boolean(object.discard) : false,
+      ofJob: isSet(object.ofJob)
+        ? globalThis.Boolean(object.ofJob)
+        : isSet(object.of_job)
+        ? globalThis.Boolean(object.of_job)
+        : undefined,
       keptCopy: isSet(object.keptCopy)
         ? globalThis.String(object.keptCopy)
         : isSet(object.kept_copy)
@@ -5015,6 +5036,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     if (message.discard !== false) {
       obj.discard = message.discard;
     }
+    if (message.ofJob !== undefined) {
+      obj.ofJob = message.ofJob;
+    }
     if (message.keptCopy !== "") {
       obj.keptCopy = message.keptCopy;
     }
@@ -5064,6 +5088,7 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
       ? RestoreOrder.fromPartial(object.restore)
       : undefined;
     message.discard = object.discard ?? false;
+    message.ofJob = object.ofJob ?? undefined;
     message.keptCopy = object.keptCopy ?? "";
     message.addresses = (object.addresses !== undefined && object.addresses !== null)
       ? Addresses.fromPartial(object.addresses)

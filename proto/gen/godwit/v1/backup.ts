@@ -33,6 +33,14 @@ export interface BackupEnded {
   series?: BackupSeries | undefined;
 }
 
+/** The same for a volume that was backed up without a container. */
+export interface VolumeBackupEnded {
+  name: string;
+  volumeId: string;
+  backupId: string;
+  error: string;
+}
+
 /** The outcome of a container's last backup. */
 export interface LastBackup {
   endedAtMs: number;
@@ -144,6 +152,7 @@ export interface CopySnapshotResponse {
 
 export interface BackupInfo {
   id: string;
+  /** "volume/NAME" if it has only that volume. */
   container: string;
   takenAtMs: number;
   /** Size of the image, the files and the volumes, before the repository removes what is stored already. */
@@ -490,6 +499,131 @@ export const BackupEnded: MessageFns<BackupEnded> = {
     message.series = (object.series !== undefined && object.series !== null)
       ? BackupSeries.fromPartial(object.series)
       : undefined;
+    return message;
+  },
+};
+
+function createBaseVolumeBackupEnded(): VolumeBackupEnded {
+  return { name: "", volumeId: "", backupId: "", error: "" };
+}
+
+export const VolumeBackupEnded: MessageFns<VolumeBackupEnded> = {
+  encode(message: VolumeBackupEnded, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.volumeId !== "") {
+      writer.uint32(18).string(message.volumeId);
+    }
+    if (message.backupId !== "") {
+      writer.uint32(26).string(message.backupId);
+    }
+    if (message.error !== "") {
+      writer.uint32(34).string(message.error);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeBackupEnded {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeBackupEnded();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.volumeId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.backupId = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.error = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): VolumeBackupEnded {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      volumeId: isSet(object.volumeId)
+        ? globalThis.String(object.volumeId)
+        : isSet(object.volume_id)
+        ? globalThis.String(object.volume_id)
+        : "",
+      backupId: isSet(object.backupId)
+        ? globalThis.String(object.backupId)
+        : isSet(object.backup_id)
+        ? globalThis.String(object.backup_id)
+        : "",
+      error: isSet(object.error) ? globalThis.String(object.error) : "",
+    };
+  },
+
+  toJSON(message: VolumeBackupEnded): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.volumeId !== "") {
+      obj.volumeId = message.volumeId;
+    }
+    if (message.backupId !== "") {
+      obj.backupId = message.backupId;
+    }
+    if (message.error !== "") {
+      obj.error = message.error;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<VolumeBackupEnded>): VolumeBackupEnded {
+    return VolumeBackupEnded.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeBackupEnded>): VolumeBackupEnded {
+    const message = createBaseVolumeBackupEnded();
+    message.name = object.name ?? "";
+    message.volumeId = object.volumeId ?? "";
+    message.backupId = object.backupId ?? "";
+    message.error = object.error ?? "";
     return message;
   },
 };

@@ -18,7 +18,14 @@ import {
   HookPosition,
 } from "./access.ts";
 import { ApplicationPartsDropped, ApplicationRecord, ApplicationSet } from "./application.ts";
-import { BackupEnded, BackupHealth, BackupHealthNoted, ContainerReverted, LastBackup } from "./backup.ts";
+import {
+  BackupEnded,
+  BackupHealth,
+  BackupHealthNoted,
+  ContainerReverted,
+  LastBackup,
+  VolumeBackupEnded,
+} from "./backup.ts";
 import {
   Checkpoint,
   CheckpointFailed,
@@ -631,6 +638,7 @@ export interface Command {
     | { $case: "verifyMovesSet"; value: VerifyMovesSet }
     | { $case: "directMovesSet"; value: DirectMovesSet }
     | { $case: "backupHealthNoted"; value: BackupHealthNoted }
+    | { $case: "volumeBackupEnded"; value: VolumeBackupEnded }
     | { $case: "portsSettled"; value: PortsSettled }
     | { $case: "sleepSecretSet"; value: SleepSecretSet }
     | { $case: "sleepRequested"; value: SleepRequested }
@@ -1262,7 +1270,11 @@ export interface ServiceRolloutEnded {
   revision: number;
   failure: string;
   /** Id of the container that has failed, or empty if there is none. Absent: the revision does not record the failure. */
-  failedContainer?: string | undefined;
+  failedContainer?:
+    | string
+    | undefined;
+  /** The service does not roll back, whatever its policy is. */
+  pauses?: boolean | undefined;
 }
 
 /** Adds the last lines of the failed container to its revision. */
@@ -2545,6 +2557,9 @@ export const Command: MessageFns<Command> = {
       case "backupHealthNoted":
         BackupHealthNoted.encode(message.command.value, writer.uint32(4002).fork()).join();
         break;
+      case "volumeBackupEnded":
+        VolumeBackupEnded.encode(message.command.value, writer.uint32(40802).fork()).join();
+        break;
       case "portsSettled":
         PortsSettled.encode(message.command.value, writer.uint32(8802).fork()).join();
         break;
@@ -3586,6 +3601,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.decode(reader, reader.uint32()) };
             continue;
           }
+          case 5100: {
+            if (tag !== 40802) {
+              break;
+            }
+
+            message.command = { $case: "volumeBackupEnded", value: VolumeBackupEnded.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 1100: {
             if (tag !== 8802) {
               break;
@@ -4148,6 +4171,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backupHealthNoted) }
         : isSet(object.backup_health_noted)
         ? { $case: "backupHealthNoted", value: BackupHealthNoted.fromJSON(object.backup_health_noted) }
+        : isSet(object.volumeBackupEnded)
+        ? { $case: "volumeBackupEnded", value: VolumeBackupEnded.fromJSON(object.volumeBackupEnded) }
+        : isSet(object.volume_backup_ended)
+        ? { $case: "volumeBackupEnded", value: VolumeBackupEnded.fromJSON(object.volume_backup_ended) }
         : isSet(object.portsSettled)
         ? { $case: "portsSettled", value: PortsSettled.fromJSON(object.portsSettled) }
         : isSet(object.ports_settled)
@@ -4414,6 +4441,8 @@ export const Command: MessageFns<Command> = {
       obj.directMovesSet = DirectMovesSet.toJSON(message.command.value);
     } else if (message.command?.$case === "backupHealthNoted") {
       obj.backupHealthNoted = BackupHealthNoted.toJSON(message.command.value);
+    } else if (message.command?.$case === "volumeBackupEnded") {
+      obj.volumeBackupEnded = VolumeBackupEnded.toJSON(message.command.value);
     } else if (message.command?.$case === "portsSettled") {
       obj.portsSettled = PortsSettled.toJSON(message.command.value);
     } else if (message.command?.$case === "sleepSecretSet") {
@@ -5203,6 +5232,12 @@ export const Command: MessageFns<Command> = {
       case "backupHealthNoted": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "backupHealthNoted", value: BackupHealthNoted.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "volumeBackupEnded": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "volumeBackupEnded", value: VolumeBackupEnded.fromPartial(object.command.value) };
         }
         break;
       }
@@ -12769,7 +12804,7 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
 };
 
 function createBaseServiceRolloutEnded(): ServiceRolloutEnded {
-  return { name: "", revision: 0, failure: "", failedContainer: undefined };
+  return { name: "", revision: 0, failure: "", failedContainer: undefined, pauses: undefined };
 }
 
 export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
@@ -12785,6 +12820,9 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
     }
     if (message.failedContainer !== undefined) {
       writer.uint32(16002).string(message.failedContainer);
+    }
+    if (message.pauses !== undefined) {
+      writer.uint32(40800).bool(message.pauses);
     }
     return writer;
   },
@@ -12834,6 +12872,14 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
             message.failedContainer = reader.string();
             continue;
           }
+          case 5100: {
+            if (tag !== 40800) {
+              break;
+            }
+
+            message.pauses = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12856,6 +12902,7 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
         : isSet(object.failed_container)
         ? globalThis.String(object.failed_container)
         : undefined,
+      pauses: isSet(object.pauses) ? globalThis.Boolean(object.pauses) : undefined,
     };
   },
 
@@ -12873,6 +12920,9 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
     if (message.failedContainer !== undefined) {
       obj.failedContainer = message.failedContainer;
     }
+    if (message.pauses !== undefined) {
+      obj.pauses = message.pauses;
+    }
     return obj;
   },
 
@@ -12885,6 +12935,7 @@ export const ServiceRolloutEnded: MessageFns<ServiceRolloutEnded> = {
     message.revision = object.revision ?? 0;
     message.failure = object.failure ?? "";
     message.failedContainer = object.failedContainer ?? undefined;
+    message.pauses = object.pauses ?? undefined;
     return message;
   },
 };

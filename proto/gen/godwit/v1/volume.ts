@@ -6,6 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { LastBackup } from "./backup.ts";
 import { FileEdits, SourceFile, SourceFiles } from "./source.ts";
 import { Image } from "./spec.ts";
 
@@ -124,7 +125,11 @@ export interface Volume {
     | number
     | undefined;
   /** The file system that new copies get: "btrfs" or "xfs". Absent: btrfs. */
-  fileSystem?: string | undefined;
+  fileSystem?:
+    | string
+    | undefined;
+  /** Its last backup without a container. */
+  lastBackup?: LastBackup | undefined;
 }
 
 export interface VolumeMove {
@@ -499,6 +504,7 @@ function createBaseVolume(): Volume {
     keptCopy: undefined,
     rewoundAtMs: undefined,
     fileSystem: undefined,
+    lastBackup: undefined,
   };
 }
 
@@ -554,6 +560,9 @@ export const Volume: MessageFns<Volume> = {
     }
     if (message.fileSystem !== undefined) {
       writer.uint32(5122).string(message.fileSystem);
+    }
+    if (message.lastBackup !== undefined) {
+      LastBackup.encode(message.lastBackup, writer.uint32(40802).fork()).join();
     }
     return writer;
   },
@@ -707,6 +716,14 @@ export const Volume: MessageFns<Volume> = {
             message.fileSystem = reader.string();
             continue;
           }
+          case 5100: {
+            if (tag !== 40802) {
+              break;
+            }
+
+            message.lastBackup = LastBackup.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -770,6 +787,11 @@ export const Volume: MessageFns<Volume> = {
         : isSet(object.file_system)
         ? globalThis.String(object.file_system)
         : undefined,
+      lastBackup: isSet(object.lastBackup)
+        ? LastBackup.fromJSON(object.lastBackup)
+        : isSet(object.last_backup)
+        ? LastBackup.fromJSON(object.last_backup)
+        : undefined,
     };
   },
 
@@ -826,6 +848,9 @@ export const Volume: MessageFns<Volume> = {
     if (message.fileSystem !== undefined) {
       obj.fileSystem = message.fileSystem;
     }
+    if (message.lastBackup !== undefined) {
+      obj.lastBackup = LastBackup.toJSON(message.lastBackup);
+    }
     return obj;
   },
 
@@ -853,6 +878,9 @@ export const Volume: MessageFns<Volume> = {
     message.keptCopy = object.keptCopy ?? undefined;
     message.rewoundAtMs = object.rewoundAtMs ?? undefined;
     message.fileSystem = object.fileSystem ?? undefined;
+    message.lastBackup = (object.lastBackup !== undefined && object.lastBackup !== null)
+      ? LastBackup.fromPartial(object.lastBackup)
+      : undefined;
     return message;
   },
 };
