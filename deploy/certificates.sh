@@ -4,13 +4,14 @@
 # is made first if it does not exist. ADDRESSes are the IP addresses and names at which NAME can be reached. Keep
 # ca.key away from the hosts: whoever has it can impersonate any of them.
 #   --operator: for a person or a script that gives orders to the API. It cannot be used by a server.
+#     It has only the roles that 'godwit access set cert:NAME' gives it.
 #   --host: for a machine, whether it runs containers, nats-server or the API. The API takes no orders from it.
 # Without either, the certificate does not say its role, and the API refuses it if NAME is a node's name or "nats".
 set -euo pipefail
-unit= usage=serverAuth,clientAuth
+unit="/OU=Godwit needs roles" usage=serverAuth,clientAuth
 case ${1-} in
   --host) unit="/OU=Godwit host"; shift ;;
-  --operator) unit="/OU=Godwit operator" usage=clientAuth; shift ;;
+  --operator) unit="/OU=Godwit operator$unit" usage=clientAuth; shift ;;
 esac
 [ $# -ge 2 ] || { echo "usage: certificates.sh [--host|--operator] FOLDER NAME ADDRESS…" >&2; exit 2; }
 folder=$1 name=$2; shift 2

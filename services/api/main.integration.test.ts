@@ -153,7 +153,9 @@ test("certificates that will expire are warnings and metrics, and expired ones a
   ];
   const expired = await make("ben", 0);
   const [address, metricsListen] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-  await startProcess({ ...configFor(nats.url), natsTls, tls: natsTls, listen: [address], metricsListen });
+  const socket = `unix:${folder}/root.sock`;
+  const listen = [address, socket];
+  await startProcess({ ...configFor(nats.url), natsTls, tls: natsTls, listen, metricsListen });
   const statusAs = ({ caFile, certFile, keyFile }: TlsFiles, api = address) =>
     runCommand(["--api", api, "status"], {
       timeoutMs: 30_000,
@@ -172,6 +174,9 @@ test("certificates that will expire are warnings and metrics, and expired ones a
   await expect
     .poll(() => host.request(reportSubject("n1"), Report.encode(report).finish()).then(metrics), PATIENT)
     .toContain('godwit_certificate_expiry_timestamp_seconds{holder="node n1"} 86400\n');
+  await runCommand(["--api", socket, "access", "set", "cert:anna", "--role", "viewer"], {
+    timeoutMs: 30_000,
+  });
   const { stdout } = await statusAs(anna);
   expect(stdout).toContain("the certificate of node n1 expired on 1970-01-02");
   expect(stdout).toMatch(

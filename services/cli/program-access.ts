@@ -12,7 +12,7 @@ const DAY_SECONDS = 86_400;
 
 const verbs = () => import("./verb/access.ts");
 
-const roleOption = (): Option =>
+export const roleOption = (): Option =>
   new Option(
     "--role <role[:project]>",
     "admin, operator, viewer, or one right: run, move, logs, exec, files, checkpoint, secrets, hosts; can be repeated",
@@ -78,8 +78,9 @@ export function addAccessVerbs(program: Command): void {
     .action(lazily<[string]>(async () => (await verbs()).revoke));
   access
     .command("rm")
-    .description("forget a name: a certificate then has the roles of cert:*, a user those of the groups")
+    .description("forget a name; one that could then inherit roles stays, with none")
     .argument(...SUBJECT)
+    .option("--inherit", "give a certificate the roles of cert:*, and a user those of the groups")
     .addOption(apiOption())
     .action(lazily<[string]>(async () => (await verbs()).removeAccess));
   access

@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import { EXIT, ExitWith } from "./failure.ts";
 import type { OutputFormat } from "./output.ts";
 import { parseDurationMs } from "../../shared/text/quantity.ts";
+import { roleOption } from "./program-access.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
 const verbs = () => import("../machine/verbs.ts");
@@ -144,8 +145,9 @@ export function addMachineVerbs(program: Command): void {
     .description("manage certificates: create, renew, replace-authority");
   certificate
     .command("create")
-    .description("make an operator's certificate, on a control machine")
+    .description("make an operator's certificate, on a control machine; a new name needs --role")
     .argument("<name>")
+    .addOption(roleOption().makeOptionMandatory(false))
     .option("--out <folder>", "where the files go (default: the current folder)", ".")
     .action(
       async (name: string, _: unknown, self: Command) =>

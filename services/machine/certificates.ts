@@ -2,11 +2,16 @@
 
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 
 import { GodwitError } from "../../shared/error.ts";
 import { DAY_MS, HOW_TO_RENEW } from "../../shared/net/expiry-words.ts";
 import { isName } from "../../proto/contract/ids.ts";
+import { grantsText, grantText } from "../../proto/contract/rights.ts";
+import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
 import { CERTIFICATE_DAYS, newKey, sign } from "../api/membership/authority.ts";
+import type { ApiClient } from "../client/api-client.ts";
+import { askApi } from "./cluster.ts";
 import { ask, patiently } from "./control-client.ts";
 import { CONTROL_PAIRS, readRole, signOwn } from "./control/role.ts";
 import { isControlMachine, pairOf, readMembership, store } from "./files.ts";
@@ -49,7 +54,32 @@ export async function renew(isForced: boolean): Promise<string[]> {
 }
 
 /** Writes ca.crt, NAME.crt and NAME.key into the folder. */
-export async function createOperator(name: string, folder: string): Promise<void> {
+/**
+ * Returns the roles of the name. All certificates of one name share them, so a new one must not change them: that
+ * would bring a revoked certificate back.
+ */
+export async function settleRoles(
+  api: ApiClient,
+  name: string,
+  given: Grant[] | undefined,
+): Promise<Grant[]> {
+  const subject = `cert:${name}`;
+  const known = (await api.call("listAccess", {})).bindings.find((one) => one.subject === subject)?.grants;
+  if (known === undefined) {
+    if (given === undefined)
+      throw new GodwitError("invalid", `say with --role what ${subject} may do, such as --role admin`);
+    return (await api.call("setAccess", { subject, grants: given })).grants;
+  }
+  if (given !== undefined && !isDeepStrictEqual(new Set(given.map(grantText)), new Set(known.map(grantText))))
+    throw new GodwitError(
+      "exists",
+      `${subject} has other roles (${grantsText(known)}), which all its certificates share: choose another name, or change them with 'godwit access set'`,
+    );
+  return known;
+}
+
+/** Returns the certificate's roles. */
+export async function createOperator(name: string, folder: string, roles?: Grant[]): Promise<Grant[]> {
   if (!isName(name) || name === "ca")
     throw new GodwitError("invalid", "use a name of lower-case letters, digits and dashes");
   if (!isControlMachine())
@@ -59,7 +89,10 @@ export async function createOperator(name: string, folder: string): Promise<void
   const key = newKey();
   const certificate = await sign(pairOf("ca"), createPublicKey(key), { role: "operator", name });
   mkdirSync(folder, { recursive: true });
+  // The roles come first, because an API of 0.4 takes a certificate without any for an admin's.
+  const grants = await askApi((api) => settleRoles(api, name, roles));
   writeFileSync(`${folder}/${name}.key`, key, { mode: 0o600, flag: "wx" });
   writeFileSync(`${folder}/${name}.crt`, certificate);
   writeFileSync(`${folder}/ca.crt`, readFileSync(pairOf("ca").certFile));
+  return grants;
 }

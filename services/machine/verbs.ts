@@ -10,6 +10,8 @@ import { parseAgentConfig, readAgentConfig } from "../../agent/config.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { parseToken } from "../../proto/contract/join-token.ts";
+import { grantsText } from "../../proto/contract/rights.ts";
+import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
 import { parseConfig } from "../api/config.ts";
 import { newKey, selfSigned } from "../api/membership/authority.ts";
 import { EXIT, ExitWith } from "../cli/failure.ts";
@@ -215,10 +217,13 @@ export async function renewCertificates({ force }: { readonly force: boolean }):
   }
 }
 
-export async function createCertificate(name: string, { out }: { readonly out: string }): Promise<void> {
+export async function createCertificate(
+  name: string,
+  { out, role }: { readonly out: string; readonly role?: Grant[] },
+): Promise<void> {
   checkRoot();
   const folder = resolve(out);
-  await createOperator(name, folder);
+  remark(`cert:${name}: ${grantsText(await createOperator(name, folder, role))}`);
   const apis = readMembership()?.hosts.map((address) => `${address}:${PORTS.api}`) ?? [];
   say(`export GODWIT_API=${apis.join()} GODWIT_TLS_CA=${folder}/ca.crt`);
   say(`export GODWIT_TLS_CERT=${folder}/${name}.crt GODWIT_TLS_KEY=${folder}/${name}.key`);

@@ -154,10 +154,12 @@ async function upgrade(control: Machine): Promise<void> {
 }
 
 async function replaceAuthority(control: Machine, host: Machine): Promise<void> {
-  const useApi = `${await control.sh("godwit certificate create thief --out /root/stolen")}godwit ps`;
+  const useApi = `${await control.sh("godwit certificate create thief --role admin --out /root/stolen")}godwit ps`;
   await control.sh(useApi);
   await control.sh(disasters.line("godwit certificate replace-authority"));
-  await control.sh(`${await control.sh(disasters.line("godwit certificate create anna"))}godwit ps`);
+  await control.sh(
+    `${await control.sh(disasters.line("godwit certificate create anna --role admin"))}godwit ps`,
+  );
   expect((await control.try(useApi.replace("/root/stolen/ca.crt", "/etc/godwit/tls/ca.crt"))).code).not.toBe(
     0,
   );

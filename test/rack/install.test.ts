@@ -32,7 +32,7 @@ async function expectRefusals(control: Machine, other: Machine, usedToken: strin
 }
 
 async function expectAccess(control: Machine, host: Machine): Promise<void> {
-  const settings = await control.sh(manual("godwit certificate create anna"));
+  const settings = await control.sh(manual("godwit certificate create anna --role admin"));
   for (const file of ["ca.crt", "anna.crt", "anna.key"])
     copyFileSync(`${control.root}/root/${file}`, `${host.root}/root/${file}`);
   expect(await host.sh(`${settings}\ngodwit ps`)).toContain("cache");

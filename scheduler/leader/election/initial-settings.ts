@@ -1,6 +1,8 @@
 /** The settings of a new cluster. Clusters of earlier versions keep their behaviour until an operator sets these. */
 
 import { USUAL_DEADLINE_SECONDS } from "../../../proto/contract/leaving.ts";
+import { ANY_CERTIFICATE } from "../../../proto/contract/rights.ts";
+import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { RECOMMENDED_LIMITS } from "../../resources/limits/commands.ts";
@@ -13,6 +15,7 @@ export const initialSettings = (logVersion: number): Command[] =>
     : [
         command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } }),
         command("connectivitySet", { isolation: true, entry: undefined }),
+        command("bindingSet", { binding: Binding.create({ subject: ANY_CERTIFICATE }) }),
         ...(logVersion < SINCE.v0_3
           ? []
           : [command("shutdownDrainSet", { deadlineSeconds: USUAL_DEADLINE_SECONDS })]),

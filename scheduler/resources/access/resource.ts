@@ -1,12 +1,12 @@
 /** Access: the rights of names, the audit trail, and the positions of hooks. */
 
-import { foldedSubject } from "../../../proto/contract/rights.ts";
-import type {
-  AuditRecord,
-  AuditSegment,
+import { ANY_CERTIFICATE, foldedSubject } from "../../../proto/contract/rights.ts";
+import {
+  type AuditRecord,
+  type AuditSegment,
   Binding,
-  CallEnded,
-  HookAdvanced,
+  type CallEnded,
+  type HookAdvanced,
 } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
@@ -36,8 +36,21 @@ export class AccessOperations extends Operations {
     );
   }
 
-  async remove(subject: string): Promise<void> {
-    await this.#changeAll(subject, (one) => command("bindingRemoved", { subject: one }));
+  /** Never adds rights, unless `inherit` asks for that: a name that could inherit some is kept, without roles. */
+  async remove(subject: string, inherit = false): Promise<void> {
+    const isKept = subject === ANY_CERTIFICATE || (!inherit && this.#couldInherit(subject));
+    if (isKept && this.bindingOf(subject) !== undefined) await this.set(Binding.create({ subject }));
+    else await this.#changeAll(subject, (one) => command("bindingRemoved", { subject: one }));
+  }
+
+  /** Only a caller's credential tells its groups, or whether it is a certificate from before 0.5. So this assumes the most. */
+  #couldInherit(subject: string): boolean {
+    const { bindings } = this.cluster.state;
+    if (subject.startsWith("cert:")) return bindings[ANY_CERTIFICATE]?.grants.length !== 0;
+    return (
+      subject.startsWith("user:") &&
+      Object.values(bindings).some((one) => one.subject.startsWith("group:") && one.grants.length > 0)
+    );
   }
 
   /** The effective binding is changed last, so that an interrupted removal does not bring older roles back. */

@@ -1,11 +1,13 @@
 /** Tests tokens, certificates, logins, the audit trail and secrets, through the command and the library. */
 
+import { createPublicKey } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 
 import { jetstreamManager } from "@nats-io/jetstream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import { hashOfRecord } from "../../../proto/contract/audit-chain.ts";
+import { parseGrant } from "../../../proto/contract/rights.ts";
 import { LOG_STREAM } from "../../../proto/contract/subjects.ts";
 import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
@@ -15,6 +17,9 @@ import { bindingSet } from "../../../scheduler/resources/access/commands.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import type { ApplyContext } from "../../../scheduler/state/rejection.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
+import { mustRun } from "../../../shared/programs/command.ts";
+import { settleRoles } from "../../machine/certificates.ts";
+import { newKey, sign } from "../membership/authority.ts";
 import { tarOf } from "../image/testing/archives.ts";
 import { apiAddresses } from "../../client/address.ts";
 import { ApiClient, messagesOf } from "../../client/api-client.ts";
@@ -128,17 +133,46 @@ describe("certificates", () => {
     env: { GODWIT_TLS_CERT: `${folder}/${name}.crt`, GODWIT_TLS_KEY: `${folder}/${name}.key` },
   });
 
-  test("an operator's certificate is an admin's until a binding says otherwise", async () => {
+  test("a certificate has only the roles that it is given, and removing its name adds none", async () => {
     await makeCertificate("--operator", api.folder, "alice");
     const whoAmI = async () => (await api.cli(["whoami"], envOf(api.folder, "alice"))).stdout;
-    expect(await whoAmI()).toBe("cert:alice: admin\n");
-    await api.cli(["access", "set", "cert:*", "--role", "viewer"]);
-    expect(await whoAmI()).toBe("cert:alice: viewer\n");
-    await api.cli(["access", "revoke", "cert:alice"]);
     expect((await api.cli(["ps"], envOf(api.folder, "alice"))).stderr).toContain(
       'lacks the right "view"; its roles: none',
     );
-    expect((await api.cli(["access", "rm", "cert:alice"])).stdout).toContain("its roles are now: viewer");
+    await api.cli(["access", "set", "cert:*", "--role", "viewer"]);
+    expect(await whoAmI()).toBe("cert:alice: viewer\n");
+    await api.cli(["access", "revoke", "cert:alice"]);
+    expect((await api.cli(["access", "rm", "cert:alice"])).stdout).toBe("cert:alice revoked\n");
+    expect(await whoAmI()).toBe("cert:alice: none\n");
+    expect((await api.cli(["access", "rm", "--inherit", "cert:alice"])).stdout).toContain("now: viewer");
+  });
+
+  test("in an upgraded cluster, only certificates from before 0.5 are admins without a binding", async () => {
+    const authority = { certFile: api.caFile, keyFile: `${api.folder}/ca.key` };
+    await makeCertificate("--operator", api.folder, "scripted");
+    await makeCertificate(api.folder, "plain");
+    const key = newKey();
+    for (const name of ["signed", "older"]) writeFileSync(`${api.folder}/${name}.key`, key);
+    const signed = await sign(authority, createPublicKey(key), { role: "operator", name: "signed" });
+    writeFileSync(`${api.folder}/signed.crt`, signed);
+    await mustRun("openssl", [
+      ...["req", "-x509", "-subj", "/OU=Godwit operator/CN=older", "-key", `${api.folder}/older.key`],
+      ...["-CA", authority.certFile, "-CAkey", authority.keyFile, "-out", `${api.folder}/older.crt`],
+    ]);
+    // Only the log of a new cluster starts with this binding.
+    Reflect.deleteProperty(cluster.scheduler.state().bindings, "cert:*");
+    const roles = { older: "admin", signed: "none", scripted: "none", plain: "none" };
+    for (const [name, role] of Object.entries(roles))
+      expect((await api.cli(["whoami"], envOf(api.folder, name))).stdout).toBe(`cert:${name}: ${role}\n`);
+  });
+
+  test("a new certificate's name needs roles, and one that has some keeps them", async () => {
+    using client = new ApiClient(apiAddresses(api.socket, {}), {});
+    const [admin, viewer] = [[parseGrant("admin")], [parseGrant("viewer")]];
+    await expect(settleRoles(client, "dora", undefined)).rejects.toThrow("--role");
+    for (const given of [viewer, viewer, undefined])
+      expect(await settleRoles(client, "dora", given)).toEqual(viewer);
+    await expect(settleRoles(client, "dora", admin)).rejects.toThrow("has other roles (viewer)");
   });
 
   test("a certificate of another authority opens nothing", async () => {
@@ -208,7 +242,7 @@ describe("revocations", () => {
         atMs,
       } as ApplyContext);
     expect(await rolesOf("Lou@Example.org")).toEqual([]);
-    await api.root.removeAccess({ subject: "user:LOU@example.org" });
+    await api.root.removeAccess({ subject: "user:LOU@example.org", inherit: true });
     expect(Object.keys(cluster.scheduler.state().bindings).join()).not.toMatch(/lou@/i);
   });
 

@@ -14,7 +14,7 @@ import { grantsText } from "../../../proto/contract/rights.ts";
 import { LoginService } from "../../../proto/gen/godwit/v1/login.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { LeaderGate } from "../leader-gate.ts";
-import { ROLES } from "../membership/authority.ts";
+import { NEEDS_ROLES, ROLES } from "../membership/authority.ts";
 import { statusOf } from "../status.ts";
 import { type Identity, refusalOf } from "./certificates.ts";
 import { type Credential, credentialOfToken, type Standing, standingOf, subjectOf } from "./credential.ts";
@@ -204,9 +204,10 @@ export class Callers {
     const refusal = refusalOf(certificate, this.#options.scheduler.state());
     if (refusal !== undefined) throw new GodwitError("denied", refusal);
     const name = [certificate.subject.CN ?? ""].flat().join();
-    return [certificate.subject.OU].flat().includes(ROLES.control)
+    const units = [certificate.subject.OU].flat();
+    return units.includes(ROLES.control)
       ? { kind: "root", name: `control:${name}` }
-      : { kind: "cert", name };
+      : { kind: "cert", name, isAdminByDefault: !units.includes(NEEDS_ROLES) };
   }
 }
 

@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import { pino } from "pino";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NatsServer } from "../../../test/support/nats-server.ts";
+import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { runCommand, type CommandResult } from "../../cli/testing/run-command.ts";
 import { LayerStore } from "../image/layer-store.ts";
@@ -39,6 +40,7 @@ beforeAll(async () => {
   for (const name of ["alice", "n1", "nats", "nats-2", "rack7", "n8"]) await make(folder, name, "127.0.0.1");
   await make("--operator", join(folder), "nats-admin");
   await make("--host", folder, "n99", "10.0.0.99");
+  await cluster.scheduler.access.set(Binding.create({ subject: "cert:*", grants: [{ role: "viewer" }] }));
   const certificateFingerprint = new X509Certificate(readFileSync(join(folder, "rack7.crt"))).fingerprint256;
   cluster.stack.use(await SimulatedAgent.start(url, "n7", { info: { certificateFingerprint } }));
   await cluster.until("n7 to join", () => cluster.scheduler.state().nodes["n7"] !== undefined);

@@ -10,7 +10,12 @@ import type { Scheduler } from "../../../scheduler/mod.ts";
 export type Credential =
   /** The API's own socket, and control machines. They could rewrite the log anyway, so no binding limits them. */
   | { readonly kind: "root"; readonly name: string }
-  | { readonly kind: "cert"; readonly name: string }
+  | {
+      readonly kind: "cert";
+      readonly name: string;
+      /** It was made before 0.5, when a certificate was an admin's unless a binding said otherwise. */
+      readonly isAdminByDefault: boolean;
+    }
   | { readonly kind: "token"; readonly name: string; readonly secretHash: string }
   | {
       readonly kind: "user";
@@ -52,8 +57,10 @@ export function standingOf(
   switch (credential.kind) {
     case "root":
       return { grants: EVERYTHING, expiresAtMs: 0 };
-    case "cert":
-      return { grants: (own ?? access.bindingOf(ANY_CERTIFICATE))?.grants ?? EVERYTHING, expiresAtMs: 0 };
+    case "cert": {
+      const given = (own ?? access.bindingOf(ANY_CERTIFICATE))?.grants;
+      return { grants: given ?? (credential.isAdminByDefault ? EVERYTHING : []), expiresAtMs: 0 };
+    }
     case "token":
       if (own?.secretHash !== credential.secretHash)
         throw new GodwitError("unauthenticated", "the token is not known, or was revoked");

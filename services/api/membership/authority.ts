@@ -9,6 +9,8 @@ import { mustRun } from "../../../shared/programs/command.ts";
 
 /** Roles as they stand in the subject's organisational unit. */
 export const ROLES = { operator: "Godwit operator", host: "Godwit host", control: "Godwit control" } as const;
+/** A further unit in each certificate since 0.5 that may open the API. Earlier ones are admins unless a binding says otherwise. */
+export const NEEDS_ROLES = "Godwit needs roles";
 export const CERTIFICATE_DAYS = 365;
 const AUTHORITY_DAYS = 20 * 365;
 
@@ -59,8 +61,9 @@ export async function sign(
   ];
   await writeFile(`${folder.path}/extensions`, extensions.join("\n"));
   await writeFile(`${folder.path}/key`, publicKey.export({ type: "spki", format: "pem" }));
+  const units = role === "operator" ? `/OU=${ROLES[role]}/OU=${NEEDS_ROLES}` : `/OU=${ROLES[role]}`;
   const { stdout } = await openssl([
-    ...["x509", "-new", "-subj", `/OU=${ROLES[role]}/CN=${name}`, "-force_pubkey", `${folder.path}/key`],
+    ...["x509", "-new", "-subj", `${units}/CN=${name}`, "-force_pubkey", `${folder.path}/key`],
     ...["-CA", authority.certFile, "-CAkey", authority.keyFile, "-days", String(CERTIFICATE_DAYS)],
     ...["-set_serial", `0x${randomBytes(16).toString("hex")}`, "-extfile", `${folder.path}/extensions`],
   ]);

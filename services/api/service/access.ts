@@ -74,8 +74,8 @@ export class AccessService {
     return this.#shown(subject);
   }
 
-  async remove({ subject }: AccessRef): Promise<AccessRef> {
-    await this.#parts.scheduler.access.remove(subject);
+  async remove({ inherit, subject }: AccessRef): Promise<AccessRef> {
+    await this.#parts.scheduler.access.remove(subject, inherit);
     this.#parts.callers.review();
     return { subject };
   }

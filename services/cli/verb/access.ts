@@ -1,7 +1,7 @@
 /** `whoami`, `token` and `access`. */
 
 import { GodwitError } from "../../../shared/error.ts";
-import { ANY_CERTIFICATE, grantsText, grantText } from "../../../proto/contract/rights.ts";
+import { ANY_CERTIFICATE, foldedSubject, grantsText, grantText } from "../../../proto/contract/rights.ts";
 import { Binding, type Grant } from "../../../proto/gen/godwit/v1/access.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
@@ -70,7 +70,7 @@ export async function listAccess(prefix: string, options: Options): Promise<void
     !bindings.some(({ subject }) => subject === ANY_CERTIFICATE)
   )
     remark(
-      `Other operators' certificates are admins; "godwit access revoke '${ANY_CERTIFICATE}'" ends that.`,
+      `Other operators' certificates from before 0.5 are admins; "godwit access revoke '${ANY_CERTIFICATE}'" ends that.`,
     );
 }
 
@@ -102,14 +102,27 @@ export async function revoke(
   for (const note of notes) remark(note);
 }
 
-export async function removeAccess(subject: string, options: Pick<Options, "api">): Promise<void> {
+export async function removeAccess(
+  subject: string,
+  options: Pick<Options, "api"> & { readonly inherit?: true },
+): Promise<void> {
   using api = await connectApi(options.api);
+  await api.call("removeAccess", { subject, inherit: options.inherit });
   const access = await api.call("listAccess", {});
-  await api.call("removeAccess", { subject });
-  const others = access.bindings.find((one) => one.subject === ANY_CERTIFICATE && one.subject !== subject);
+  if (access.bindings.some((one) => foldedSubject(one.subject) === foldedSubject(subject))) {
+    say(`${subject} revoked`);
+    if (subject !== ANY_CERTIFICATE)
+      remark(
+        "It stays listed without roles, because it could otherwise inherit some; --inherit allows that.",
+      );
+    return;
+  }
+  const others = access.bindings.find((one) => one.subject === ANY_CERTIFICATE);
+  const isCertificate = subject.startsWith("cert:");
   say(
-    `${subject} removed${subject.startsWith("cert:") ? `; its roles are now: ${others ? grantsText(others.grants) : "admin"}` : ""}`,
+    `${subject} removed${isCertificate ? `; its roles are now: ${others ? grantsText(others.grants) : "admin"}` : ""}`,
   );
+  if (isCertificate && others === undefined) remark("A certificate that 0.5 or later has made has none.");
   if (subject.startsWith("user:") && groupsWithRoles(access).length > 0)
     remark("This person now has the roles of their groups; 'godwit access revoke' takes those too.");
 }

@@ -181,6 +181,11 @@ export interface SetAccessRequest {
 
 export interface AccessRef {
   subject: string;
+  /**
+   * Lets a certificate have the roles of "cert:*" afterwards, and a user those of the groups. Without this, a name that
+   * could inherit any role stays, with none.
+   */
+  inherit?: boolean | undefined;
 }
 
 export interface ListAccessRequest {
@@ -2487,13 +2492,16 @@ export const SetAccessRequest: MessageFns<SetAccessRequest> = {
 };
 
 function createBaseAccessRef(): AccessRef {
-  return { subject: "" };
+  return { subject: "", inherit: undefined };
 }
 
 export const AccessRef: MessageFns<AccessRef> = {
   encode(message: AccessRef, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.subject !== "") {
       writer.uint32(10).string(message.subject);
+    }
+    if (message.inherit !== undefined) {
+      writer.uint32(16).bool(message.inherit);
     }
     return writer;
   },
@@ -2519,6 +2527,14 @@ export const AccessRef: MessageFns<AccessRef> = {
             message.subject = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.inherit = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2532,13 +2548,19 @@ export const AccessRef: MessageFns<AccessRef> = {
   },
 
   fromJSON(object: any): AccessRef {
-    return { subject: isSet(object.subject) ? globalThis.String(object.subject) : "" };
+    return {
+      subject: isSet(object.subject) ? globalThis.String(object.subject) : "",
+      inherit: isSet(object.inherit) ? globalThis.Boolean(object.inherit) : undefined,
+    };
   },
 
   toJSON(message: AccessRef): unknown {
     const obj: any = {};
     if (message.subject !== "") {
       obj.subject = message.subject;
+    }
+    if (message.inherit !== undefined) {
+      obj.inherit = message.inherit;
     }
     return obj;
   },
@@ -2549,6 +2571,7 @@ export const AccessRef: MessageFns<AccessRef> = {
   fromPartial(object: DeepPartial<AccessRef>): AccessRef {
     const message = createBaseAccessRef();
     message.subject = object.subject ?? "";
+    message.inherit = object.inherit ?? undefined;
     return message;
   },
 };
