@@ -27,7 +27,9 @@ test.for<[images: string[], given: string, found: string | undefined]>([
   [["shop/redis:latest of shop", "redis"], "redis", "redis"],
   [["blog/app of blog"], "blog/app:latest", "blog/app"],
   [["blog/app of blog"], "docker.io/blog/app", undefined],
-  [["library/redis of library", "redis:latest of blog"], "redis", undefined],
+  [["library/redis of library"], "redis", undefined],
+  [["redis:latest of blog"], "redis", "redis:latest"],
+  [["docker.io/redis", "redis:latest of blog"], "redis", "docker.io/redis"],
 ])("among %j, the project shop's %s is %s", ([images, given, found]) => {
   const all = images.map((text, importedAtMs) => {
     const [name = "", project] = text.split(" of ");

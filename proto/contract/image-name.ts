@@ -63,6 +63,8 @@ export function imageCalled<T extends NamedImage>(
     (image) => image.name === given,
     (image) => isOwn(image) && shortestImageName(withinProject(image)) === shortest,
     (image) => image.project === undefined && shortestImageName(image.name) === shortest,
+    // Only those who may run things everywhere can give a project's image a name without the project.
+    (image) => withinProject(image) === image.name && shortestImageName(image.name) === shortest,
     // A project that is called "library" must not supply everybody's "redis", so only the tag may differ here.
     (image) =>
       (isOwn(image) || withinProject(image) !== image.name) &&

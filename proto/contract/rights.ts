@@ -47,6 +47,13 @@ export const projectsWith = (grants: readonly Grant[], right: Right): string[] =
   ...new Set(grants.filter((grant) => gives(grant, right)).map(({ project }) => project)),
 ];
 
+/** Whether somebody who runs a container in `project` may give it an image of `owner`. That lets them read its files. */
+export const mayRunImagesOf = (
+  grants: readonly Grant[],
+  owner: string | undefined,
+  project: string,
+): boolean => owner === project || hasRight(grants, "run", owner) || hasRight(grants, "files", owner);
+
 export const grantText = ({ project, role }: Grant): string => (project === "" ? role : `${role}:${project}`);
 export const grantsText = (grants: readonly Grant[]): string => grants.map(grantText).join(", ") || "none";
 

@@ -18,4 +18,7 @@ test("the log gets the id of a pulled image only when all schedulers keep it", (
     undefined,
     "id",
   ]);
+  const layered = Image.create({ pulledLayers: { digests: ["digest"] } });
+  expect(imageForAll(layered, SINCE.v0_4).pulledLayers).toBeUndefined();
+  expect(imageForAll(layered, SINCE.v0_5)).toEqual(layered);
 });

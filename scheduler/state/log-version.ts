@@ -102,7 +102,11 @@ export const checkKnownToAll = (given: Partial<ContainerSpec>, logVersion: numbe
 /** Leaves out those parts of an image that some scheduler would drop. Before 0.2, nobody is limited to a project. */
 export const imageForAll = (given: Image, logVersion: number): Image => {
   if (logVersion >= SINCE.v0_5) return given;
-  const image = { ...given, config: given.config && { ...given.config, forBuilds: undefined } };
+  const image = {
+    ...given,
+    pulledLayers: undefined,
+    config: given.config && { ...given.config, forBuilds: undefined },
+  };
   if (logVersion >= SINCE.v0_4) return image;
   if (logVersion >= SINCE.v0_2) return { ...image, pulledId: undefined, build: undefined };
   const config = image.config && { ...image.config, volumes: [], exposedPorts: [], health: undefined };

@@ -1,8 +1,13 @@
-/** Has skopeo download an image, or the layers of it that are still needed, into an OCI layout. */
+/**
+ * Has skopeo download an image, or the layers of it that are still needed, into an OCI layout. Each run of skopeo fetches
+ * the manifest, which registries count against their limit of pulls. So a pull takes one run.
+ */
 
 import { createHash } from "node:crypto";
-import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { isImageDigest, withoutTagIfPinned } from "../../proto/contract/image-name.ts";
+import type { PulledLayers } from "../../proto/gen/godwit/v1/spec.ts";
+import { messageOf } from "../../shared/error.ts";
 import { isWatched } from "../local/progress.ts";
 import { skopeo } from "./skopeo.ts";
 
@@ -16,10 +21,16 @@ export interface Fetched {
   readonly layout: string;
   /** Identifies the image in the registry. */
   readonly pulledId: string;
+  readonly pulledLayers: PulledLayers | undefined;
 }
 
-export const digestOf = (bytes: Buffer): string =>
-  `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+interface Manifest {
+  readonly schemaVersion: number;
+  readonly config?: { readonly digest: string };
+  readonly layers?: readonly { readonly digest: string }[];
+}
+
+const digestOf = (bytes: Buffer): string => `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 const sourceOf = (reference: string): string => `docker://${withoutTagIfPinned(reference)}`;
 const blobIn = (layout: string, digest: string): string => `${layout}/blobs/${digest.replace(":", "/")}`;
 
@@ -28,13 +39,15 @@ function copy(
   to: string,
   failure: string,
   { insecure, signal }: FetchOptions,
+  ...more: string[]
 ): Promise<Buffer> {
   const flags = ["--remove-signatures", "--retry-times=2", ...(insecure ? ["--src-tls-verify=false"] : [])];
-  return skopeo(["copy", ...flags, from, to], { failure, showsProgress: isWatched(), signal });
+  return skopeo(["copy", ...flags, ...more, from, to], { failure, showsProgress: isWatched(), signal });
 }
 
-function inspect(reference: string, what: string[], { insecure, signal }: FetchOptions): Promise<Buffer> {
-  const flags = [...what, "--retry-times=2", ...(insecure ? ["--tls-verify=false"] : [])];
+/** Fails unless the registry supplies the image. */
+export function configInRegistry(reference: string, { insecure, signal }: FetchOptions): Promise<Buffer> {
+  const flags = ["--raw", "--config", "--retry-times=2", ...(insecure ? ["--tls-verify=false"] : [])];
   return skopeo(["inspect", ...flags, sourceOf(reference)], {
     failure: `could not pull ${reference}`,
     signal,
@@ -42,8 +55,11 @@ function inspect(reference: string, what: string[], { insecure, signal }: FetchO
 }
 
 /** The configuration lists the digests of all layers, so its own digest stands for the whole image. */
-export const configInRegistry = (reference: string, options: FetchOptions): Promise<Buffer> =>
-  inspect(reference, ["--raw", "--config"], options);
+function fetchedOf(layout: string, manifest: Buffer): Fetched {
+  const { config, layers } = JSON.parse(manifest.toString()) as Manifest;
+  const digests = layers?.map(({ digest }) => digest).filter(isImageDigest);
+  return { layout, pulledId: config?.digest ?? digestOf(manifest), pulledLayers: digests && { digests } };
+}
 
 async function addBlob(layout: string, bytes: Buffer): Promise<{ digest: string; size: number }> {
   await writeFile(blobIn(layout, digestOf(bytes)), bytes);
@@ -64,10 +80,7 @@ export async function fetchWhole(reference: string, folder: string, options: Fet
   const [fetched, layout] = [`${folder}/fetched`, `${folder}/layout`];
   await copy(sourceOf(reference), `dir:${fetched}`, `could not pull ${reference}`, options);
   const manifest = await readFile(`${fetched}/manifest.json`);
-  const { config, schemaVersion } = JSON.parse(manifest.toString()) as {
-    config?: { digest: string };
-    schemaVersion: number;
-  };
+  const { schemaVersion } = JSON.parse(manifest.toString()) as Manifest;
   // Images with Docker's first schema have no file with their configuration, so skopeo has to make one.
   if (schemaVersion === 1)
     await copy(
@@ -82,7 +95,7 @@ export async function fetchWhole(reference: string, folder: string, options: Fet
     await rename(fetched, `${layout}/blobs/sha256`);
     await setManifest(layout, manifest);
   }
-  return { layout, pulledId: config?.digest ?? digestOf(manifest) };
+  return fetchedOf(layout, manifest);
 }
 
 export function diffIdsIn(config: Buffer): string[] {
@@ -94,34 +107,34 @@ export function diffIdsIn(config: Buffer): string[] {
 }
 
 /**
- * Leaves out the layers with these diff ids. Returns undefined if the image has none of them. If the tag moves meanwhile,
- * the import refuses the layers that do not match `config`.
+ * Leaves out the layers that have these digests in the registry. Returns undefined if only `fetchWhole` can do the job:
+ * the image has Docker's first schema, or skopeo is older than 1.6.
  */
 export async function fetchWithout(
   stored: ReadonlySet<string>,
-  { config, reference }: { readonly config: Buffer; readonly reference: string },
+  reference: string,
   folder: string,
   options: FetchOptions,
 ): Promise<Fetched | undefined> {
-  const areStored = diffIdsIn(config).map((diffId) => stored.has(diffId));
-  if (!areStored.includes(true)) return undefined;
-  const described = JSON.parse(String(await inspect(reference, ["--no-tags"], options))) as {
-    Layers: string[];
-  };
-  const skipped = new Set(described.Layers.filter((digest, at) => areStored[at] && isImageDigest(digest)));
   const layout = `${folder}/rest`;
   await mkdir(`${layout}/blobs/sha256`, { recursive: true });
-  // skopeo downloads no blob for which a layout has a file. Its transport `dir` would empty the folder first.
-  for (const digest of skipped) await writeFile(blobIn(layout, digest), "");
-  await copy(sourceOf(reference), `oci:${layout}`, `could not pull ${reference}`, options);
-  for (const digest of skipped) await rm(blobIn(layout, digest));
+  // skopeo downloads no layer for which a layout has a file. Its transport `dir` would empty the folder first.
+  const skipped = [...stored].filter(isImageDigest).map((digest) => blobIn(layout, digest));
+  for (const path of skipped) await writeFile(path, "");
+  try {
+    // The flag prevents the conversion to OCI.
+    const failure = `could not pull ${reference}`;
+    await copy(sourceOf(reference), `oci:${layout}`, failure, options, "--preserve-digests");
+  } catch (error) {
+    if (/unknown flag|manifest conversion|cannot modify/i.test(messageOf(error))) return undefined;
+    throw error;
+  }
+  for (const path of skipped) if ((await stat(path)).size === 0) await rm(path);
   const index = JSON.parse(await readFile(`${layout}/index.json`, "utf8")) as {
     manifests: [{ digest: string }];
   };
-  const converted = JSON.parse(await readFile(blobIn(layout, index.manifests[0].digest), "utf8")) as object;
-  await setManifest(
-    layout,
-    Buffer.from(JSON.stringify({ ...converted, config: await addBlob(layout, config) })),
-  );
-  return { layout, pulledId: digestOf(config) };
+  const manifest = await readFile(blobIn(layout, index.manifests[0].digest));
+  await setManifest(layout, manifest);
+  const fetched = fetchedOf(layout, manifest);
+  return fetched.pulledLayers && fetched;
 }

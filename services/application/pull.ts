@@ -8,7 +8,7 @@ import {
   shortestImageName,
   withCaseOnlyInTag,
 } from "../../proto/contract/image-name.ts";
-import { DEFAULT_PROJECT, hasRight, projectsWith } from "../../proto/contract/rights.ts";
+import { DEFAULT_PROJECT, mayRunImagesOf, projectsWith } from "../../proto/contract/rights.ts";
 import type { ImageInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
@@ -16,106 +16,71 @@ import { tarOfFolder } from "../local/folder-tar.ts";
 import { uploadImage } from "../local/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { GRPC, isCallFailure } from "../client/call-failure.ts";
-import {
-  configInRegistry,
-  digestOf,
-  type Fetched,
-  type FetchOptions,
-  fetchWhole,
-  fetchWithout,
-} from "./fetch-image.ts";
+import { type Fetched, type FetchOptions, fetchWhole, fetchWithout } from "./fetch-image.ts";
+import { onlyOf, placeOfPull, type PullWish } from "./pull-place.ts";
 
-interface PullOptions extends FetchOptions {
+interface PullOptions extends FetchOptions, PullWish {
   /** The image gets this name in the cluster, by default the reference. */
   readonly name?: string | undefined;
-  readonly project?: string | undefined;
   /** Downloads the image even if the cluster has it as it is. */
   readonly force?: boolean;
 }
 
-interface Present {
-  /** The image that the import would replace, if the name already resolves to it, so that only its content could change. */
-  readonly former: ImageInfo | undefined;
-  /** The import may leave out the layers with these diff ids. */
-  readonly stored: ReadonlySet<string>;
-}
-
-/** Says where an import puts an image, if its header has this name and this project. */
-export function destinationOf(
-  grants: Parameters<typeof hasRight>[0],
-  name: string,
-  given: string | undefined,
-) {
-  const mayShare = hasRight(grants, "run");
-  const project = given || (mayShare ? undefined : (onlyOf(projectsWith(grants, "run")) ?? DEFAULT_PROJECT));
-  return { project, storedName: mayShare || name.startsWith(`${project}/`) ? name : `${project}/${name}` };
-}
+/** An import into the project may leave out the layers of these images. */
+const lenders = (images: readonly ImageInfo[], project: string | undefined): ImageInfo[] =>
+  images.filter((one) => [undefined, project].includes(one.project));
 
 /** Returns the diff ids of the layers that an import into the project may leave out. */
 export const storedLayers = (images: readonly ImageInfo[], project: string | undefined): Set<string> =>
-  new Set(images.flatMap((one) => ([undefined, project].includes(one.project) ? one.diffIds : [])));
+  new Set(lenders(images, project).flatMap(({ diffIds }) => diffIds));
 
-async function presentFor(
-  api: ApiClient,
-  name: string,
-  given: string | undefined,
-): Promise<Present | undefined> {
-  const [{ images }, { grants }] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
-  const { project, storedName: stored } = destinationOf(grants, name, given);
-  if (!hasRight(grants, "run", project)) return undefined;
-  // Among the spellings of a name, the most recently imported image wins.
-  const [latest] = images
-    .filter((one) => one.project === project && shortestImageName(one.name) === shortestImageName(stored))
-    .sort((a, b) => b.importedAtMs - a.importedAtMs);
-  return {
-    former: latest?.name === stored ? latest : undefined,
-    stored: storedLayers(images, project),
-  };
-}
-
-/** An import fails with one of these codes if a layer was removed from the cluster, or the tag has moved during the pull. */
+/** An import fails with one of these codes if the cluster lacks a layer that was left out. */
 const OUTDATED: readonly number[] = [GRPC.notFound, GRPC.invalidArgument, GRPC.dataLoss];
 export const lacksLayers = (error: unknown): error is { readonly details: string } =>
   isCallFailure(error) && OUTDATED.includes(error.code);
 
 export async function pullImage(api: ApiClient, reference: string, options: PullOptions): Promise<ImageInfo> {
-  const name = options.name ?? reference.toLowerCase();
-  const casedName = options.name ?? withCaseOnlyInTag(reference);
-  async function send({ layout, pulledId }: Fetched): Promise<ImageInfo> {
-    return await uploadImage(
-      api,
-      { name, casedName, pulledId, format: "oci", config: ImageConfig.create(), project: options.project },
-      await tarOfFolder(layout),
-      options.signal,
-    );
+  const [{ images }, { grants }] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
+  const wanted = options.name ?? withCaseOnlyInTag(reference);
+  const { former, project, storedName, ...place } = placeOfPull(images, grants, wanted, options);
+  const notices = [...place.notices];
+  async function send({ layout, ...pulled }: Fetched): Promise<ImageInfo> {
+    const names = {
+      name: options.name === undefined ? storedName.toLowerCase() : storedName,
+      casedName: storedName,
+    };
+    const header = { ...names, ...pulled, format: "oci", config: ImageConfig.create(), project };
+    const image = await uploadImage(api, header, await tarOfFolder(layout), options.signal);
+    return { ...image, notices: [...notices, ...image.notices] };
   }
-  const present = options.force ? undefined : await presentFor(api, casedName, options.project);
   // Images can be too large for /tmp, which is often in memory.
   await using work = await mkdtempDisposable(`${process.env["TMPDIR"] ?? "/var/tmp"}/godwit-pull-`);
-  const notices: string[] = [];
-  if (present !== undefined && present.stored.size > 0) {
-    const config = await configInRegistry(reference, options);
-    if (present.former?.pulledId === digestOf(config))
+  const stored = new Set(lenders(images, project).flatMap((one) => one.pulledLayers?.digests ?? []));
+  const rest =
+    options.force || stored.size === 0
+      ? undefined
+      : await fetchWithout(stored, reference, work.path, options);
+  if (rest !== undefined) {
+    if (former?.pulledLayers !== undefined && former.pulledId === rest.pulledId)
       return {
-        ...present.former,
-        notices: ["the image has not changed, so it was not downloaded; --force does that"],
+        ...former,
+        notices: [...notices, "the image has not changed, so it was not downloaded; --force does that"],
       };
-    const rest = await fetchWithout(present.stored, { config, reference }, work.path, options);
     try {
-      if (rest !== undefined) return await send(rest);
+      return await send(rest);
     } catch (error) {
-      if (!lacksLayers(error)) throw error;
+      if (!lacksLayers(error) || !rest.pulledLayers?.digests.some((digest) => stored.has(digest)))
+        throw error;
       notices.push(
         `downloaded all layers, because those in the cluster did not complete the image: ${error.details}`,
       );
     }
   }
-  const image = await send(await fetchWhole(reference, work.path, options));
-  return { ...image, notices: [...notices, ...image.notices] };
+  return await send(await fetchWhole(reference, work.path, options));
 }
 
 /**
- * Returns the names for which the cluster has no image under any spelling.
+ * Returns the names for which the cluster has no image that the caller may run, under any spelling.
  * @param project The project that is to run the images. Without one, it is the caller's only project, or the default.
  */
 export async function missingImages(
@@ -125,14 +90,16 @@ export async function missingImages(
 ): Promise<string[]> {
   if (names.length === 0) return [];
   const { images } = await api.call("listImages", {});
-  const absent = [...new Set(names)].filter((name) => imageCalled(images, name, []) === undefined);
+  const shared = images.filter((one) => one.project === undefined);
+  const absent = [...new Set(names)].filter((name) => imageCalled(shared, name, []) === undefined);
   if (absent.length === 0) return [];
-  const own = project || onlyOf(projectsWith((await api.call("whoAmI", {})).grants, "run"));
-  return absent.filter((name) => imageCalled(images, name, [own || DEFAULT_PROJECT]) === undefined);
+  const { grants } = await api.call("whoAmI", {});
+  const own = project || onlyOf(projectsWith(grants, "run")) || DEFAULT_PROJECT;
+  const usable = images.filter(
+    (one) => one.project === undefined || mayRunImagesOf(grants, one.project, own),
+  );
+  return absent.filter((name) => imageCalled(usable, name, [own]) === undefined);
 }
-
-const onlyOf = (projects: readonly string[]): string | undefined =>
-  projects.length === 1 ? projects[0] : undefined;
 
 /** Like Docker, Godwit trusts a registry on this machine without TLS. */
 export const isOnLoopback = (reference: string): boolean =>
@@ -147,8 +114,8 @@ export function mayPull(name: string): boolean {
 }
 
 /**
- * Pulls the images that the cluster lacks, and returns them. They are shared if the caller may run containers in the
- * whole cluster, and otherwise the project's own. Names that `mayPull` refuses are left to the call that needs them.
+ * Pulls the images that the cluster lacks for the project, and returns them.
+ * Names that `mayPull` refuses are left to the call that needs them.
  * @param options.onPull Called before each pull.
  */
 export async function pullMissingImages(
@@ -166,14 +133,14 @@ export async function pullMissingImages(
   const missing = options.again === true ? wanted : await missingImages(api, wanted, options.project);
   if (missing.length === 0) return [];
   const { grants } = await api.call("whoAmI", {});
-  const project = hasRight(grants, "run") ? undefined : options.project;
+  const { project } = options;
   // The cluster would refuse the import anyway, but only after the whole download.
   if (!projectsWith(grants, "run").some((one) => one === "" || one === (project || one))) return [];
   const pulled: ImageInfo[] = [];
   for (const [name = ""] of Map.groupBy(missing, shortestImageName).values()) {
     options.onPull(name);
     try {
-      pulled.push(await pullImage(api, name, { ...options, project, insecure: isOnLoopback(name) }));
+      pulled.push(await pullImage(api, name, { ...options, isImplied: true, insecure: isOnLoopback(name) }));
     } catch (cause) {
       if (!(cause instanceof GodwitError) || cause.code !== "not-found") throw cause;
       throw new GodwitError(cause.code, `there is no image ${name}: ${messageOf(cause)}`, { cause });

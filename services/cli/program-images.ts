@@ -1,7 +1,7 @@
 /** Flags of the verbs that make and manage images. */
 
 import { resolve } from "node:path";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { Build, BuildSecret } from "../application/model.ts";
@@ -77,7 +77,8 @@ export function addImageVerbs(program: Command): void {
     .option("--name <name>", "its name in the cluster (default: the reference)")
     .option("--insecure", "accept a registry without TLS or with an unknown certificate", false)
     .option("--force", "download it even if it has not changed")
-    .option("--project <name>", "only this project may use it (default: all, or your only one)")
+    .option("--project <name>", "the project that gets it (default: the one that has it, or else yours)")
+    .addOption(new Option("--shared", "let all projects use it").conflicts("project"))
     .addOption(outputOption())
     .addOption(apiOption())
     .action(lazily<[string]>(async () => (await import("./verb/image.ts")).pull));

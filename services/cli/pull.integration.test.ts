@@ -40,6 +40,8 @@ const movedTags = new Set<string>();
 /** The registry answers the next requests for a manifest or the layer with these statuses. */
 const faults = { manifest: [] as number[], layer: [] as number[] };
 let downloads = 0;
+/** Registries count these against their limit of pulls. */
+let tagsFetched = 0;
 
 beforeAll(async () => {
   const layer = execFileSync("tar", ["-cC", import.meta.dirname, "main.ts"]);
@@ -70,6 +72,7 @@ beforeAll(async () => {
     const fault = (isManifest ? faults.manifest : last === packed.digest ? faults.layer : []).shift();
     if (fault !== undefined) return void response.writeHead(fault, { "retry-after": "0" }).end("sorry");
     if (last === packed.digest) downloads += 1;
+    if (isManifest && !blobs.has(last)) tagsFetched += 1;
     const tagged = movedTags.has(last) ? list.digest : digest;
     const content = url === "/v2/" ? "{}" : blobs.get(isManifest && !blobs.has(last) ? tagged : last);
     response
@@ -108,7 +111,7 @@ test("a missing image is pulled once, and every call finds it under its other sp
   expect(await pull(plain)).toEqual([]);
   expect(await missingImages(api, [plain], "shop")).toEqual([plain]);
   vi.stubEnv("GODWIT_PULL", "missing");
-  expect(await pull(tagged, plain, "clone/web")).toEqual([`${tagged} undefined`]);
+  expect(await pull(tagged, plain, "clone/web")).toEqual([`${tagged} shop`]);
   expect(await pull(plain)).toEqual([]);
   await expect(pull(`${repository}/absent`)).rejects.toThrow(/there is no image .*absent: could not pull/);
 
@@ -122,7 +125,7 @@ test("a missing image is pulled once, and every call finds it under its other sp
   expect(cluster.scheduler.state().images[tagged]).toBeUndefined();
 });
 
-test("a team's `run` pulls the image into its project", async () => {
+test("`run` pulls the image into its project, whoever calls it", async () => {
   const secured = await startSecuredApi(cluster);
   const env = { GODWIT_TOKEN: await secured.token("ci", "operator:shop"), GODWIT_PULL: "missing" };
   const name = `${repository}/own`;
@@ -137,6 +140,17 @@ test("a team's `run` pulls the image into its project", async () => {
     code: 0,
   });
   expect(downloads).toBe(0);
+
+  const secret = `${repository}/secret`;
+  const run = (...words: string[]) => ["run", "--detach", ...words, secret];
+  const asAdmin = { env: { ...env, GODWIT_TOKEN: await secured.token("boss", "admin") } };
+  expect(await secured.cli(run("--project", "blog", "first"), asAdmin)).toMatchObject({ code: 0 });
+  const refused = await secured.cli(run("second"), { env: { ...env, GODWIT_PULL: "never" } });
+  expect(refused.stderr).toContain(`there is no image ${secret}`);
+  const GODWIT_TOKEN = await secured.token("anna", "viewer", "operator:shop");
+  expect(await secured.cli(run("third"), { env: { ...env, GODWIT_TOKEN } })).toMatchObject({ code: 0 });
+  const { images } = cluster.scheduler.state();
+  expect([images[secret]?.project, images[`shop/${secret}`]?.project]).toEqual(["blog", "shop"]);
 });
 
 async function pullOne(name: string, options: object = {}) {
@@ -162,12 +176,12 @@ test.each([
 });
 
 test("a layer is downloaded only if the cluster lacks it, and the image is the same either way", async () => {
-  downloads = 0;
-  const first = await pullOne("db:1", { force: true });
+  [downloads, tagsFetched] = [0, 0];
+  const first = await pullOne("db:1", { force: true, shared: true });
   expect(await pullOne("db:1")).toMatchObject({ digest: first.digest, importedAtMs: first.importedAtMs });
   movedTags.add("1");
   expect(await pullOne("db:1")).toMatchObject({ layers: 2, notices: [] });
-  expect(downloads).toBe(1);
+  expect([downloads, tagsFetched]).toEqual([1, 3]);
   const stored = () => ({ ...cluster.scheduler.state().images[first.name], importedAtMs: 0 });
   const ofParts = structuredClone(stored());
   await pullOne("db:1", { force: true });

@@ -2,11 +2,12 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { imageCalled, isImageOfContainer } from "../../../proto/contract/image-name.ts";
+import { mayRunImagesOf } from "../../../proto/contract/rights.ts";
 import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import type { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
 import type { ImageRecord } from "../view/image.ts";
-import { demand, may } from "./scope.ts";
+import { demand, may, presentScope } from "./scope.ts";
 
 /** Earlier versions gave no project to images that have a container's files. */
 export const isShared = ({ name, project }: ImageRecord): boolean =>
@@ -14,19 +15,35 @@ export const isShared = ({ name, project }: ImageRecord): boolean =>
 
 export const seesImage = (image: ImageRecord): boolean => isShared(image) || may("view", image.project);
 
-/** Returns the name under which the cluster has the image, or the given one if the caller sees no such image. */
+/** Whether the caller may start a container of this project from the image. */
+export const mayRunImage = (image: ImageRecord, project: string): boolean =>
+  isShared(image) || mayRunImagesOf(presentScope().grants, image.project, project);
+
+/**
+ * Returns the name under which the cluster has the image, or the given one if the caller sees no such image.
+ * @param counts says which images are candidates
+ */
 export function storedImageName(
   { images }: Pick<DeepReadonlyState, "images">,
   given: string,
   projects: readonly string[],
+  counts = seesImage,
 ): string {
   // Most calls give the exact name, which needs no search.
   const own = projects.find((project) => images[`${project}/${given}`]?.project === project);
   if (own !== undefined) return `${own}/${given}`;
   const exact = Object.hasOwn(images, given) ? images[given] : undefined;
-  if (exact !== undefined && seesImage(exact)) return given;
-  return imageCalled(Object.values(images).filter(seesImage), given, projects)?.name ?? given;
+  if (exact !== undefined && counts(exact)) return given;
+  return imageCalled(Object.values(images).filter(counts), given, projects)?.name ?? given;
 }
+
+/** Like `storedImageName`, for a container of the project. An image that the caller only sees hides none that they may run. */
+export const imageNameToRun = (
+  state: Pick<DeepReadonlyState, "images">,
+  given: string,
+  project: string,
+): string =>
+  storedImageName(state, given, [project], (image) => seesImage(image) && mayRunImage(image, project));
 
 /** Throws if the name stands for an image that the caller may not replace. */
 export function checkImageName(scheduler: Pick<Scheduler, "state">, name: string): void {

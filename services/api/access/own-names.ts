@@ -9,7 +9,7 @@ import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec, Membership } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { StateContainer } from "../view/container.ts";
-import { storedImageName } from "./images.ts";
+import { imageNameToRun } from "./images.ts";
 import { may } from "./scope.ts";
 
 export type Names = Pick<Scheduler, "idOf" | "state">;
@@ -65,7 +65,7 @@ export function withFullNames(
   return {
     ...spec,
     name: fullName(names, "container", spec.name, project),
-    image: isNew ? storedImageName(names.state(), spec.image, [project]) : spec.image,
+    image: isNew ? imageNameToRun(names.state(), spec.image, project) : spec.image,
     volumes: spec.volumes.map((one) =>
       isVolume(one) && (!isTemplate || isJob || one.shared)
         ? { ...one, name: fullName(names, "volume", one.name, project) }

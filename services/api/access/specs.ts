@@ -6,9 +6,9 @@ import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
 import { isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { StateContainer } from "../view/container.ts";
-import { isShared, seesImage } from "./images.ts";
+import { mayRunImage, seesImage } from "./images.ts";
 import { type Names, withFullNames } from "./own-names.ts";
-import { demand, may, projectFor } from "./scope.ts";
+import { demand, projectFor } from "./scope.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 import { ruleOf } from "../../../scheduler/mod.ts";
 
@@ -83,11 +83,10 @@ export function authorizeSpec(
   checkPrivileges(spec, service?.before);
   checkProcesses(names, spec, service?.before);
   const image = names.state().images[spec.image];
-  if (image === undefined || isShared(image) || image.project === (spec.project || DEFAULT_PROJECT))
-    return spec;
+  if (image === undefined || mayRunImage(image, spec.project || DEFAULT_PROJECT)) return spec;
   if (!seesImage(image))
     throw new GodwitError("not-found", `there is no image ${spec.image}: "godwit image ls" lists them`);
   // Whoever runs an image can read its files.
-  if (!may("run", image.project)) demand(image.project, "files", `the image ${image.name}`);
+  demand(image.project, "files", `the image ${image.name}`);
   return spec;
 }

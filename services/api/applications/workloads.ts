@@ -10,7 +10,8 @@ import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { defaultCopies } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { failoverNotice } from "../../text/failover.ts";
-import { seesImage } from "../access/images.ts";
+import { DEFAULT_PROJECT } from "../../../proto/contract/rights.ts";
+import { mayRunImage, seesImage } from "../access/images.ts";
 import { withFullNames } from "../access/own-names.ts";
 import { applyJobs } from "../service/jobs.ts";
 import { applyServices } from "../service/apply-services.ts";
@@ -28,7 +29,11 @@ export function assumeImages(pass: Pass): void {
     if (spec.template === undefined || spec.template.image === "") continue;
     const { image: name } = withFullNames(dryRun, spec.template, undefined, true);
     const image = dryRun.state().images[name];
-    if (image !== undefined && seesImage(image)) {
+    if (
+      image !== undefined &&
+      seesImage(image) &&
+      mayRunImage(image, spec.template.project || DEFAULT_PROJECT)
+    ) {
       if (wanted.rebuiltImages.includes(spec.template.image)) dryRun.assumeImage(name, true);
       if (/:[^/@]*[A-Z][^/]*$/.test(spec.template.image) && name === name.toLowerCase())
         pass.notice(WHOLE, `${name} stands in for ${spec.template.image}: pull that if it is another image`);

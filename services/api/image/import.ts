@@ -66,6 +66,7 @@ export async function importImage(
 ): Promise<{ readonly image: Image; readonly notices: string[] }> {
   checkImageName(header.name);
   if (header.pulledId !== undefined) checkDigest(header.pulledId);
+  for (const digest of header.pulledLayers?.digests ?? []) checkDigest(digest);
   if (header.build !== undefined && JSON.stringify(header.build).length > MAX_BUILD_LENGTH)
     throw new GodwitError("invalid", "the record of the image's build is too long");
   const format = checkFormat(header.format);
@@ -131,6 +132,7 @@ export async function importImage(
     importedAtMs: settings.nowMs(),
     arch: base?.arch ?? source.arch ?? "",
     pulledId: header.pulledId,
+    pulledLayers: header.pulledLayers,
     build: header.build,
   };
   signal.throwIfAborted();

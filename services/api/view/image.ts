@@ -28,6 +28,7 @@ export function imageInfo(state: DeepReadonlyState, image: ImageRecord): ImageIn
     pulledId: image.pulledId,
     forBuildsDigest:
       forBuilds && bytesToHex(sha256(utf8ToBytes(JSON.stringify([forBuilds.triggers, forBuilds.shell])))),
+    pulledLayers: image.pulledLayers && { digests: [...image.pulledLayers.digests] },
     diffIds: isImageOfContainer(image.name) ? [] : image.layers.map(({ diffId }) => diffId),
   };
 }

@@ -42,6 +42,7 @@ export async function pull(
     name?: string;
     insecure: boolean;
     force?: boolean;
+    shared?: boolean;
   },
 ): Promise<void> {
   const { pullImage } = await import("../../application/pull.ts");
@@ -66,7 +67,7 @@ export async function buildImage(
     );
   const { buildImages } = await import("../../application/build/build-images.ts");
   const { located } = await import("../../application/native/build.ts");
-  const { destinationOf } = await import("../../application/pull.ts");
+  const { destinationOf } = await import("../../application/pull-place.ts");
   using api = await connectApi(options.api);
   const { project } = destinationOf((await api.call("whoAmI", {})).grants, name, options.project);
   const storedName = project === undefined || name.startsWith(`${project}/`) ? name : `${project}/${name}`;

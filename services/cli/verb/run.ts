@@ -37,6 +37,9 @@ const ROOM_IS_MADE_MS = 120_000;
 /** Time for which `run --rm` waits until its container is gone. */
 const REMOVAL_MS = 15_000;
 
+/** A caller is denied an image of another project that it sees, and then needs its own. */
+const MAY_LACK_IMAGE: readonly number[] = [GRPC.notFound, GRPC.permissionDenied];
+
 export async function run(given: RunArguments, flags: RunFlags): Promise<void> {
   using api = await connectApi(flags.api);
   const { isDockers, spec } = await requestOf(api, given, flags);
@@ -73,7 +76,7 @@ async function create(api: ApiClient, spec: ContainerSpec, pull: RunFlags["pull"
   try {
     return await api.call("run", { spec });
   } catch (error) {
-    const mayLack = pull === "missing" && isCallFailure(error) && error.code === GRPC.notFound;
+    const mayLack = pull === "missing" && isCallFailure(error) && MAY_LACK_IMAGE.includes(error.code);
     if (!mayLack || (await pulled(false)).length === 0) throw error;
     return await api.call("run", { spec });
   }

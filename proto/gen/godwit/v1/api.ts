@@ -181,6 +181,7 @@ import {
   placementStrategyToJSON,
   placementStrategyToNumber,
   Pressure,
+  PulledLayers,
   SecretMount,
 } from "./spec.ts";
 import {
@@ -313,6 +314,10 @@ export interface ImportImageHeader {
   pulledId?:
     | string
     | undefined;
+  /** see Image.pulled_layers */
+  pulledLayers?:
+    | PulledLayers
+    | undefined;
   /** The name with the capitals of its tag. It replaces `name` if all schedulers accept capitals. */
   casedName?: string | undefined;
   build?: ImageBuild | undefined;
@@ -343,7 +348,11 @@ export interface ImageInfo {
    */
   diffIds: string[];
   /** changes with its ONBUILD and SHELL; absent: it has neither */
-  forBuildsDigest?: string | undefined;
+  forBuildsDigest?:
+    | string
+    | undefined;
+  /** see Image.pulled_layers */
+  pulledLayers?: PulledLayers | undefined;
   build?: ImageBuild | undefined;
 }
 
@@ -2747,6 +2756,7 @@ function createBaseImportImageHeader(): ImportImageHeader {
     config: undefined,
     project: undefined,
     pulledId: undefined,
+    pulledLayers: undefined,
     casedName: undefined,
     build: undefined,
   };
@@ -2768,6 +2778,9 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     }
     if (message.pulledId !== undefined) {
       writer.uint32(3530).string(message.pulledId);
+    }
+    if (message.pulledLayers !== undefined) {
+      PulledLayers.encode(message.pulledLayers, writer.uint32(3554).fork()).join();
     }
     if (message.casedName !== undefined) {
       writer.uint32(3538).string(message.casedName);
@@ -2831,6 +2844,14 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
             message.pulledId = reader.string();
             continue;
           }
+          case 444: {
+            if (tag !== 3554) {
+              break;
+            }
+
+            message.pulledLayers = PulledLayers.decode(reader, reader.uint32());
+            continue;
+          }
           case 442: {
             if (tag !== 3538) {
               break;
@@ -2870,6 +2891,11 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
         : isSet(object.pulled_id)
         ? globalThis.String(object.pulled_id)
         : undefined,
+      pulledLayers: isSet(object.pulledLayers)
+        ? PulledLayers.fromJSON(object.pulledLayers)
+        : isSet(object.pulled_layers)
+        ? PulledLayers.fromJSON(object.pulled_layers)
+        : undefined,
       casedName: isSet(object.casedName)
         ? globalThis.String(object.casedName)
         : isSet(object.cased_name)
@@ -2896,6 +2922,9 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
     if (message.pulledId !== undefined) {
       obj.pulledId = message.pulledId;
     }
+    if (message.pulledLayers !== undefined) {
+      obj.pulledLayers = PulledLayers.toJSON(message.pulledLayers);
+    }
     if (message.casedName !== undefined) {
       obj.casedName = message.casedName;
     }
@@ -2917,6 +2946,9 @@ export const ImportImageHeader: MessageFns<ImportImageHeader> = {
       : undefined;
     message.project = object.project ?? undefined;
     message.pulledId = object.pulledId ?? undefined;
+    message.pulledLayers = (object.pulledLayers !== undefined && object.pulledLayers !== null)
+      ? PulledLayers.fromPartial(object.pulledLayers)
+      : undefined;
     message.casedName = object.casedName ?? undefined;
     message.build = (object.build !== undefined && object.build !== null)
       ? ImageBuild.fromPartial(object.build)
@@ -2939,6 +2971,7 @@ function createBaseImageInfo(): ImageInfo {
     pulledId: undefined,
     diffIds: [],
     forBuildsDigest: undefined,
+    pulledLayers: undefined,
     build: undefined,
   };
 }
@@ -2980,6 +3013,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     }
     if (message.forBuildsDigest !== undefined) {
       writer.uint32(3546).string(message.forBuildsDigest);
+    }
+    if (message.pulledLayers !== undefined) {
+      PulledLayers.encode(message.pulledLayers, writer.uint32(3554).fork()).join();
     }
     if (message.build !== undefined) {
       ImageBuild.encode(message.build, writer.uint32(30962).fork()).join();
@@ -3096,6 +3132,14 @@ export const ImageInfo: MessageFns<ImageInfo> = {
             message.forBuildsDigest = reader.string();
             continue;
           }
+          case 444: {
+            if (tag !== 3554) {
+              break;
+            }
+
+            message.pulledLayers = PulledLayers.decode(reader, reader.uint32());
+            continue;
+          }
           case 3870: {
             if (tag !== 30962) {
               break;
@@ -3160,6 +3204,11 @@ export const ImageInfo: MessageFns<ImageInfo> = {
         : isSet(object.for_builds_digest)
         ? globalThis.String(object.for_builds_digest)
         : undefined,
+      pulledLayers: isSet(object.pulledLayers)
+        ? PulledLayers.fromJSON(object.pulledLayers)
+        : isSet(object.pulled_layers)
+        ? PulledLayers.fromJSON(object.pulled_layers)
+        : undefined,
       build: isSet(object.build) ? ImageBuild.fromJSON(object.build) : undefined,
     };
   },
@@ -3202,6 +3251,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     if (message.forBuildsDigest !== undefined) {
       obj.forBuildsDigest = message.forBuildsDigest;
     }
+    if (message.pulledLayers !== undefined) {
+      obj.pulledLayers = PulledLayers.toJSON(message.pulledLayers);
+    }
     if (message.build !== undefined) {
       obj.build = ImageBuild.toJSON(message.build);
     }
@@ -3225,6 +3277,9 @@ export const ImageInfo: MessageFns<ImageInfo> = {
     message.pulledId = object.pulledId ?? undefined;
     message.diffIds = object.diffIds?.map((e) => e) || [];
     message.forBuildsDigest = object.forBuildsDigest ?? undefined;
+    message.pulledLayers = (object.pulledLayers !== undefined && object.pulledLayers !== null)
+      ? PulledLayers.fromPartial(object.pulledLayers)
+      : undefined;
     message.build = (object.build !== undefined && object.build !== null)
       ? ImageBuild.fromPartial(object.build)
       : undefined;

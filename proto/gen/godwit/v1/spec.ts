@@ -1097,8 +1097,17 @@ export interface Image {
   pulledId?:
     | string
     | undefined;
+  /** absent: it was not pulled, or before 0.5 */
+  pulledLayers?:
+    | PulledLayers
+    | undefined;
   /** absent: the command has not built it */
   build?: ImageBuild | undefined;
+}
+
+/** The digests that an image's layers have in the registry, as the client that pulled it says. Later pulls skip these layers. */
+export interface PulledLayers {
+  digests: string[];
 }
 
 /** What an image was built from, as the client that built it says. Clients compare it to decide whether to build again. */
@@ -6532,6 +6541,7 @@ function createBaseImage(): Image {
     arch: "",
     project: undefined,
     pulledId: undefined,
+    pulledLayers: undefined,
     build: undefined,
   };
 }
@@ -6564,6 +6574,9 @@ export const Image: MessageFns<Image> = {
     }
     if (message.pulledId !== undefined) {
       writer.uint32(3530).string(message.pulledId);
+    }
+    if (message.pulledLayers !== undefined) {
+      PulledLayers.encode(message.pulledLayers, writer.uint32(3554).fork()).join();
     }
     if (message.build !== undefined) {
       ImageBuild.encode(message.build, writer.uint32(30962).fork()).join();
@@ -6656,6 +6669,14 @@ export const Image: MessageFns<Image> = {
             message.pulledId = reader.string();
             continue;
           }
+          case 444: {
+            if (tag !== 3554) {
+              break;
+            }
+
+            message.pulledLayers = PulledLayers.decode(reader, reader.uint32());
+            continue;
+          }
           case 3870: {
             if (tag !== 30962) {
               break;
@@ -6699,6 +6720,11 @@ export const Image: MessageFns<Image> = {
         : isSet(object.pulled_id)
         ? globalThis.String(object.pulled_id)
         : undefined,
+      pulledLayers: isSet(object.pulledLayers)
+        ? PulledLayers.fromJSON(object.pulledLayers)
+        : isSet(object.pulled_layers)
+        ? PulledLayers.fromJSON(object.pulled_layers)
+        : undefined,
       build: isSet(object.build) ? ImageBuild.fromJSON(object.build) : undefined,
     };
   },
@@ -6732,6 +6758,9 @@ export const Image: MessageFns<Image> = {
     if (message.pulledId !== undefined) {
       obj.pulledId = message.pulledId;
     }
+    if (message.pulledLayers !== undefined) {
+      obj.pulledLayers = PulledLayers.toJSON(message.pulledLayers);
+    }
     if (message.build !== undefined) {
       obj.build = ImageBuild.toJSON(message.build);
     }
@@ -6754,9 +6783,81 @@ export const Image: MessageFns<Image> = {
     message.arch = object.arch ?? "";
     message.project = object.project ?? undefined;
     message.pulledId = object.pulledId ?? undefined;
+    message.pulledLayers = (object.pulledLayers !== undefined && object.pulledLayers !== null)
+      ? PulledLayers.fromPartial(object.pulledLayers)
+      : undefined;
     message.build = (object.build !== undefined && object.build !== null)
       ? ImageBuild.fromPartial(object.build)
       : undefined;
+    return message;
+  },
+};
+
+function createBasePulledLayers(): PulledLayers {
+  return { digests: [] };
+}
+
+export const PulledLayers: MessageFns<PulledLayers> = {
+  encode(message: PulledLayers, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.digests) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PulledLayers {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePulledLayers();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.digests.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): PulledLayers {
+    return {
+      digests: globalThis.Array.isArray(object?.digests) ? object.digests.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: PulledLayers): unknown {
+    const obj: any = {};
+    if (message.digests?.length) {
+      obj.digests = message.digests;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<PulledLayers>): PulledLayers {
+    return PulledLayers.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PulledLayers>): PulledLayers {
+    const message = createBasePulledLayers();
+    message.digests = object.digests?.map((e) => e) || [];
     return message;
   },
 };
