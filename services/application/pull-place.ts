@@ -1,7 +1,7 @@
 /** Decides to which project a pulled image belongs, and under which name it is stored. Pure. */
 
 import { isSameImage } from "../../proto/contract/image-name.ts";
-import { DEFAULT_PROJECT, hasRight, projectsWith } from "../../proto/contract/rights.ts";
+import { DEFAULT_PROJECT, hasRight, mayRunImagesOf, projectsWith } from "../../proto/contract/rights.ts";
 import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
 import type { ImageInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { GodwitError } from "../../shared/error.ts";
@@ -33,6 +33,14 @@ export function destinationOf(
   const project = given || (mayShare ? undefined : (onlyOf(projectsWith(grants, "run")) ?? DEFAULT_PROJECT));
   return { project, storedName: mayShare || name.startsWith(`${project}/`) ? name : `${project}/${name}` };
 }
+
+/** Leaves out the images of other projects that the caller only sees. The project needs its own in their place. */
+export const usableImages = (
+  images: readonly ImageInfo[],
+  grants: readonly Grant[],
+  project = "",
+): ImageInfo[] =>
+  images.filter((one) => one.project === undefined || mayRunImagesOf(grants, one.project, project));
 
 /** Among the spellings of a name, the most recently imported image wins. */
 const latestCalled = (images: readonly ImageInfo[], name: string): ImageInfo | undefined =>

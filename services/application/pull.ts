@@ -8,7 +8,7 @@ import {
   shortestImageName,
   withCaseOnlyInTag,
 } from "../../proto/contract/image-name.ts";
-import { DEFAULT_PROJECT, mayRunImagesOf, projectsWith } from "../../proto/contract/rights.ts";
+import { DEFAULT_PROJECT, projectsWith } from "../../proto/contract/rights.ts";
 import type { ImageInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { ImageConfig } from "../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
@@ -17,7 +17,7 @@ import { uploadImage } from "../local/upload.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { GRPC, isCallFailure } from "../client/call-failure.ts";
 import { type Fetched, type FetchOptions, fetchWhole, fetchWithout } from "./fetch-image.ts";
-import { onlyOf, placeOfPull, type PullWish } from "./pull-place.ts";
+import { onlyOf, placeOfPull, type PullWish, usableImages } from "./pull-place.ts";
 
 interface PullOptions extends FetchOptions, PullWish {
   /** The image gets this name in the cluster, by default the reference. */
@@ -95,9 +95,7 @@ export async function missingImages(
   if (absent.length === 0) return [];
   const { grants } = await api.call("whoAmI", {});
   const own = project || onlyOf(projectsWith(grants, "run")) || DEFAULT_PROJECT;
-  const usable = images.filter(
-    (one) => one.project === undefined || mayRunImagesOf(grants, one.project, own),
-  );
+  const usable = usableImages(images, grants, own);
   return absent.filter((name) => imageCalled(usable, name, [own]) === undefined);
 }
 

@@ -26,7 +26,7 @@ afterAll(() => stack.disposeAsync());
 const begin = (who: string, about = "", revoked = new AbortController()) =>
   writer.begin(
     { who, from: "", call: "run", about },
-    { credential: { kind: who === "root" ? "root" : "cert", name: who }, revoked },
+    { credential: { kind: who === "root" ? "root" : "cert", name: who, isAdminByDefault: false }, revoked },
   );
 
 async function recordsOf(name: string) {

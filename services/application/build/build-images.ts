@@ -10,6 +10,7 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { isCallFailure } from "../../client/call-failure.ts";
 import type { Build } from "../model.ts";
 import type { Progress } from "../plan.ts";
+import { usableImages } from "../pull-place.ts";
 import { mayPull } from "../pull.ts";
 import { baseCalled, siblingCalled, type Target, versionOf, withRegistry } from "./bases.ts";
 import { findBuilder } from "./builder.ts";
@@ -163,7 +164,8 @@ export async function buildImages(
   options: BuildOptions,
 ): Promise<ImageInfo[]> {
   const tasks = inOrder(targets.map((target) => ({ ...target, dockerfile: readDockerfile(target.build) })));
-  const [{ images }, caller] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
+  const [listed, caller] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
+  const images = usableImages(listed.images, caller.grants);
   // The cluster would refuse the import anyway, but only after the whole build.
   for (const { project } of targets)
     if (!hasRight(caller.grants, "run", project))

@@ -12,6 +12,7 @@ import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import type { Application, Place } from "../model.ts";
 import type { PlanOptions, Refusal } from "../plan.ts";
+import { usableImages } from "../pull-place.ts";
 import { mayPull } from "../pull.ts";
 import { baseCalled, hasBaseChanged, siblingCalled, type Target } from "./bases.ts";
 import { hasInputs, readDockerfile } from "./inputs.ts";
@@ -71,7 +72,8 @@ export async function planBuilds(
   const plan: BuildPlan = { builds: [], refusals: [], notices: [] };
   const wishes = wishesOf(application, project);
   if (wishes.length === 0 || mode === "none") return plan;
-  const { images } = await api.call("listImages", {});
+  const [listed, { grants }] = await Promise.all([api.call("listImages", {}), api.call("whoAmI", {})]);
+  const images = usableImages(listed.images, grants, project);
   const unchanged = new Map<Wish, readonly string[]>();
   for (const [wish, ...twins] of Map.groupBy(wishes, ({ name }) => shortestImageName(name)).values()) {
     if (wish === undefined) continue;
