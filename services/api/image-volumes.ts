@@ -19,7 +19,7 @@ import {
 } from "../../scheduler/mod.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { digestOf, nameOfPath } from "../../shared/text/path-name.ts";
-import { storedImageName } from "./access/images.ts";
+import { imageNameToRun } from "./access/images.ts";
 import type { StateContainer } from "./view/container.ts";
 
 /** Returns the number of copies that the volume with this name has, or is about to get. */
@@ -29,7 +29,7 @@ const OR_TMPFS = "or a tmpfs if those files are temporary";
 
 /** Lists the image's VOLUMEs that the specification leaves among the container's own files. */
 function unmounted(state: DeepReadonlyState, spec: ContainerSpec): string[] {
-  const image = state.images[storedImageName(state, spec.image, [spec.project || DEFAULT_PROJECT])];
+  const image = state.images[imageNameToRun(state, spec.image, spec.project || DEFAULT_PROJECT)];
   const system = spec.sandbox?.system === true || runsInit(spec.command, image?.config);
   return unmountedVolumes({ ...spec, sandbox: { system, tmpfs: spec.sandbox?.tmpfs ?? [] } }, image);
 }

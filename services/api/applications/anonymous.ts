@@ -9,7 +9,7 @@ import { ApplicationVolume, EarlierFiles } from "../../../proto/gen/godwit/v1/ap
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type DeepReadonlyState, hasRun, isWithin, ownDataOf } from "../../../scheduler/mod.ts";
-import { storedImageName } from "../access/images.ts";
+import { imageNameToRun } from "../access/images.ts";
 import type { Names } from "../access/own-names.ts";
 import {
   type CopiesOf,
@@ -84,7 +84,7 @@ function* carriedOver(
   const before = state.services[former];
   if (before === undefined || before.removing) return;
   const { image = "", project = "", volumes = [] } = spec.template ?? {};
-  const ofImage = state.images[storedImageName(state, image, [project])]?.config?.volumes ?? [];
+  const ofImage = state.images[imageNameToRun(state, image, project)]?.config?.volumes ?? [];
   for (const mount of volumes) {
     const { name, path } = mount;
     const isAsBefore = before.spec?.template?.volumes.some((one) => one.name === name && one.path === path);
