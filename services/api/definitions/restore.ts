@@ -135,7 +135,7 @@ function ofApplication(
       const set = { name, project, parts, expectedVersion: present?.version ?? 0, requestId: "" };
       await scheduler.applications.set({ ...set, down: present?.down ?? down });
       return missing
-        .filter(isForeign)
+        .filter((one) => !parts.includes(one))
         .map((one) => `another ${componentKey(one)} exists, and is not made its part`);
     },
   };
