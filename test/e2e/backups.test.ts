@@ -174,3 +174,18 @@ longTest("a backup outlives its cluster, and one that fails says so and leaves n
   expect([await names("ps"), await names("volume ls")]).toEqual([["db"], ["data"]]);
   expect(await names("image ls")).toEqual(["restored/db"]);
 });
+
+longTest("protect backs up a job's volume, and the restored job finds its files", async () => {
+  await using cluster = await TestCluster.start(1, { rehearsals: false });
+  const { godwit } = commandsOf(cluster);
+  const file = `${cluster.dev.dataDir}/app.yaml`;
+  const container = `{image: redis, volumes: ["dumps:/dumps:size=64m"], command: [sh, -c, "echo run >>/dumps/log; cat /dumps/log"]}`;
+  writeFileSync(file, `application: shop\njobs:\n  dump: {container: ${container}}\n`);
+  for (const line of ["backup init", `apply ${file}`, "protect shop --backup-every 1h"]) await godwit(line);
+  await until("the backup", async () => (await godwit("backup ls")).includes("volume/dumps.shop"), 180_000);
+  await godwit("down shop --volumes");
+  const said = await godwit("backup restore --all");
+  expect(said).toContain("its volume dumps.shop begins with the backup");
+  expect(said).not.toContain("is not made its part");
+  expect(await godwit("job run dump.shop")).toContain("run\nrun");
+});

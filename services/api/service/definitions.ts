@@ -222,7 +222,8 @@ export class DefinitionService {
     const sources = await this.#sources(groups, (outcome) => outcomes.push(outcome), signal);
     if (sources.length === 0) return;
     const needsBackups = sources.some(
-      ({ definitions }) => definitions.services.length + definitions.jobs.length > 0 || definitions.ingress !== undefined,
+      ({ definitions }) =>
+        definitions.services.length + definitions.jobs.length > 0 || definitions.ingress !== undefined,
     );
     const restoring = {
       ...this.#copying,
