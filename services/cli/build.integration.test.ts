@@ -200,13 +200,15 @@ test("image build sees changes behind links and in mounted files, and inherits a
 });
 
 test("a base's ONBUILD and SHELL work in the same apply and from the cluster, and edits are followed", async () => {
+  // With Docker 20, an ONBUILD cannot copy from a stage.
+  const made = WITH_DOCKER ? "RUN echo made >/app/made" : "COPY --from=assets /made /app/";
   const folder = write("heir", {
     "compose.yaml": "services: {base: {build: base}, web: {build: web}}",
     "base/Dockerfile": `FROM shell:1
 SHELL ["/bin/env", "WORD=shell", "/bin/sh", "-c"]
 ONBUILD COPY page /app/
 ONBUILD RUN --mount=type=bind,source=mounted,target=/in cp /in /app/mounted
-ONBUILD COPY --from=assets /made /app/`,
+ONBUILD ${made}`,
     "web/Dockerfile": `ARG V=1.2
 ARG MAJOR=\${V%.*}
 FROM absent AS unused
