@@ -6,27 +6,35 @@
 import { mkdirSync, renameSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 
+import type { Logger } from "pino";
+
 import { detachMount, mount, MountFlag, mountOnThread } from "../../shared/linux/process.ts";
-import { mustRun, runCommand } from "../../shared/programs/command.ts";
+import { mustRun } from "../../shared/programs/command.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
 import { DISK_FORMATS } from "./disk-formats.ts";
+import { attach, freeAfterUse } from "./loop-device.ts";
+import { secureImage } from "./mount-image.ts";
 
 export class DraftDisk implements AsyncDisposable {
   readonly file: FileHandle;
   readonly #draft: string;
   readonly #place: string;
+  readonly #sectorBytes: number;
+  readonly #logger: Logger;
   readonly #opened = new AsyncDisposableStack();
   #device = "";
   #sizeBytes = 0;
 
   /** Both folders have the file "image" and the mount point "mounted". */
-  static async open(draft: string, place: string): Promise<DraftDisk> {
+  static async open(draft: string, place: string, sectorBytes: number, logger: Logger): Promise<DraftDisk> {
     await unmountAndRemove(draft);
     mkdirSync(`${draft}/mounted`, { recursive: true, mode: 0o700 });
-    return new DraftDisk(draft, place, await open(`${draft}/image`, "wx", 0o600));
+    return new DraftDisk(draft, place, sectorBytes, logger, await open(`${draft}/image`, "wx", 0o600));
   }
 
-  private constructor(draft: string, place: string, file: FileHandle) {
+  private constructor(draft: string, place: string, sectorBytes: number, logger: Logger, file: FileHandle) {
+    this.#sectorBytes = sectorBytes;
+    this.#logger = logger;
     this.#draft = draft;
     this.#place = place;
     this.#opened.defer(() => unmountAndRemove(draft));
@@ -37,15 +45,13 @@ export class DraftDisk implements AsyncDisposable {
     if (sizeBytes === this.#sizeBytes) return;
     await this.file.truncate((this.#sizeBytes = sizeBytes));
     if (this.#device !== "") return void (await mustRun("losetup", ["--set-capacity", this.#device]));
-    this.#device = (await mustRun("losetup", ["--find", "--show", `${this.#draft}/image`])).stdout.trim();
+    this.#device = await attach(`${this.#draft}/image`, this.#sectorBytes);
     try {
       this.#opened.use(await open(this.#device));
-      // A failure is ignored, because QuotaDisk has already warned about direct I/O.
-      await runCommand("losetup", ["--direct-io=on", this.#device]);
     } finally {
-      // The device is open, so this only tells the kernel to free it after its last use.
-      await mustRun("losetup", ["--detach", this.#device]);
+      await freeAfterUse(this.#device);
     }
+    await secureImage(this.#device, `${this.#draft}/image`, this.#logger);
   }
 
   /** Mounts the draft and returns its mount point. The image file must not be written afterwards. */

@@ -6,7 +6,7 @@
  * both work with a full quota.
  */
 
-import { closeSync, existsSync, mkdirSync, openSync, readSync, statfsSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, statfsSync, statSync } from "node:fs";
 import { appendFile, rename, rm, truncate, writeFile } from "node:fs/promises";
 
 import type { Logger } from "pino";
@@ -21,6 +21,10 @@ import { unmountAndRemove, unmountBelow } from "../native/remove-tree.ts";
 import { ballastFor, DISK_FORMATS, type DiskFormat, sizeFor } from "./disk-formats.ts";
 import { DraftDisk } from "./draft-disk.ts";
 import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";
+import { mkfsArguments } from "./mkfs-arguments.ts";
+import { secureMounted, mountImage } from "./mount-image.ts";
+import { directSectorBytes, LARGE_SECTOR_BYTES, sectorBytesOf, SMALL_SECTOR_BYTES } from "./loop-device.ts";
+import { fileSystemOf, xfsOf } from "./superblock.ts";
 
 const MIB = 2 ** 20;
 const LONG = { timeoutMs: 3_600_000 };
@@ -28,9 +32,8 @@ const MIN_BALLAST_BYTES = 4 * MIB;
 const BALLAST_STEP = Buffer.alloc(MIB / 16);
 /** `allow` grows a file system by this much extra, because each resize runs three programs. */
 const GROWTH_BYTES = 32 * MIB;
-const XFS_MAGIC = "XFSB";
-/** The byte range of sb_features_ro_compat and sb_features_incompat in the superblock. */
-const XFS_FEATURES = [212, 220] as const;
+/** A file of this name beside an XFS says that it is mounted with large sectors. */
+const LARGE_SECTORS = "large-sectors";
 /** Both file systems know these options. To btrfs, "discard" means "discard=sync". */
 const Discard = { atOnce: "discard", byTrim: "nodiscard" } as const;
 
@@ -48,6 +51,11 @@ interface DiskOptions {
   readonly mountOptions?: readonly string[];
   /** Mounts without discard, so only `trim` returns freed space. That speeds up fsync and snapshots; see freed-room.ts. */
   readonly keepsFreedRoom?: boolean;
+  /**
+   * A new XFS gets large sectors if the host needs them for direct I/O. Programs notice that: their own direct I/O must
+   * be aligned to sectors. So the caller must see to it that none arrives that is used to small ones.
+   */
+  readonly allowsLargeSectors?: boolean;
 }
 
 export class QuotaDisk {
@@ -59,12 +67,19 @@ export class QuotaDisk {
   readonly #logger: Logger;
   readonly #options: readonly string[];
   readonly #keepsFreedRoom: boolean;
+  readonly #allowsLargeSectors: boolean;
   readonly #freed = new FreedRoom();
   #quotaBytes = 0;
+  #isSecured = false;
   #trimming: Promise<void> | undefined;
 
   /** @param data the data folder of the container or volume */
-  constructor(data: string, logger: Logger, { keepsFreedRoom = false, mountOptions = [] }: DiskOptions = {}) {
+  constructor(
+    data: string,
+    logger: Logger,
+    { allowsLargeSectors = false, keepsFreedRoom = false, mountOptions = [] }: DiskOptions = {},
+  ) {
+    this.#allowsLargeSectors = allowsLargeSectors;
     this.#options = [keepsFreedRoom ? Discard.byTrim : Discard.atOnce, ...mountOptions];
     this.#keepsFreedRoom = keepsFreedRoom;
     this.#data = data;
@@ -81,16 +96,47 @@ export class QuotaDisk {
 
   /** Undefined until the file system has been created. */
   get fileSystem(): FileSystem | undefined {
-    return this.exists ? fileSystemIn(this.#folder) : undefined;
+    return this.exists ? fileSystemOf(this.image) : undefined;
   }
 
   get #format(): DiskFormat {
-    return DISK_FORMATS[fileSystemIn(this.#folder)];
+    return DISK_FORMATS[fileSystemOf(this.image)];
   }
 
   /** The bits of the features that a kernel must know to mount this XFS; undefined for btrfs. */
   get xfsFeatures(): Buffer | undefined {
-    return this.fileSystem === "xfs" ? superblockIn(this.#folder).subarray(...XFS_FEATURES) : undefined;
+    return this.exists ? xfsOf(this.image)?.features : undefined;
+  }
+
+  /** Whether programs must align their direct I/O to large sectors. On btrfs they need not. It must be mounted. */
+  async hasLargeSectors(): Promise<boolean> {
+    return this.fileSystem === "xfs" && sectorBytesOf(await this.device()) > SMALL_SECTOR_BYTES;
+  }
+
+  /** Mounts it again with small sectors, which it then keeps. Nothing may have it open. */
+  async useSmallSectors(): Promise<void> {
+    await rm(`${this.#folder}/${LARGE_SECTORS}`, { force: true });
+    await mustRun("sync", [this.#folder], LONG);
+    while (this.#trimming !== undefined) await this.#trimming;
+    await unmountBelow(this.#folder);
+    await this.mount();
+    // Any new mount namespace holds the file system for a moment, and with it the old device.
+    if (await this.hasLargeSectors())
+      throw new GodwitError("unavailable", "the disk is still in use with larger sectors; try again");
+  }
+
+  get #sectorBytes(): number {
+    const xfs = xfsOf(this.image);
+    const isLarge =
+      xfs === undefined
+        ? directSectorBytes(this.image) === LARGE_SECTOR_BYTES
+        : xfs.sectorBytes === LARGE_SECTOR_BYTES && existsSync(`${this.#folder}/${LARGE_SECTORS}`);
+    return isLarge ? LARGE_SECTOR_BYTES : SMALL_SECTOR_BYTES;
+  }
+
+  async #chooseSectors(folder: string): Promise<void> {
+    if (this.#allowsLargeSectors && directSectorBytes(folder) === LARGE_SECTOR_BYTES)
+      await writeFile(`${folder}/${LARGE_SECTORS}`, "");
   }
 
   get isMounted(): boolean {
@@ -124,11 +170,14 @@ export class QuotaDisk {
 
   /** Mounts the file system if there is one. It stays mounted for as long as the container is on this host. */
   async mount(): Promise<void> {
-    if (!this.exists || this.isMounted) return;
-    await mountIn(this.#folder, this.#options);
-    const { code, stderr } = await runCommand("losetup", ["--direct-io=on", await this.device()]);
-    if (code !== 0)
-      this.#logger.warn({ stderr }, "no direct I/O for a disk quota; its files are cached twice");
+    if (!this.exists || (this.isMounted && this.#isSecured)) return;
+    // An earlier version may have mounted it.
+    const isDirect = this.isMounted
+      ? await secureMounted(await this.device(), this.image, this.#logger)
+      : await mountImage(this.#folder, this.#sectorBytes, this.#options, this.#logger);
+    this.#isSecured = true;
+    if (!isDirect)
+      this.#logger.warn("a disk has no direct I/O here, so it is slower, and its files are cached twice");
   }
 
   /**
@@ -276,6 +325,7 @@ export class QuotaDisk {
         signal,
         hasFiles ? fill : undefined,
       );
+      await this.#chooseSectors(this.#draft);
       await rename(this.#draft, this.#folder);
       await mustRun("sync", [this.#data], options);
     } finally {
@@ -290,6 +340,7 @@ export class QuotaDisk {
       while (this.#trimming !== undefined) await this.#trimming;
       await unmountBelow(this.#folder);
       await rename(`${this.#draft}/image`, this.image);
+      await this.#chooseSectors(this.#folder);
       await mustRun("sync", [this.#folder], LONG);
     } finally {
       await unmountAndRemove(this.#draft);
@@ -297,7 +348,7 @@ export class QuotaDisk {
   }
 
   openDraft(): Promise<DraftDisk> {
-    return DraftDisk.open(this.#draft, this.#folder);
+    return DraftDisk.open(this.#draft, this.#folder, this.#sectorBytes, this.#logger);
   }
 
   async #makeDraft(
@@ -312,9 +363,13 @@ export class QuotaDisk {
     await writeFile(`${draft}/image`, "", { mode: 0o600 });
     await truncate(`${draft}/image`, sizeFor(format, quotaBytes) + format.hiddenBytes);
     try {
-      await mustRun(`mkfs.${fileSystem}`, ["-q", ...format.make, `${draft}/image`], options);
+      // With large sectors, no write of the file system lies across two pages. It can still be mounted with small ones.
+      const sectorBytes =
+        directSectorBytes(draft) === SMALL_SECTOR_BYTES ? SMALL_SECTOR_BYTES : LARGE_SECTOR_BYTES;
+      const words = await mkfsArguments(fileSystem, sectorBytes);
+      await mustRun(`mkfs.${fileSystem}`, ["-q", ...words, `${draft}/image`], options);
       if (fill === undefined) return;
-      await mountIn(draft, this.#options);
+      await mountImage(draft, sectorBytes, this.#options, this.#logger);
       await fill(`${draft}/mounted`);
       await mustRun("sync", ["-f", `${draft}/mounted`], options);
     } catch (cause) {
@@ -354,21 +409,4 @@ export class QuotaDisk {
   async device(): Promise<string> {
     return (await mustRun("findmnt", ["-nvo", "SOURCE", "--mountpoint", this.mountPoint])).stdout.trim();
   }
-}
-
-function superblockIn(folder: string): Buffer {
-  using opened = new DisposableStack();
-  const head = Buffer.alloc(XFS_FEATURES[1]);
-  readSync(opened.adopt(openSync(`${folder}/image`, "r"), closeSync), head);
-  return head;
-}
-
-const fileSystemIn = (folder: string): FileSystem =>
-  superblockIn(folder).toString("latin1").startsWith(XFS_MAGIC) ? "xfs" : "btrfs";
-
-/** mount(8) reuses a loop device that still has the file, and the kernel frees the device with its last mount. */
-async function mountIn(folder: string, given: readonly string[]): Promise<void> {
-  const fileSystem = fileSystemIn(folder);
-  const options = ["loop", ...DISK_FORMATS[fileSystem].mountOptions, ...given].join();
-  await mustRun("mount", ["-t", fileSystem, "-o", options, `${folder}/image`, `${folder}/mounted`], LONG);
 }

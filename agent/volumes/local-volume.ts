@@ -80,7 +80,11 @@ export class LocalVolume {
     this.#host = host;
     this.#isKnownCopy = order.role === VolumeRole.LEAVING;
     this.logger = host.logger.child({ volume: order.name });
-    this.disk = new QuotaDisk(folder, this.logger, { mountOptions: MOUNT_OPTIONS, keepsFreedRoom: true });
+    this.disk = new QuotaDisk(folder, this.logger, {
+      mountOptions: MOUNT_OPTIONS,
+      keepsFreedRoom: true,
+      allowsLargeSectors: true,
+    });
     this.files = new VolumeFiles(this.disk.mountPoint, folder);
     this.room = new ExtraRoom(this);
   }
@@ -317,6 +321,24 @@ export class LocalVolume {
       this.#readyFor = this.#mountedBytes = undefined;
       throw error;
     }
+  }
+
+  /** Call it before a move brings programs whose direct I/O is aligned only to small sectors. */
+  async useSmallSectors(): Promise<void> {
+    await this.change(async () => {
+      if (!(await this.disk.hasLargeSectors())) return;
+      if (this.isInUse()) throw new GodwitError("refused", `the volume ${this.#order.name} is in use`);
+      using _ = await this.#mounts.take(NEVER);
+      this.room.stop();
+      this.files.close();
+      try {
+        await this.disk.useSmallSectors();
+        await this.files.recover();
+      } catch (error) {
+        this.#readyFor = this.#mountedBytes = undefined;
+        throw error;
+      }
+    });
   }
 
   /** Times out to avoid a deadlock: a transfer that is ending may be queued for a change behind the caller's. */

@@ -101,9 +101,10 @@ export class Replication implements Disposable {
   }
 
   /** Stops replication: once a move to the replica's node asks for snapshots, the move updates the replica itself. */
-  async #yieldToMove({ volumeId: id }: SnapshotQuestion): Promise<Group> {
+  async #yieldToMove({ hasLargeSectors, volumeId: id }: SnapshotQuestion): Promise<Group> {
     const volume = this.#host.volumes.find({ id }, VolumeRole.ARRIVING);
     await this.#endThoseOf([volume]);
+    if (hasLargeSectors !== true) await volume.useSmallSectors();
     return [volume];
   }
 

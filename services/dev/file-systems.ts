@@ -6,6 +6,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 
 import { roomIn } from "../../shared/files/disk-room.ts";
+import { liftRequestLimit } from "../../shared/linux/request-limit.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 import type { ClusterPlan } from "./plan.ts";
 
@@ -25,5 +26,6 @@ export async function mountFileSystems({ dataDir, nodes }: ClusterPlan): Promise
     await mustRun("mkfs.ext4", ["-q", ...layout, "-E", "lazy_itable_init,lazy_journal_init", file, size]);
     await mustRun("mount", ["-t", "ext4", "-o", "loop,noinit_itable,nobarrier", file, dir]);
     rmSync(file);
+    liftRequestLimit((await mustRun("findmnt", ["-nvo", "SOURCE", "--mountpoint", dir])).stdout.trim());
   }
 }

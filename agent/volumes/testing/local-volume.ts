@@ -10,8 +10,8 @@ import { VolumeOrder, VolumeRole } from "../../../proto/gen/godwit/v1/volume.ts"
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { LocalVolume } from "../local-volume.ts";
 
-export async function mountedVolume(given: Partial<VolumeOrder>): Promise<LocalVolume> {
-  const folder = mkdtempSync(`${tmpdir()}/godwit-volume-`);
+export async function mountedVolume(given: Partial<VolumeOrder>, parent = tmpdir()): Promise<LocalVolume> {
+  const folder = mkdtempSync(`${parent}/godwit-volume-`);
   const order = { id: "v", name: "data", sizeBytes: 200 * 2 ** 20, role: VolumeRole.HOME, mayMake: true };
   const volume = new LocalVolume(folder, VolumeOrder.fromPartial({ ...order, ...given }), {
     node: "n1",

@@ -127,6 +127,9 @@ export class QuotaDisk {
   async trim(): Promise<void> {
     await Promise.resolve();
   }
+  hasLargeSectors(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
   async trimAll(): Promise<void> {
     await moment();
   }

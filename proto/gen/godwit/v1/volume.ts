@@ -308,6 +308,8 @@ export interface SnapshotQuestion {
   group: string[];
   /** the one that asks for a session; empty from version 0.2 */
   node: string;
+  /** In a move: the volume's programs align their direct I/O to sectors of 4 KiB. Otherwise the node must offer 512 bytes. */
+  hasLargeSectors?: boolean | undefined;
 }
 
 /** `others`: the snapshots of the group's other volumes, as "<volume id>:<snapshot>". */
@@ -2917,7 +2919,7 @@ export const ReplicaReport: MessageFns<ReplicaReport> = {
 };
 
 function createBaseSnapshotQuestion(): SnapshotQuestion {
-  return { volumeId: "", session: "", group: [], node: "" };
+  return { volumeId: "", session: "", group: [], node: "", hasLargeSectors: undefined };
 }
 
 export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
@@ -2933,6 +2935,9 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     }
     if (message.node !== "") {
       writer.uint32(34).string(message.node);
+    }
+    if (message.hasLargeSectors !== undefined) {
+      writer.uint32(40).bool(message.hasLargeSectors);
     }
     return writer;
   },
@@ -2982,6 +2987,14 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
             message.node = reader.string();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.hasLargeSectors = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3004,6 +3017,11 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
       session: isSet(object.session) ? globalThis.String(object.session) : "",
       group: globalThis.Array.isArray(object?.group) ? object.group.map((e: any) => globalThis.String(e)) : [],
       node: isSet(object.node) ? globalThis.String(object.node) : "",
+      hasLargeSectors: isSet(object.hasLargeSectors)
+        ? globalThis.Boolean(object.hasLargeSectors)
+        : isSet(object.has_large_sectors)
+        ? globalThis.Boolean(object.has_large_sectors)
+        : undefined,
     };
   },
 
@@ -3021,6 +3039,9 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     if (message.node !== "") {
       obj.node = message.node;
     }
+    if (message.hasLargeSectors !== undefined) {
+      obj.hasLargeSectors = message.hasLargeSectors;
+    }
     return obj;
   },
 
@@ -3033,6 +3054,7 @@ export const SnapshotQuestion: MessageFns<SnapshotQuestion> = {
     message.session = object.session ?? "";
     message.group = object.group?.map((e) => e) || [];
     message.node = object.node ?? "";
+    message.hasLargeSectors = object.hasLargeSectors ?? undefined;
     return message;
   },
 };

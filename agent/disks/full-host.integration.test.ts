@@ -1,0 +1,3 @@
+import { testFullHosts } from "./testing/full-host.ts";
+
+testFullHosts();
