@@ -24,7 +24,7 @@ prefix=${GODWIT_PREFIX:-/opt/godwit}
 bindir=${GODWIT_BIN:-/usr/local/bin}
 tools=$prefix/tools
 suites=${GODWIT_SUITES:-"trixie forky sid"}
-min_criu=4.1 min_nats=2.12.3 min_runc=1.1.0
+min_criu=4.1 min_nats=2.14.6 min_runc=1.1.0
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 
 say() { printf 'godwit setup: %s\n' "$*"; }
@@ -173,11 +173,16 @@ choose_criu() {
     if [[ ${GODWIT_CRIU:-} != newest || $criu_rule = *any ]] && find_later criu; then break; fi
   done
 }
+choose_nats() { for nats_rule in 3 2; do if find_later nats-server; then break; fi; done; }
+is_durable() { [ "$(nats_durability "${1%%[+~-]*}")" -ge "$2" ]; } # VERSION OF NATS-SERVER, LEVEL
+# Linux 6.17 to 7.1 writes beyond the argument that other versions of runc pass to BPF_PROG_QUERY, into runc's stack.
+has_query_fix() { at_least "$1" 1.5.2 || { at_least "$1" 1.4.4 && ! at_least "$1" 1.5; }; }
+choose_runc() { for runc_rule in fixed any; do if find_later runc; then break; fi; done; }
 suits() {
   case $1 in
   criu) at_least "${2%%[+~-]*}" "${criu_rule% *}" && { [[ $criu_rule = *any ]] || is_known_criu "$2"; } ;;
-  nats-server) at_least "${2%%[+~-]*}" "$min_nats" ;;
-  runc) [ -z "$(runc_holes "$2")" ] ;;
+  nats-server) is_durable "$2" "$nats_rule" && { [ "$nats_rule" = 2 ] || [ -z "$(nats_fault "$2")" ]; } ;;
+  runc) [ -z "$(runc_holes "$2")" ] && { [ "$runc_rule" = any ] || has_query_fix "${2%%[+~-]*}"; } ;;
   esac
 }
 works() {
@@ -188,7 +193,7 @@ works() {
     version=$("$2" --version 2>/dev/null | awk '/^Version:/{print $2}')
     [ -n "$version" ] && at_least "$version" "$min_criu" && timeout 20 "$2" check >/dev/null 2>&1
     ;;
-  nats-server) version=$(nats_version "$2") && at_least "$version" "$min_nats" ;;
+  nats-server) is_durable "$(nats_version "$2")" 1 ;;
   runc) version=$(runc_version "$2") && [ -n "$version" ] && [ -z "$(runc_holes "$version")" ] ;;
   esac
 }
@@ -229,16 +234,20 @@ keep_tools() {
     keep_private criu "the host's is missing, of a release that Godwit does not know, or not good enough for this kernel" ||
       die "no CRIU passes 'criu check' on this kernel: $("$tools/bin/criu" check 2>&1 | grep -m1 -i error || echo 'see criu check')"
   fi
-  if [ -e "$tools/bin/nats-server" ] || ! works nats-server nats-server; then
+  if [ -e "$tools/bin/nats-server" ] || ! is_durable "$(nats_version nats-server)" 2; then
+    choose_nats
     # A server that is too old cannot be kept, but its data must not skip a release either.
     if has_nats_data && ! works nats-server "$tools/bin/nats-server" && find_later nats-server; then
       fault=$(nats_fault "$later_version")
       [ -z "$fault" ] || die "$fault. $nats_anyway"
     fi
     keep_private nats-server "earlier ones can lose acknowledged writes" || die "nats-server $min_nats or later is needed"
+    is_durable "$(nats_version "$tools/bin/nats-server")" 2 ||
+      die "the installed nats-server can lose acknowledged writes in a power cut; $min_nats or later is needed"
   fi
   if [ -e "$tools/bin/runc" ] || ! works runc runc; then
     v=$(runc_version runc)
+    choose_runc
     if ! keep_private runc "the host's runc $v has known vulnerabilities"; then
       at_least "${v%%[+~-]*}" "$min_runc" || die "runc $min_runc or later is needed; this is $v"
       say "warning: containers run with the host's runc $v, which is vulnerable to $(runc_holes "$v")"

@@ -24,6 +24,22 @@ test.each([
   expect(await natsStepFault(from, to)).toEqual(fault === "" ? undefined : expect.stringContaining(fault));
 });
 
+test.each([
+  ["", 0],
+  ["2.10.27", 0],
+  ["2.12.3", 1],
+  ["2.14.5", 1],
+  ["2.14.6", 2],
+  ["2.14.11", 3],
+  ["2.15.0", 2],
+  ["2.15.3", 2],
+  ["2.15.4", 3],
+  ["3.0.0", 3],
+])("nats-server %j has the durability %i", async (version, level) => {
+  const words = ["-c", '. "$0"; nats_durability "$1"', `${import.meta.dirname}/releases.sh`, version];
+  expect((await mustRun("sh", words)).stdout).toBe(`${level}\n`);
+});
+
 test("the package refuses a step only on a machine with data of nats-server", async () => {
   using root = mkdtempDisposableSync(`${tmpdir()}/godwit-preinst-`);
   const bin = `${root.path}/opt/godwit/tools/bin`;
