@@ -7,6 +7,7 @@ import { CgroupMode, NetworkLock, Options, RequestType, type Response } from "..
 import { mustRun } from "../../shared/programs/command.ts";
 import { CriuSession } from "./criu-session.ts";
 import { DumpRefused } from "./dump-refused.ts";
+import { externalMount } from "./external-mount.ts";
 import { PARENT_FOLDER } from "./dump-files/parent-image.ts";
 import { RestoreWatch } from "./restore-watch.ts";
 import { type Reason, reasonOfFailure } from "./reasons.ts";
@@ -127,7 +128,7 @@ export async function dump(inputs: DumpInputs): Promise<void> {
     }),
     external: [
       `net[${inputs.netnsInode}]:${EXTERNAL_NETNS}`,
-      ...inputs.externalMounts.map((path) => `mnt[${path}]:${path}`),
+      ...inputs.externalMounts.map((path) => externalMount(path, path)),
     ],
     logLevel: LOG_LEVEL,
     logFile: "dump.log",
@@ -173,7 +174,7 @@ export async function restore(inputs: RestoreInputs): Promise<void> {
       { key: EXTERNAL_NETNS, fd: CriuSession.inheritedAs(inputs.netnsIndex) },
       ...inputs.inheritedPipes.map(({ key, index }) => ({ key, fd: CriuSession.inheritedAs(index) })),
     ],
-    external: inputs.externalMounts.map(({ path, source }) => `mnt[${path}]:${source}`),
+    external: inputs.externalMounts.map(({ path, source }) => externalMount(path, source)),
     logLevel: LOG_LEVEL,
     logFile: "restore.log",
   });

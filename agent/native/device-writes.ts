@@ -33,7 +33,10 @@ const MAX_REQUESTS = 128 * 1024;
 /** A key is a request's first sector and its length in bytes. */
 const KEY_BYTES = 16;
 const TAKE_EVERY_MS = 100;
-/** The kernel skips a program that is already running. With copies for task, softirq and hardirq context, one always runs. */
+/**
+ * The kernel skips a program that is already running on the CPU, so there are copies for task, softirq and hardirq context.
+ * From Linux 7.0 on, a task can be preempted within one. A request is missed if that holds up all three on its CPU at once.
+ */
 const PROGRAMS = 3;
 /** Operations that change a device have odd numbers. Discards are ignored, because discarded blocks are never read. */
 const DISCARD = 3;

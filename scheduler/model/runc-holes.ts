@@ -17,7 +17,10 @@ interface Hole {
 const NOVEMBER_2025 = ["1.2.8", "1.3.3", "1.4.0-rc.3"];
 const TRIXIE = ["1.1.15+ds1-2+deb13u", 1] as const;
 
-/** Taken from runc's CHANGELOG.md and the changelogs of Debian's packages. */
+/**
+ * Taken from runc's CHANGELOG.md, up to 1.6.1, and the changelogs of Debian's packages. Three more do not concern Godwit: it
+ * uses neither `runc restore` (CVE-2026-119101) nor tmpcopyup (CVE-2026-151720), and always sets HOME (CVE-2026-135844).
+ */
 const HOLES: readonly Hole[] = [
   { id: "CVE-2024-21626", fixedIn: ["1.1.12"], backports: [["1.1.5+ds1-1+deb12u", 1]] },
   { id: "CVE-2025-31133", fixedIn: NOVEMBER_2025, backports: [TRIXIE] },

@@ -5,10 +5,12 @@ import { constants, tmpdir } from "node:os";
 
 import { afterAll, expect, test } from "vitest";
 
+import { CAPABILITIES_NEEDING_FILTER } from "../../../proto/contract/sandbox.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { testIf } from "../../../test/ci/test-if.ts";
 import { SeccompProgram } from "../../migration/admission/seccomp-program.ts";
 import { ALLOW_LIST, I386, X86_64 } from "./allow-list.ts";
+import { seccompProfile } from "./confinement.ts";
 import { confinerOf } from "./confiner.ts";
 
 const { EAFNOSUPPORT, EFAULT, ENOSYS } = constants.errno;
@@ -64,3 +66,22 @@ testIf(spawnSync(PROGRAM, ["32", "20", "0", "0"]).status === 0, "this kernel has
     expect([1, 2, 8].map((operation) => errorOf(32, 102, operation, 0))).toEqual([ENOSYS, EFAULT, ENOSYS]);
   },
 );
+
+test.each(CAPABILITIES_NEEDING_FILTER)(
+  "a container with %s gets no call that is newer than its profile",
+  (name) => {
+    const [, filter = ""] = confinerOf(ContainerSpec.fromPartial({ sandbox: { capAdd: [name] } }));
+    const program = new SeccompProgram(Buffer.from(filter, "hex"));
+    const deniedAmong = (architecture: number, numbers: number[]): number[] =>
+      numbers.filter((number) => program.denies({ architecture, number }));
+    const newer = [467, LAST_KNOWN + 1, 2 ** 30 + 467];
+    expect(deniedAmong(X86_64, [...Array(337).keys(), 466, 468, ...newer])).toEqual(newer);
+    expect(deniedAmong(I386, [...Array(387).keys(), 404, 405, ...newer])).toEqual([404, 405, ...newer]);
+  },
+);
+
+test("adjtimex is denied where it could set the host's clock", () => {
+  const isDenied = (capAdd: string[]): boolean =>
+    JSON.stringify(seccompProfile(ContainerSpec.fromPartial({ sandbox: { capAdd } }))).includes('"adjtimex"');
+  expect([[], ["SYS_TIME"]].map(isDenied)).toEqual([false, true]);
+});

@@ -1,7 +1,7 @@
 /**
- * Assembles the seccomp filter that lets an isolated container use only known system calls and socket families. Pure.
+ * Assembles the seccomp filters that let a container use only known system calls. Pure.
  *
- * runc is started under this filter, and adds the one of confinement.ts. So the list has calls that runc needs and that the
+ * runc is started under such a filter, and adds the one of confinement.ts. So the list has calls that runc needs and that the
  * other filter denies. It is no part of runc's profile for two reasons. libseccomp compares one number after the other, which
  * takes 1,000 instructions to compile for each start and to load for each restored process. And it leaves out the calls
  * that are newer than itself.
@@ -68,6 +68,7 @@ function assemble(program: readonly Instruction[]): Buffer {
 }
 
 /**
+ * The filter of isolated containers, which also limits the families of sockets.
  * Admission demands exactly these bytes, and containers keep the filter with which they were started. So a changed list
  * must be admitted beside this one, by all hosts, before a container gets it.
  */
@@ -91,6 +92,28 @@ export const ALLOW_LIST = assemble([
   // socketcall(2) passes the address family in memory, which a seccomp filter cannot read.
   { label: "socketcall", ...load(Data.firstArgument) },
   ...ifAmong(MAKING_SOCKETS.socketcall, "unknown"),
+  { label: "allow", ...answer(ALLOW) },
+  { label: "unknown", ...answer(ERRNO | ENOSYS) },
+]);
+
+const SYSLOG = 103;
+const withSyslog = (ranges: Ranges): Ranges =>
+  [...ranges, [SYSLOG, SYSLOG] as const].toSorted(([a], [b]) => a - b);
+
+/**
+ * The filter of containers with a capability that reaches the host. Kernels add new ways to do what confinement.ts denies
+ * by name: open_tree_attr, for one, can make a read-only mount writable.
+ */
+export const KNOWN_CALLS = assemble([
+  load(Data.architecture),
+  { code: Code.equal, constant: X86_64, ifFalse: "i386" },
+  load(Data.number),
+  ...allowOnly(withSyslog(CALLS_64)),
+
+  { label: "i386", code: Code.equal, constant: I386, ifFalse: "unknown" },
+  load(Data.number),
+  ...allowOnly(withSyslog(CALLS_32)),
+
   { label: "allow", ...answer(ALLOW) },
   { label: "unknown", ...answer(ERRNO | ENOSYS) },
 ]);

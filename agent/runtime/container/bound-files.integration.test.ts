@@ -21,6 +21,7 @@ beforeEach(() => {
     up: "../../../usr",
     loop: "/loop",
     kernel: "/proc/sys",
+    odd: "/usr/a]:b",
     "usr/link": "/nowhere",
   };
   for (const [name, target] of Object.entries(links)) symlinkSync(target, `${paths.rootfs}/${name}`);
@@ -59,6 +60,7 @@ test.each([
   ["/usr/lib", /it is a folder/],
   ["/loop/a", /loop/],
   ["/kernel/a", /lead to \/proc\/sys\/a/],
+  ["/odd/a", /more than letters/],
   ["/data/out/a", /out is a file or a link/],
 ])("%s is refused", (path, why) => {
   expect(() => place(path)).toThrow(why);

@@ -3,16 +3,26 @@
  * tmpfs that the container does not see, so it cannot turn the source of a mount into a link to a file of the host.
  */
 
-import { closeSync, lchownSync, lstatSync, mkdirSync, openSync, readlinkSync, unlinkSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  lchownSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readlinkSync,
+  unlinkSync,
+} from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { secretFolderAbove, targetOf } from "../../../proto/contract/secrets.ts";
 import { isRootVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec, SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
+import { isPlainPath } from "../../../proto/settings/check/sandbox.ts";
 import { isGuest } from "../../model/guest.ts";
 import { rootIdOf } from "../../model/user-ids.ts";
-import { type FolderInside, mountedInside } from "../../native/read-inside.ts";
+import { type FolderInside, mountedInside, readInside } from "../../native/read-inside.ts";
 import { reachablePath } from "../guest/staging.ts";
 import type { ProvidedMount } from "./bundle.ts";
 import { boundFolder, memoryMountsOf } from "./memory-mounts.ts";
@@ -77,6 +87,12 @@ function destinationOf(mount: SecretMount, rootfs: string, bases: readonly Base[
     }
   }
   const destination = resolve(walked, ...names);
+  // The container chooses its links, and CRIU gives some characters of a mount point a meaning.
+  if (!isPlainPath(destination))
+    throw wrong(
+      mount,
+      "its links lead to a path that is too long, or has more than letters, digits and . _ - + @",
+    );
   const covers = bases.some((base) => isBelow(`${base.destination}/`, destination));
   if (covers || /^\/(dev|proc|sys)(\/|$)/.test(destination))
     throw wrong(mount, `its links lead to ${destination}, where something else is mounted`);
@@ -96,6 +112,29 @@ export const boundFilesOf = (spec: ContainerSpec, paths: ContainerPaths): BoundF
           options: ["nosuid", "nodev", ...(mount.readOnly ? ["ro"] : [])],
         },
   );
+
+/** Returns the innermost mount above this path. */
+const baseOf = (path: string, spec: ContainerSpec, paths: ContainerPaths): Base =>
+  basesOf(spec, paths)
+    .filter((one) => isBelow(path, one.destination))
+    .sort((a, b) => b.destination.length - a.destination.length)[0] ?? {
+    destination: "",
+    folder: paths.rootfs,
+  };
+
+/** Reads a file as `readInside` does, but also if it is a bound file or lies in one of the container's mounts. */
+export function readThroughMounts(
+  spec: ContainerSpec,
+  paths: ContainerPaths,
+  path: string,
+  mostBytes: number,
+): Buffer | undefined {
+  const index = spec.secrets.findIndex((mount) => mount.bound === true && targetOf(mount) === path);
+  const { destination, folder } = baseOf(path, spec, paths);
+  const [root, rest] =
+    index < 0 ? [folder, path.slice(destination.length)] : [boundFolder(paths), `/${index}`];
+  return root !== undefined && existsSync(root) ? readInside(root, rest, mostBytes) : undefined;
+}
 
 /** Opens a folder below `root`, and makes what is missing of it. It follows no link. */
 export function makeFolders(root: string, path: string, owner: number, mount: SecretMount): FolderInside {
@@ -118,9 +157,7 @@ export function makeMountPoint(
   paths: ContainerPaths,
   { destination, mount }: BoundFile,
 ): void {
-  const [base = { destination: "", folder: paths.rootfs }] = basesOf(spec, paths)
-    .filter((one) => isBelow(destination, one.destination))
-    .sort((a, b) => b.destination.length - a.destination.length);
+  const base = baseOf(destination, spec, paths);
   if (base.folder === undefined) return;
   const owner = rootIdOf(spec);
   using folder = makeFolders(base.folder, dirname(destination.slice(base.destination.length)), owner, mount);

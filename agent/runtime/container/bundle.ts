@@ -40,6 +40,8 @@ export interface BundleInputs {
   /** The agent's own hard limit of open files. It cannot give a higher one to other processes. */
   readonly mostOpenFiles: number;
   readonly user: { readonly uid: number; readonly gid: number; readonly additionalGids: readonly number[] };
+  /** The user's home folder; see home.ts. */
+  readonly home?: string;
 }
 
 export interface Rlimit {
@@ -91,6 +93,12 @@ export function environmentOf(spec: ContainerSpec, image: ImageConfig): string[]
   return [...merged].map(([key, value]) => `${key}=${value}`);
 }
 
+/** Adds HOME to an environment in which it is missing or empty. */
+export const withHome = (environment: readonly string[], home = "/"): readonly string[] =>
+  environment.some((entry) => /^HOME=./s.test(entry))
+    ? environment
+    : [...environment.filter((entry) => entry !== "HOME="), `HOME=${home}`];
+
 /**
  * Returns the number of the signal that asks the container to end: the spec's, or else the image's, or else
  * the one that its init expects, or else SIGTERM.
@@ -126,7 +134,7 @@ export function ociConfig(inputs: BundleInputs): object {
       terminal: false,
       user: { uid: inputs.user.uid, gid: inputs.user.gid, additionalGids: inputs.user.additionalGids },
       args: [...launcherOf(inputs), ...commandOf(spec, image)],
-      env: environmentOf(spec, image),
+      env: withHome(environmentOf(spec, image), inputs.home),
       cwd: spec.workingDir || image.workingDir || "/",
       ...restrictionsOf(spec, inputs.mostOpenFiles),
       capabilities: { bounding: capabilities, effective: capabilities, permitted: capabilities },

@@ -62,6 +62,8 @@ const FORBIDDEN = [
   "quotactl_fd", "reboot", "request_key", "setns", "settimeofday", "stime", "swapoff", "swapon", "sysfs",
   "_sysctl", "umount", "umount2", "unshare", "uselib", "userfaultfd", "ustat", "vm86", "vm86old",
 ]; // prettier-ignore
+/** These set the host's clock with CAP_SYS_TIME, and only read it otherwise. */
+const CLOCK_CALLS = ["adjtimex"];
 /**
  * System calls that fail with ENOSYS ("this kernel has no such call"), so that programs fall back to older
  * ones. A filter cannot inspect the flags of clone3, and CRIU cannot dump io_uring rings.
@@ -106,7 +108,7 @@ export const seccompProfile = (spec: ContainerSpec): object => ({
   architectures: ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"],
   syscalls: [
     {
-      names: FORBIDDEN.filter(
+      names: [...FORBIDDEN, ...(capabilitiesOf(spec).includes("CAP_SYS_TIME") ? CLOCK_CALLS : [])].filter(
         (name) =>
           !(isGuest(spec) && GUEST_CALLS.includes(name)) && !(MOUNT_CALLS.includes(name) && mayMount(spec)),
       ),

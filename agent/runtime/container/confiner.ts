@@ -1,13 +1,14 @@
 /** Starts runc under the seccomp filter and resource limits that it cannot set itself, so that containers inherit them. */
 
 import { isIsolated } from "../../../proto/contract/isolation.ts";
+import { CAPABILITIES_NEEDING_FILTER } from "../../../proto/contract/sandbox.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { readText } from "../../../shared/linux/proc.ts";
 import { hardLimit } from "../../../shared/linux/process.ts";
 import { findOwnProgram } from "../../../shared/programs/installed.ts";
 import { hasUserNamespace } from "../../model/user-ids.ts";
-import { ALLOW_LIST } from "./allow-list.ts";
+import { ALLOW_LIST, KNOWN_CALLS } from "./allow-list.ts";
 import { restrictionsOf } from "./bundle.ts";
 
 const CAP_SYS_RESOURCE = 1n << 24n;
@@ -37,11 +38,21 @@ function limiterOf(spec: ContainerSpec): string[] {
   return ["prlimit", ...flags.map((flag) => flag.replaceAll("Infinity", "unlimited"))];
 }
 
+function filterOf(spec: ContainerSpec): Buffer | undefined {
+  if (isIsolated(spec)) return ALLOW_LIST;
+  // In a user namespace, capabilities do not reach the host.
+  const reachesHost =
+    !hasUserNamespace(spec) &&
+    spec.sandbox?.capAdd.some((name) => CAPABILITIES_NEEDING_FILTER.includes(name)) === true;
+  return reachesHost ? KNOWN_CALLS : undefined;
+}
+
 /** Returns the command prefix for each runc call that starts a process of this container. */
 export function confinerOf(spec: ContainerSpec): string[] {
-  if (!isIsolated(spec)) return limiterOf(spec);
+  const filter = filterOf(spec);
+  if (filter === undefined) return limiterOf(spec);
   const program = findOwnProgram("confine");
   if (program === undefined)
     throw new GodwitError("refused", "godwit-confine is not built here; run deploy/setup.sh");
-  return [program, ALLOW_LIST.toString("hex"), ...limiterOf(spec)];
+  return [program, filter.toString("hex"), ...limiterOf(spec)];
 }

@@ -71,7 +71,7 @@ export interface ResolvedUser {
   readonly additionalGids: number[];
 }
 
-const LONGEST_TABLE_BYTES = 4 * 1024 * 1024;
+export const LONGEST_TABLE_BYTES = 4 * 1024 * 1024;
 
 /** Looks up "uid[:gid]" or names in the container's own /etc/passwd and /etc/group. */
 export function resolveUser(rootfs: string, user: string, groupAdd: readonly string[] = []): ResolvedUser {

@@ -41,6 +41,7 @@ import { commandOf, ociConfig, ociJson, stopSignalOf } from "./bundle.ts";
 import { CacheWarming, warmTreesOf } from "./cache-warming.ts";
 import { removeLeftovers, throwAway } from "../trash.ts";
 import { spareMemoryBytes } from "./host-reserve.ts";
+import { homeOf } from "./home.ts";
 import { allowsSetuid, capabilitiesOf } from "./confinement.ts";
 import {
   checkMountPoints,
@@ -420,6 +421,7 @@ export class ContainerRuntime {
       );
     }
     const absent = rootfs === this.paths.placeholderRootfs ? lateMountsOf(record.spec, this.paths) : [];
+    const user = userOf(record, rootfs);
     const bundle = ociConfig({
       spec: specForRunc(record.spec),
       isFirstStart: record.epoch === 1 && record.restarts + record.restartGeneration === 0,
@@ -434,7 +436,9 @@ export class ContainerRuntime {
       usernsPath: this.paths.userNamespace,
       netnsPath: this.attachment.namespacePath,
       cgroupsPath: this.#host.cgroups.runcPath(this.paths.cgroup),
-      user: userOf(record, rootfs),
+      user,
+      // A placeholder runs none of the container's programs.
+      ...(rootfs === this.paths.rootfs && { home: homeOf(record.spec, this.paths, user.uid) }),
       mostOpenFiles: hardLimit("open files"),
     });
     await writeFile(`${this.paths.bundle}/config.json`, ociJson(bundle), { mode: 0o600 });

@@ -4,7 +4,7 @@ import { isAbsolute } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { ExecOpen } from "../../../proto/gen/godwit/v1/agent.ts";
-import { ORDINARY_OOM_SCORE, type Restrictions } from "../../runtime/container/bundle.ts";
+import { ORDINARY_OOM_SCORE, type Restrictions, withHome } from "../../runtime/container/bundle.ts";
 import { resolveUser } from "../../runtime/container/rootfs.ts";
 import { runCommand } from "../../../shared/programs/command.ts";
 import { checkOutputSubject } from "../clients.ts";
@@ -17,6 +17,7 @@ export interface ExecDefaults extends Partial<Restrictions> {
   readonly confiner?: readonly string[];
   readonly user?: string;
   readonly groupAdd?: readonly string[] | undefined;
+  readonly homeOf?: (uid: number) => string;
 }
 
 /** @throws GodwitError `invalid`, with what is wrong in the request */
@@ -55,17 +56,21 @@ export async function processOf(
     if (at > 0) env.set(entry.slice(0, at), entry.slice(at + 1));
   }
   for (const [key, value] of Object.entries(open.env)) env.set(key, value);
+  const resolved =
+    user === "" && !defaults.groupAdd?.length
+      ? { uid: 0, gid: 0, additionalGids: [] }
+      : resolveUser(`/proc/${await initPid()}/root`, user, defaults.groupAdd);
   return {
     terminal: open.tty,
     ...(open.tty
       ? { consoleSize: { height: inCharacters(open.rows, 24), width: inCharacters(open.columns, 80) } }
       : {}),
-    user:
-      user === "" && !defaults.groupAdd?.length
-        ? { uid: 0, gid: 0, additionalGids: [] }
-        : resolveUser(`/proc/${await initPid()}/root`, user, defaults.groupAdd),
+    user: resolved,
     args: open.command,
-    env: [...env].map(([key, value]) => `${key}=${value}`),
+    env: withHome(
+      [...env].map(([key, value]) => `${key}=${value}`),
+      defaults.homeOf?.(resolved.uid),
+    ),
     cwd: open.workingDir || defaults.cwd || "/",
     noNewPrivileges: defaults.noNewPrivileges ?? true,
     oomScoreAdj: ORDINARY_OOM_SCORE,

@@ -2,6 +2,8 @@
 
 import { environmentOf, restrictionsOf } from "../../runtime/container/bundle.ts";
 import { confinerOf, specForRunc } from "../../runtime/container/confiner.ts";
+import { homeOf } from "../../runtime/container/home.ts";
+import { containerPaths } from "../../runtime/container/paths.ts";
 import { serveExec } from "../../sessions/exec/exec-service.ts";
 import { serveForecasts } from "../../migration/forecast/forecast-service.ts";
 import type { AgentContext } from "../agent-context.ts";
@@ -56,6 +58,7 @@ export function serveCommands(
           ...restrictionsOf(specForRunc(record.spec), hardLimit("open files")),
           user: record.spec.user || record.image.config.user,
           groupAdd: record.spec.sandbox?.groupAdd,
+          homeOf: (uid) => homeOf(record.spec, containerPaths(host.config, id), uid),
         };
       },
     },

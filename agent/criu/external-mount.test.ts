@@ -1,0 +1,20 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+
+import { externalMount } from "./external-mount.ts";
+
+test("a mount is refused, or can be split in only one way", () => {
+  const text = fc.string({ unit: fc.constantFrom("/", "a", "[", "]", ":"), maxLength: 5 });
+  fc.assert(
+    fc.property(text, text, (path, value) => {
+      let words: string;
+      try {
+        words = externalMount(path, value);
+      } catch {
+        return void expect(/^[^\]]+$/.test(path) && /^[^\]]+$/.test(value)).toBe(false);
+      }
+      expect(path).not.toBe("");
+      expect(words.slice("mnt[".length).split("]:")).toEqual([path, value]);
+    }),
+  );
+});
