@@ -168,8 +168,9 @@ is_known_criu() {
     process.exitCode = isKnownCriu(process.argv[2]) ? 0 : 1;' "$repo/proto/contract/criu-release.$ending" "${1%%[+~-]*}"
 }
 # Debian's testing suite brings new releases by itself. One that Godwit does not know is taken only if no other will do.
+# 4.3.1 comes first, because it matches the paths of mounts exactly (CVE-2026-119614).
 choose_criu() {
-  for criu_rule in "4.2 known" "$min_criu known" "4.2 any"; do
+  for criu_rule in "4.3.1 known" "4.2 known" "$min_criu known" "4.2 any"; do
     if [[ ${GODWIT_CRIU:-} != newest || $criu_rule = *any ]] && find_later criu; then break; fi
   done
 }

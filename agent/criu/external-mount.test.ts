@@ -11,7 +11,8 @@ test("a mount is refused, or can be split in only one way", () => {
       try {
         words = externalMount(path, value);
       } catch {
-        return void expect(/^[^\]]+$/.test(path) && /^[^\]]+$/.test(value)).toBe(false);
+        expect(/^[^\]]+$/.test(path) && /^[^\]]+$/.test(value)).toBe(false);
+        return;
       }
       expect(path).not.toBe("");
       expect(words.slice("mnt[".length).split("]:")).toEqual([path, value]);

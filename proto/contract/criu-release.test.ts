@@ -6,7 +6,8 @@ test.each([
   ["4.2.1", false],
   ["3.17.1", false],
   ["", false],
-  ["4.3", true],
+  ["4.3.1", false],
+  ["4.4", true],
   ["4.10", true],
   ["5.0~rc1", true],
 ])("CRIU %s is newer than the versions that Godwit knows: %s", (version, expected) => {

@@ -1,10 +1,10 @@
 /** Compares releases of CRIU. Pure. */
 
 /** The newest release of CRIU whose dump format Godwit knows. */
-const KNOWN = { major: 4, minor: 2 };
+const KNOWN = { major: 4, minor: 3 };
 
 /** The releases for which Godwit's changes to CRIU are known to be right. Any other must pass a self-test on its host. */
-export const KNOWN_CRIU = ["4.1.1", "4.2", "4.2.1"];
+export const KNOWN_CRIU = ["4.1.1", "4.2", "4.2.1", "4.2.2", "4.3", "4.3.1"];
 export const isKnownCriu = (version: string): boolean => KNOWN_CRIU.includes(version);
 
 const numbersOf = (version: string): number[] =>

@@ -288,7 +288,13 @@ REPLACED int shmget(key_t key, size_t bytes, int flags)
 
 REPLACED void *protobuf_c_message_unpack(const void *kind, void *allocator, size_t bytes, const uint8_t *data)
 {
-	return examine_layout(kind, NEXT(protobuf_c_message_unpack)(kind, allocator, bytes, data));
+	struct layout layout;
+	void *message = NEXT(protobuf_c_message_unpack)(kind, allocator, bytes, data);
+	if (find_layout(kind, message, &layout)) {
+		forget_accounting(&layout);
+		examine_layout(&layout);
+	}
+	return message;
 }
 
 /* --- tasks --- */

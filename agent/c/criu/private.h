@@ -8,8 +8,8 @@
 #define SERVICE_OF_DUMP 2
 /* UNS_FDOUT in criu/include/namespaces.h: a function that runs in CRIU's privileged helper returns a descriptor. */
 #define RETURNS_DESCRIPTOR 2
-/* VMA_AREA_REGULAR, VMA_FILE_PRIVATE, VMA_FILE_SHARED and VMA_NO_PROT_WRITE in criu/include/image.h. */
-enum { REGULAR = 1, FILE_PRIVATE = 1 << 6, FILE_SHARED = 1 << 7, NO_PROT_WRITE = 1 << 29 };
+/* VMA_AREA_REGULAR, VMA_FILE_PRIVATE, VMA_FILE_SHARED, VMA_AREA_NOT_ACCOUNTABLE and VMA_NO_PROT_WRITE in criu/include/image.h. */
+enum { REGULAR = 1, FILE_PRIVATE = 1 << 6, FILE_SHARED = 1 << 7, NOT_ACCOUNTABLE = 1 << 18, NO_PROT_WRITE = 1 << 29 };
 
 extern struct criu {
 	int (*get_service_fd)(int service);

@@ -35,7 +35,12 @@ KIND(reservations)
 	needs(is_self_test);
 	char *reserved = mmap(NULL, bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	MUST(reserved != MAP_FAILED);
+	/* The kernel does not account for this page either, but it has content. */
+	volatile char *hidden = map_page(MAP_PRIVATE | MAP_NORESERVE, -1);
+	*hidden = 'h';
+	MUST(mprotect((void *)hidden, PAGE, PROT_NONE) == 0);
 	hold();
+	MUST(mprotect((void *)hidden, PAGE, PROT_READ) == 0 && *hidden == 'h');
 	MUST(mprotect(reserved + bytes - PAGE, PAGE, PROT_READ) == 0);
 }
 

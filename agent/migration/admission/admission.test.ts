@@ -124,10 +124,10 @@ test("a dump with unknown fields is refused, unless CRIU is newer than the versi
   edit("core-1.img", [5, 900], 1);
   const admit = (criuVersion: string): Promise<unknown> =>
     prepare(criuVersion).admit(description, EXTERNAL_NETNS);
-  await expect(admit("4.2.1")).rejects.toThrow(/the field 900, which this version of Godwit does not know/);
-  await admit("4.3");
+  await expect(admit("4.3")).rejects.toThrow(/the field 900, which this version of Godwit does not know/);
+  await admit("4.4");
   edit("mountpoints-13.img", [900], 1);
-  await admit("4.3");
+  await admit("4.4");
   edit("core-1.img", [5, 10, 18], 0);
-  await expect(admit("4.3")).rejects.toThrow(/rejects the dump/);
+  await expect(admit("4.4")).rejects.toThrow(/rejects the dump/);
 });

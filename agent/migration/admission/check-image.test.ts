@@ -197,6 +197,7 @@ describe("a dump is refused, with the reason, for", () => {
       { file: "pstree.img", message: 0, field: [2], value: 4 },
     ],
     ["a change of the host's firewall", /firewall/, { file: "inventory.img", field: [11], value: 1 }],
+    ["compressed memory", /CRIU options/, { file: "inventory.img", field: [15], value: 1 }],
     ["a CRIU plugin", /plugins/, { file: "inventory.img", field: [12, 12], value: "amdgpu" }],
     ["the format of old CRIU versions", /format/, { file: "inventory.img", field: [1], value: 1 }],
 

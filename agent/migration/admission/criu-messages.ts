@@ -1,5 +1,5 @@
 /**
- * The messages in CRIU's files up to version 4.2 (its images/*.proto). Fields with a name are checked. The
+ * The messages in CRIU's files up to version 4.3 (its images/*.proto). Fields with a name are checked. The
  * numbers after them are all other fields that exist: they hold what a process could set itself, or what
  * concerns only the container.
  */
@@ -51,6 +51,7 @@ export const Inventory = message(
     networkLock: uint32(11),
     plugins: inside(12, message({ names: many(text(12)) })),
     allowsProbes: uint32(14),
+    compression: uint32(15),
   },
   [2, 4, 5, 6, 8, 9, 13],
 );
@@ -104,7 +105,7 @@ export const Core = message(
           seccompMode: uint32(11),
           seccompFilter: uint32(12),
         },
-        [1, 2, 3, 5, 6, 7, 8, 9, 13, 14, 15, 16],
+        [1, 2, 3, 5, 6, 7, 8, 9, 13, 14, 15, 16, 17],
       ),
     ),
   },
@@ -184,7 +185,7 @@ const UnixSocket = message(
 );
 const InternetSocket = message(
   { type: uint32(4), options: inside(14, SocketOptions), network: uint32(18) },
-  [1, 2, 3, 5, 6, 7, 8, 9, 10, 11, 12, 13, 15, 16, 17, 19, 20],
+  [1, 2, 3, 5, 6, 7, 8, 9, 10, 11, 12, 13, 15, 16, 17, 19, 20, 21],
 );
 const NetlinkSocket = message(
   { options: inside(12, SocketOptions), network: uint32(13) },
@@ -213,8 +214,8 @@ export const OpenFile = message({
   fanotify: bytes(14),
   external: bytes(15),
   unix: inside(16, UnixSocket),
-  fifo: inside(17, plain(3)),
-  pipe: inside(18, plain(4)),
+  fifo: inside(17, plain(4)),
+  pipe: inside(18, plain(6)),
   terminal: inside(19, plain(6)),
   memory: inside(20, plain(5)),
   bpf: bytes(21),
@@ -233,7 +234,7 @@ export const Terminal = message({ type: uint32(2) }, [1, ...upTo(16).slice(2)]);
 export const FileDescriptor = plain(5);
 export const Folders = plain(3);
 export const HostName = plain(2);
-/** These are never applied: see agent/c/criu/corrections/namespaces.c. */
+/** These are never applied: see agent/c/criu/corrections/namespaces.c. Field 3, the rules of binfmt_misc, would be, and is refused. */
 export const IdMaps = plain(2);
 export const Clocks = plain(2);
 export const IpcSettings = plain(17);

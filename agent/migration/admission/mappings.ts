@@ -12,9 +12,9 @@ const VSYSCALL = 1 << 2;
 const GUARD = 1 << 16;
 /**
  * CRIU's kinds of mappings (criu/include/image.h) up to guard pages, without those of packet sockets, probes
- * and plugins.
+ * and plugins. The last bit says that the kernel does not account for a mapping.
  */
-const KNOWN_STATUS = 0x1_ffff & ~(1 << 11);
+const KNOWN_STATUS = (0x1_ffff & ~(1 << 11)) | (1 << 18);
 /** Highest value of a process's "dumpable" attribute: PR_SET_DUMPABLE sets up to 1, the kernel itself also 2. */
 const HIGHEST_DUMPABLE = 2;
 

@@ -64,11 +64,11 @@ export function checkNamespaces(
  * host's namespaces.
  */
 function hostIds(inventory: Inventory): KernelIds {
-  const { allowsProbes, closesTcp, hostIds, networkLock, plugins, version } = inventory;
+  const { allowsProbes, closesTcp, compression = 0, hostIds, networkLock, plugins, version } = inventory;
   if (version !== IMAGE_VERSION) refuse("its format is not the current one of CRIU");
   if (networkLock !== LOCKS_NOTHING) refuse("it would change the host's firewall");
   if ((plugins?.names.length ?? 0) > 0) refuse("it needs CRIU plugins");
-  if ((allowsProbes ?? 0) !== 0 || (closesTcp ?? 0) !== 0)
+  if ((allowsProbes ?? 0) !== 0 || (closesTcp ?? 0) !== 0 || compression !== 0)
     refuse("it was made with CRIU options that Godwit does not use");
   return hostIds ?? refuse("the namespaces of its source host are missing");
 }

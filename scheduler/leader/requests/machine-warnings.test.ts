@@ -57,12 +57,12 @@ test("warns in one line about hosts whose runc has known vulnerabilities, and sa
 
 test("warns about hosts whose CRIU is newer than the versions that are known to work", () => {
   const drive = new Drive();
-  for (const [name, criuVersion] of Object.entries({ n1: "4.2.1", n2: "4.3" }))
+  for (const [name, criuVersion] of Object.entries({ n1: "4.2.1", n2: "4.4" }))
     drive.must(command("nodeJoined", { info: sampleNode(name, { criuVersion }), incarnation: "i" }));
   const warnings = machineWarnings(drive.cluster, UNSEEN, new Map());
   expect(warnings).toEqual([
-    expect.stringMatching(/^the CRIU of n2 \(4\.3\) is newer/),
-    expect.stringMatching(/^the CRIU of n2 \(4\.3\) .* self-test/),
+    expect.stringMatching(/^the CRIU of n2 \(4\.4\) is newer/),
+    expect.stringMatching(/^the CRIU of n2 \(4\.4\) .* self-test/),
   ]);
 });
 

@@ -59,6 +59,7 @@ long trace_in_private_code(enum __ptrace_request request, pid_t pid, uintptr_t a
 int examine_mappings(int folder, int smaps);
 void note_keys(const struct seized *task);
 void restore_protections(void);
+void forget_accounting(const struct layout *layout);
 
 /* inherited-pages.c */
 void prepare_inherited_pages(void);

@@ -6,6 +6,9 @@
  * mapping in a program with executable stacks. CRIU is shown these as not executable, and the agent corrects the dump.
  *
  * Protections. CRIU knows neither protection keys nor seals (mseal). The restored process applies both again.
+ *
+ * Reservations. CRIU 4.3 assumes that a mapping has no content if the kernel does not account for it. But one with MAP_NORESERVE
+ * has: CRIU fails to fill it in if it is inaccessible, and lets no child share its pages. So CRIU is not told which these are.
  */
 #define _GNU_SOURCE
 #include "../proc-folder.h"
@@ -121,4 +124,10 @@ void restore_protections(void)
 		if (CALL(&task, MSEAL, one->start, one->bytes) != 0)
 			give_up("process %ld has sealed some of its memory (mseal), for which this host needs Linux 6.10", one->task);
 	}
+}
+
+void forget_accounting(const struct layout *layout)
+{
+	for (size_t at = 0; at < layout->count && is_on(RESERVATIONS); at += 1)
+		STATUS(layout, at) &= ~NOT_ACCOUNTABLE;
 }

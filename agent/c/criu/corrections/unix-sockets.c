@@ -9,6 +9,9 @@
  * Unread messages. CRIU takes an empty message for the end of a queue and drops all that follows. It also gives up when
  * a socket reports that its peer was closed with unread data. Here it reads on in both cases.
  *
+ * Senders. CRIU 4.3 takes messages that carry their sender's credentials, but drops those whose sender has ended, and all time
+ * stamps. It is shown control data of an unknown kind, so that it refuses them as earlier releases do.
+ *
  * Resets. That report (ECONNRESET) comes only once, and is meant for the program. So a stream is not read beyond its end, and the
  * dump marks the socket. CRIU restores it as one end of a pair and closes the other end, which is given an unread byte here.
  */
@@ -197,5 +200,8 @@ ssize_t peek_past_empty(int descriptor, struct msghdr *message, int flags)
 		*message = asked;
 		length = NEXT(recvmsg)(descriptor, message, flags);
 	}
+	for (struct cmsghdr *one = length > 0 ? CMSG_FIRSTHDR(message) : NULL; one != NULL; one = CMSG_NXTHDR(message, one))
+		if (one->cmsg_type != SCM_RIGHTS)
+			one->cmsg_type = -1;
 	return length;
 }

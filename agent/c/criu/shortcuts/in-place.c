@@ -17,27 +17,6 @@ enum { RUN_ADDRESS = 1, RUN_PAGES = 2 };
 /* A process holds a descriptor for every in-place mapping's file at the same time. */
 #define MAX_IN_PLACE 512
 
-/* libprotobuf-c's field descriptor: the offsets in a message of the value and, for a list, of its length. */
-struct field {
-	const char *name;
-	uint32_t number;
-	int label, type;
-	unsigned int length_at, value_at;
-	const void *message;
-};
-
-#define AT(message, offset, type) (*(type *)((char *)(message) + (offset)))
-
-struct layout {
-	void **mappings;
-	size_t count;
-	unsigned int start_at, end_at, status_at;
-};
-
-#define START(layout, at) AT((layout)->mappings[at], (layout)->start_at, uint64_t)
-#define END(layout, at) AT((layout)->mappings[at], (layout)->end_at, uint64_t)
-#define STATUS(layout, at) AT((layout)->mappings[at], (layout)->status_at, uint32_t)
-
 /* CRIU is about to read the mappings of this process. */
 static pid_t coming;
 static int dump_folder;
@@ -71,17 +50,10 @@ static void spare_provisional_places(const struct layout *layout, pid_t pid)
 	free(pagemap.data);
 }
 
-void *examine_layout(const void *kind, void *message)
+void examine_layout(const struct layout *layout)
 {
 	const pid_t pid = coming;
-	if (pid == 0 || message == NULL || kind != criu.mm_entry__descriptor)
-		return message;
 	coming = 0;
-	const struct field *(*field_of)(const void *, const char *) = dlsym(RTLD_NEXT, "protobuf_c_message_descriptor_get_field_by_name");
-	const struct field *list = field_of(kind, "vmas");
-	const struct layout layout = { AT(message, list->value_at, void **), AT(message, list->length_at, size_t),
-		                           field_of(list->message, "start")->value_at, field_of(list->message, "end")->value_at,
-		                           field_of(list->message, "status")->value_at };
-	spare_provisional_places(&layout, pid);
-	return message;
+	if (pid != 0)
+		spare_provisional_places(layout, pid);
 }

@@ -44,4 +44,4 @@ int was_question_dropped(int descriptor);
 
 /* in-place.c: CRIU is about to read the mappings of this process. */
 void note_layout_file(int folder, pid_t pid);
-void *examine_layout(const void *kind, void *message);
+void examine_layout(const struct layout *layout);
