@@ -7,7 +7,6 @@
  */
 
 import { readFileSync, statSync } from "node:fs";
-import { basename } from "node:path";
 
 import { parseMountinfo } from "../../shared/linux/mountinfo.ts";
 import { readText } from "../../shared/linux/proc.ts";
@@ -18,15 +17,18 @@ import { splitDeviceNumber } from "../native/files.ts";
 export const SMALL_SECTOR_BYTES = 512;
 export const LARGE_SECTOR_BYTES = 4096;
 
+function deviceOf(path: string): string {
+  const { major, minor } = splitDeviceNumber(statSync(path, { bigint: true }).dev);
+  return `${major}:${minor}`;
+}
+
 /**
  * Returns the smallest sectors with which a loop device on a file at this path gets direct I/O. Undefined means that the
  * file system may buffer direct writes, as btrfs does for its checksums.
  */
 export function directSectorBytes(path: string): number | undefined {
-  const { major, minor } = splitDeviceNumber(statSync(path, { bigint: true }).dev);
-  const mount = parseMountinfo(readText("/proc/self/mountinfo")).find(
-    ({ device }) => device === `${major}:${minor}`,
-  );
+  const own = deviceOf(path);
+  const mount = parseMountinfo(readText("/proc/self/mountinfo")).find(({ device }) => device === own);
   if (mount === undefined || !["ext4", "xfs"].includes(mount.fileSystem)) return undefined;
   if (mount.options.split(",").includes("data=journal")) return undefined;
   // A partition has the queue of its disk.
@@ -35,8 +37,9 @@ export function directSectorBytes(path: string): number | undefined {
   return Number(sizeAt("queue") || sizeAt("../queue") || SMALL_SECTOR_BYTES);
 }
 
-export const sectorBytesOf = (device: string): number =>
-  Number(readFileSync(`/sys/block/${basename(device)}/queue/logical_block_size`, "utf8"));
+/** Returns the size of the sectors below the XFS that is mounted here. */
+export const sectorBytesAt = (mountPoint: string): number =>
+  Number(readFileSync(`/sys/dev/block/${deviceOf(mountPoint)}/queue/logical_block_size`, "utf8"));
 
 /** Returns the device. If the file has one already, that is used, with the sectors that it has. Call `freeAfterUse` next. */
 export async function attach(file: string, sectorBytes: number): Promise<string> {

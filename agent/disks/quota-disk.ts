@@ -23,7 +23,7 @@ import { DraftDisk } from "./draft-disk.ts";
 import { FreedRoom, keptBytesFor, type Room } from "./freed-room.ts";
 import { mkfsArguments } from "./mkfs-arguments.ts";
 import { secureMounted, mountImage } from "./mount-image.ts";
-import { directSectorBytes, LARGE_SECTOR_BYTES, sectorBytesOf, SMALL_SECTOR_BYTES } from "./loop-device.ts";
+import { directSectorBytes, LARGE_SECTOR_BYTES, sectorBytesAt, SMALL_SECTOR_BYTES } from "./loop-device.ts";
 import { fileSystemOf, xfsOf } from "./superblock.ts";
 
 const MIB = 2 ** 20;
@@ -108,9 +108,14 @@ export class QuotaDisk {
     return this.exists ? xfsOf(this.image)?.features : undefined;
   }
 
-  /** Whether programs must align their direct I/O to large sectors. On btrfs they need not. It must be mounted. */
-  async hasLargeSectors(): Promise<boolean> {
-    return this.fileSystem === "xfs" && sectorBytesOf(await this.device()) > SMALL_SECTOR_BYTES;
+  /** Whether programs must align their direct I/O to large sectors. On btrfs they need not. */
+  get hasLargeSectors(): boolean {
+    return (
+      this.isMounted &&
+      !this.isReadOnly &&
+      this.fileSystem === "xfs" &&
+      sectorBytesAt(this.mountPoint) > SMALL_SECTOR_BYTES
+    );
   }
 
   /** Mounts it again with small sectors, which it then keeps. Nothing may have it open. */
@@ -121,7 +126,7 @@ export class QuotaDisk {
     await unmountBelow(this.#folder);
     await this.mount();
     // Any new mount namespace holds the file system for a moment, and with it the old device.
-    if (await this.hasLargeSectors())
+    if (this.hasLargeSectors)
       throw new GodwitError("unavailable", "the disk is still in use with larger sectors; try again");
   }
 

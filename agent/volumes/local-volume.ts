@@ -326,7 +326,7 @@ export class LocalVolume {
   /** Call it before a move brings programs whose direct I/O is aligned only to small sectors. */
   async useSmallSectors(): Promise<void> {
     await this.change(async () => {
-      if (!(await this.disk.hasLargeSectors())) return;
+      if (!this.disk.hasLargeSectors) return;
       if (this.isInUse()) throw new GodwitError("refused", `the volume ${this.#order.name} is in use`);
       using _ = await this.#mounts.take(NEVER);
       this.room.stop();

@@ -217,7 +217,7 @@ export class OutgoingVolumes implements Disposable {
       session: "",
       group: [],
       node: "",
-      hasLargeSectors: await volume.disk.hasLargeSectors(),
+      hasLargeSectors: volume.disk.hasLargeSectors,
     });
     const sender = new VolumeSender(volume, this.#stream, theirsOf(volumeId));
     this.#senders.set(volume, sender);

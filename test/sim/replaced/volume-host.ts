@@ -95,6 +95,7 @@ export const IncomingImage = { open: noImage };
 export class QuotaDisk {
   readonly mountPoint: string;
   readonly isReadOnly = false;
+  readonly hasLargeSectors = false;
   readonly #path: string;
 
   constructor(path: string) {
@@ -126,9 +127,6 @@ export class QuotaDisk {
   }
   async trim(): Promise<void> {
     await Promise.resolve();
-  }
-  hasLargeSectors(): Promise<boolean> {
-    return Promise.resolve(false);
   }
   async trimAll(): Promise<void> {
     await moment();
