@@ -156,6 +156,16 @@ describe("nextStep", () => {
       step(order(Role.OWNER, { desired: DesiredState.STOPPED }), { kind: "starting" }),
       "stop",
     ],
+    [
+      "without the files of its checkpoint",
+      step(order(Role.OWNER), stopped(127, { failed: true, isHeld: true })),
+      "none",
+    ],
+    [
+      "without them, and restarted by hand",
+      step(order(Role.OWNER, { restartGeneration: 1 }), stopped(127, { failed: true, isHeld: true })),
+      "start",
+    ],
     ["ended and always restarted", step(order(Role.OWNER), stopped(0)), "start"],
     ["ended, but too early to restart", step(order(Role.OWNER), stopped(0, { startAtMs: 2_000 })), "wait"],
     [

@@ -206,13 +206,18 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
       if (isToAmend(desired, observed)) return { kind: "amend" };
       if (desired.desired !== DesiredState.RUNNING) return NONE;
       if (desired.restartGeneration > record.restartGeneration) return { kind: "start" };
-      if (!status.failed && !isRestarted(record.spec, status.exitCode)) return NONE;
+      if (!startsByItself(record.spec, status)) return NONE;
       return leftDelayMs(status.startAtMs, observed.nowMs, record.spec.backoff) === 0
         ? { kind: "start" }
         : { kind: "wait", untilMs: status.startAtMs };
     }
   }
 }
+
+const startsByItself = (
+  spec: ContainerRecord["spec"],
+  { exitCode, failed, isHeld }: Extract<ContainerRecord["status"], { kind: "stopped" }>,
+): boolean => isHeld !== true && (failed || isRestarted(spec, exitCode));
 
 const isToAmend = ({ spec }: DesiredAllocation, { isAmendmentPutOff, record }: Observation): boolean =>
   isAmendmentPutOff !== true && spec !== undefined && record !== undefined && isAmended(record.spec, spec);
@@ -226,10 +231,7 @@ const checkpointStep = ({ checkpoint }: DesiredAllocation, { begunCheckpoint }: 
 export function staysStopped(desired: DesiredAllocation, record: ContainerRecord | undefined): boolean {
   if (record?.status.kind !== "stopped" || record.epoch !== desired.epoch) return false;
   if (desired.desired !== DesiredState.RUNNING) return true;
-  const { exitCode, failed } = record.status;
-  return (
-    desired.restartGeneration <= record.restartGeneration && !failed && !isRestarted(record.spec, exitCode)
-  );
+  return desired.restartGeneration <= record.restartGeneration && !startsByItself(record.spec, record.status);
 }
 
 /**
@@ -280,8 +282,7 @@ export function restartInMs(
 ): number {
   if (status.kind !== "stopped" || desired?.role !== Role.OWNER || desired.desired !== DesiredState.RUNNING)
     return 0;
-  const isComing = status.failed || isRestarted(spec, status.exitCode);
-  return isComing ? leftDelayMs(status.startAtMs, nowMs, spec.backoff) : 0;
+  return startsByItself(spec, status) ? leftDelayMs(status.startAtMs, nowMs, spec.backoff) : 0;
 }
 
 /** Whether the container is to be stopped by SIGKILL, without the stop signal. */

@@ -95,6 +95,8 @@ export type RecordStatus =
       readonly message: string;
       readonly failed: boolean;
       readonly startAtMs: number;
+      /** It lacks the files that it should have, so only a restart by an operator starts it. */
+      readonly isHeld?: true;
       /** Why a part of its clean-up has failed. The step "finish" repeats that. */
       readonly unfinished?: string | undefined;
     }

@@ -132,3 +132,6 @@ export class Orders {
     return { kind: "taken", changed, gone };
   }
 }
+
+/** These words are in the message of a container that has started without all that its checkpoint had. */
+export const NOT_RESTORED = "could not be restored";

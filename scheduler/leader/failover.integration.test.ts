@@ -147,7 +147,7 @@ test("a container returns to its source when the target is lost and fenced after
   await until("n1 to run it", () => n1.held.get(web)?.state === AllocationState.RUNNING);
 });
 
-test("a container is restored from its newest checkpoint on a node that keeps it, or by hand from any", async () => {
+test("a container waits with checkpoints that were taken by hand, and is restored from any on request", async () => {
   await using cluster = await SimulatedCluster.start();
   const { s, agents } = await up(cluster, 3);
   const [n1] = agents as [SimulatedAgent];
@@ -159,6 +159,10 @@ test("a container is restored from its newest checkpoint on a node that keeps it
   const second = await s.checkpoints.create(web);
   await until("the second to be stored", isStored(second));
   n1.mute(true);
+  await fenced(s, "n1");
+  expect(s.status().warnings.join()).toMatch(/n1 is lost.*web runs nowhere else/);
+  expect(s.why(web)?.staysBecause[0]).toContain(`"godwit checkpoint restore ${second}"`);
+  await s.checkpoints.restore(second);
   await until("it to run elsewhere", () => agents.some((agent) => agent.restored.has(web)));
   const home = nodeOf(s, web);
   const agent = agents.find(({ info }) => info.name === home);

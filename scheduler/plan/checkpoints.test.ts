@@ -177,7 +177,12 @@ test("a container is restored where its whole chain of checkpoints is, or else f
   if (stored !== undefined) stored.reason = "operator";
   const newest = site.take();
   const where = (): unknown =>
-    placeWithCheckpoint(site.drive.cluster, site.drive.container(1), { seen: site.observed });
+    placeWithCheckpoint(
+      site.drive.cluster,
+      site.drive.container(1),
+      { seen: site.observed },
+      site.drive.atMs,
+    );
   expect(where()).toEqual({ node: "n2", checkpointId: newest });
   site.say("n2", byHand, CheckpointPhase.FAILED);
   expect(where()).toEqual({ node: "n3", checkpointId: newest });

@@ -16,7 +16,8 @@ import {
   type Node,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { baseFault, chainOf } from "../state/checkpoint-chain.ts";
-import { completeCheckpoints, newestCheckpoint, unfitFor } from "../state/checkpoint-fit.ts";
+import { newestCheckpoint, unfitFor } from "../state/checkpoint-fit.ts";
+import { checkpointDueAtMs, failoverCheckpoints } from "../state/checkpoint-schedule.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { zoneOf } from "../state/zones.ts";
@@ -164,23 +165,13 @@ export interface CheckpointOptions {
   readonly newKey: () => Uint8Array;
 }
 
-/**
- * Whether a periodic checkpoint is due. The interval starts when the last one began or, without one, when the
- * container was placed.
- */
 const isDue = (cluster: Cluster, container: Container, nowMs: number): boolean => {
-  const { allocation, migrationId, removing, spec } = container;
-  if (removing) return false;
-  const everyMs = (spec?.checkpointEverySeconds ?? 0) * 1_000;
-  if (everyMs === 0 || migrationId !== "" || allocation?.state !== AllocationState.RUNNING) return false;
+  const { allocation, id, migrationId, removing } = container;
+  if (removing || migrationId !== "" || allocation?.state !== AllocationState.RUNNING) return false;
   if (cluster.state.nodes[allocation.node]?.state !== NodeState.READY) return false;
-  let lastMs = allocation.placedAtMs;
-  for (const id of cluster.index.checkpointsOf.get(container.id) ?? []) {
-    if (cluster.index.taking.has(id)) return false;
-    const one = cluster.state.checkpoints[id];
-    if (one?.reason === "periodic") lastMs = Math.max(lastMs, one.startedAtMs);
-  }
-  return nowMs - lastMs >= everyMs;
+  for (const one of cluster.index.checkpointsOf.get(id) ?? [])
+    if (cluster.index.taking.has(one)) return false;
+  return nowMs >= checkpointDueAtMs(cluster, container);
 };
 
 /**
@@ -262,9 +253,9 @@ export const placeWithCheckpoint = (
   cluster: Cluster,
   container: Container,
   options: Pick<PlacementOptions, "planned" | "seen">,
+  nowMs: number,
 ): { readonly node: string; readonly checkpointId: string } | undefined => {
-  if (container.allocation === undefined) return undefined;
-  for (const checkpoint of completeCheckpoints(cluster, container.id)) {
+  for (const checkpoint of failoverCheckpoints(cluster, container, nowMs)) {
     const chain = chainOf(cluster, checkpoint.id);
     const among = checkpoint.keepers.filter((keeper) => {
       const info = cluster.state.nodes[keeper]?.info;

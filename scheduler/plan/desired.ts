@@ -27,6 +27,7 @@ import { nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/netw
 import { addressesOf } from "../state/addresses.ts";
 import { imageOf } from "../state/image-of.ts";
 import { isStolen } from "../state/removed-hosts.ts";
+import { needsItsFiles } from "../state/failover.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
 import { UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
 import type { Cluster } from "../state/cluster.ts";
@@ -87,8 +88,9 @@ const peerOf = ({ state }: Cluster, node: string): CheckpointPeer => ({
 /** The checkpoint that is to be taken of the container, and the one that it is restored from. */
 const checkpointOrders = (
   cluster: Cluster,
-  { allocation, id }: Container,
+  container: Container,
 ): Pick<DesiredAllocation, "checkpoint" | "restore"> => {
+  const { allocation, id } = container;
   const orders: Pick<DesiredAllocation, "checkpoint" | "restore"> = {};
   for (const checkpointId of cluster.index.checkpointsOf.get(id) ?? []) {
     const checkpoint = cluster.state.checkpoints[checkpointId];
@@ -107,7 +109,7 @@ const checkpointOrders = (
       };
     if (checkpointId === allocation?.restoreFrom) {
       const base = chainOf(cluster, baseId).map((link) => ({ id: link.id, key: link.key }));
-      orders.restore = { checkpointId, key, base };
+      orders.restore = { checkpointId, key, base, needsFiles: needsItsFiles(cluster, container) };
     }
   }
   return orders;

@@ -6,7 +6,7 @@
 import { BOOT_GRACE_MS } from "../../proto/contract/leaving.ts";
 import { ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
-import { formatSeconds } from "../model/quantity.ts";
+import { formatSeconds, someOf } from "../model/quantity.ts";
 import { votersOf } from "../resources/failover/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isGivenUp } from "../state/failover.ts";
@@ -119,7 +119,7 @@ const describeVoters = (name: string, { confirmed, needed, reachable, voters }: 
     confirmed.length === 0
       ? "none has yet"
       : `${listed(confirmed)} ${confirmed.length === 1 ? "has" : "have"}`;
-  const condition = `its containers may still run there; they start elsewhere once ${who} ${needed === 1 ? "has" : "have"} confirmed not to extend its lease (${have})`;
+  const condition = `its containers may still run there; those that can fail over start elsewhere once ${who} ${needed === 1 ? "has" : "have"} confirmed not to extend its lease (${have})`;
   const possible = new Set([...confirmed, ...reachable]).size;
   return possible >= needed
     ? condition
@@ -130,6 +130,7 @@ const describeVoters = (name: string, { confirmed, needed, reachable, voters }: 
  * Describes what a lost node means for the containers that it ran.
  * @param leftMs time until its containers are started elsewhere; undefined when not known
  * @param awaited voters that have not confirmed yet; undefined when enough have
+ * @param waiting the names of the containers that should run, and still belong to the fenced node
  */
 export const describeLostNode = (
   name: string,
@@ -138,15 +139,24 @@ export const describeLostNode = (
     awaited,
     failoverOff,
     leftMs,
-  }: { readonly leftMs?: number; readonly awaited?: VotersAwaited; readonly failoverOff: boolean },
+    waiting = [],
+  }: {
+    readonly waiting?: readonly string[];
+    readonly leftMs?: number;
+    readonly awaited?: VotersAwaited;
+    readonly failoverOff: boolean;
+  },
 ): string => {
   const lost = `node ${name} is lost: ${node.stateReason || "no reports"}`;
-  if (node.fenced) return `${lost}; its containers are frozen there and start elsewhere`;
+  if (node.fenced)
+    return waiting.length === 0
+      ? `${lost}; its containers are frozen there, and none of them waits for it`
+      : `${lost}; its containers are frozen there, and ${someOf(waiting)} ${waiting.length === 1 ? "runs" : "run"} nowhere else: see "godwit why NAME"`;
   if (failoverOff) return `${lost}; failover is off, so its containers wait until it is back`;
   if (node.fenceMs > 0) {
     if (awaited !== undefined) return `${lost}; ${describeVoters(name, awaited)}`;
     const when = leftMs === undefined ? "soon" : `in ${formatSeconds(Math.max(0, leftMs))}`;
-    return `${lost}; its containers are frozen there and start elsewhere ${when}`;
+    return `${lost}; its containers are frozen there, and those that can fail over start elsewhere ${when}`;
   }
   return `${lost}; its containers may still run there, because its fence was not armed${node.fenceFault === "" ? "" : ` (${node.fenceFault})`}; to start them elsewhere, make sure that it is off, then "godwit node rm --is-off ${name}"`;
 };

@@ -19,6 +19,8 @@ import { describeScore } from "./placement/score.ts";
 import { choosePlacement, placeOne, type Placement, type PlacementOptions } from "./placement/choose-node.ts";
 import { stalledReason } from "./stalled-migration.ts";
 import { strandingOf } from "./stranded.ts";
+import type { Loss } from "../../proto/gen/godwit/v1/failover.ts";
+import { describeLoss } from "../resources/failover/losses.ts";
 import { atMostCpus } from "../state/host-match.ts";
 import { observedOn, type ObservedMoves } from "./observed-cluster.ts";
 import { staysStopped } from "../state/conditions.ts";
@@ -248,7 +250,8 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
       ));
   const running = migrations[container.migrationId];
   const standstill = running === undefined ? undefined : stalledReason(cluster, seen, running);
-  const stranding = strandingOf(cluster, container);
+  const stranding = strandingOf(cluster, container, seen);
+  const losses = cluster.state.losses[container.id]?.list ?? [];
   const staysBecause = [
     ...(stranding === undefined ? [] : [stranding.reason]),
     ...(standstill === undefined ? [] : [standstill]),
@@ -280,9 +283,12 @@ export const whyOf = (cluster: Cluster, seen: ObservedMoves, container: Containe
       };
     });
   return {
-    history: [...beginning(container, moves[0]), ...moves.map(step), ...preemptionOf(container)].sort(
-      (a, b) => a.atMs - b.atMs,
-    ),
+    history: [
+      ...beginning(container, moves[0], losses[0]),
+      ...moves.map(step),
+      ...preemptionOf(container),
+      ...losses.map((loss) => ({ atMs: loss.atMs, text: describeLoss(loss) })),
+    ].sort((a, b) => a.atMs - b.atMs),
     staysBecause,
     nodes: others,
     reasons: tally.reasons(),
@@ -309,9 +315,15 @@ const preemptionOf = ({ allocation, preemption }: Container): WhyView["history"]
       ];
 };
 
-const beginning = (container: Container, first: Migration | undefined): WhyView["history"] => {
+const beginning = (
+  container: Container,
+  first: Migration | undefined,
+  loss: Loss | undefined,
+): WhyView["history"] => {
   const { allocation, createdAtMs, placementFailure, preemption, spec } = container;
-  const node = first?.from ?? preemption?.node ?? allocation?.node;
+  const failedFrom =
+    loss?.hasOwnFiles && loss.atMs < (first?.switchedAtMs ?? Infinity) ? loss.from : undefined;
+  const node = failedFrom ?? first?.from ?? preemption?.node ?? allocation?.node;
   if (node === undefined)
     return [{ atMs: createdAtMs, text: `waiting for a node: ${placementFailure || "it is being placed"}` }];
   const chosen =
@@ -319,7 +331,7 @@ const beginning = (container: Container, first: Migration | undefined): WhyView[
       ? "the fullest node with room for it"
       : "the least loaded node with room for it";
   const why = spec?.node === node ? `as requested with --node ${node}` : chosen;
-  const isLatest = first === undefined && preemption === undefined;
+  const isLatest = first === undefined && preemption === undefined && failedFrom === undefined;
   return [
     {
       atMs: isLatest ? (allocation?.placedAtMs ?? createdAtMs) : createdAtMs,

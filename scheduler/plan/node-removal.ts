@@ -3,13 +3,15 @@
 import { type Container, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
 import { isHeldBySource } from "../resources/migrations/commands.ts";
 import { replicaFitCheck } from "../resources/volumes/commands.ts";
-import { completeCheckpoints } from "../state/checkpoint-fit.ts";
+import { newestCheckpoint } from "../state/checkpoint-fit.ts";
+import { failoverCheckpoints } from "../state/checkpoint-schedule.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { needsItsFiles } from "../state/failover.ts";
 import { userOf, volumesOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
 import { choosePlacement } from "./placement/choose-node.ts";
+import { waysBack } from "./stranded.ts";
 import { allCopiedAtMs } from "./volume-health.ts";
 import { wayOut } from "./volume-warnings.ts";
 import { formatTime } from "../model/quantity.ts";
@@ -37,9 +39,11 @@ function fateOf(cluster: Cluster, seen: ObservedNodes, container: Container): st
       ? `restarts from its image on ${volume.replicaNode}, with its volumes as they were at ${formatTime(atMs)}`
       : `waits, because ${obstacle}`;
   }
-  const [checkpoint] = needsItsFiles(cluster, container) ? completeCheckpoints(cluster, container.id) : [];
+  const [checkpoint] = failoverCheckpoints(cluster, container);
   if (checkpoint !== undefined)
     return `is restored from its checkpoint of ${formatTime(checkpoint.startedAtMs)} as soon as ${checkpoint.keepers.join(" or ")} can take it`;
+  if (needsItsFiles(cluster, container) && newestCheckpoint(cluster, container.id) !== undefined)
+    return `waits, because it has no checkpoint that is on schedule: ${waysBack(cluster, container)}`;
   const placement = choosePlacement(cluster, container);
   return "failure" in placement ? `waits, because ${placement.failure}` : undefined;
 }

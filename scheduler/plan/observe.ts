@@ -43,6 +43,11 @@ export const planLeases = (
           node: name,
           state: NodeState.LOST,
           reason: `no report for ${formatSeconds(leaseMs)}`,
+          // A new leader gives more than a lease to a node that it has never heard.
+          silentMs: Math.max(
+            0,
+            Math.round(observed.nodes.has(name) ? leaseMs - leftMs : nowMs - observed.leaderSinceMs),
+          ),
         }),
       );
     const mayBeBack = state === NodeState.LOST && !isStolen(cluster.state, name);

@@ -68,6 +68,7 @@ const planTakeOver = (cluster: Cluster, observed: ObservedCluster, volume: Volum
     node,
     epoch: nextEpoch(container),
     replicaAtMs,
+    notesLoss: true,
   });
 };
 

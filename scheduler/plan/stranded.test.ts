@@ -32,7 +32,9 @@ class Scene {
   }
 
   lose(node = "n1"): void {
-    this.drive.must(command("nodeStateChanged", { node, state: NodeState.LOST, reason: "silent" }));
+    this.drive.must(
+      command("nodeStateChanged", { node, state: NodeState.LOST, reason: "silent", silentMs: 0 }),
+    );
     this.drive.must(command("nodeFenced", { node, holdsWriters: true }));
   }
   back(node = "n1"): void {
@@ -56,7 +58,7 @@ class Scene {
   checkpoint(keepers: string[] = ["n2"]): void {
     const id = idOf(50);
     const key = Buffer.alloc(32, 1);
-    const start = { id, containerId: idOf(WEB), epoch: 1, keepers, key, reason: "operator", baseId: "" };
+    const start = { id, containerId: idOf(WEB), epoch: 1, keepers, key, reason: "periodic", baseId: "" };
     this.drive.must(command("checkpointStarted", start));
     const sizes = { sizeBytes: 1, memoryBytes: 1, blackoutMs: 1, wholeBytes: 1 };
     this.drive.must(command("checkpointStored", { id, baseId: "", ...sizes }));
@@ -68,6 +70,7 @@ class Scene {
   }
 }
 
+const PERIODIC = { checkpointEverySeconds: 60 };
 const said: Partial<ContainerSpec> = { failover: FailoverPolicy.AUTO, failoverSaid: true };
 
 describe("a container that has run, on a node that is lost", () => {
@@ -113,7 +116,7 @@ describe("a container that has run, on a node that is lost", () => {
 
   test("is restored from its checkpoint, and waits for a node that keeps it", () => {
     const scene = new Scene();
-    scene.drive.run(WEB, "web", "n1");
+    scene.drive.run(WEB, "web", "n1", PERIODIC);
     scene.checkpoint();
     scene.drive.must(command("nodeSchedulableSet", { node: "n2", schedulable: false }));
     scene.lose();
@@ -128,7 +131,7 @@ describe("a container that has run, on a node that is lost", () => {
 
   test("is not restarted from its image when its new node is lost before the restore", () => {
     const scene = new Scene();
-    scene.drive.run(WEB, "web", "n1");
+    scene.drive.run(WEB, "web", "n1", PERIODIC);
     scene.checkpoint();
     scene.lose();
     expect(scene.home()).toBe("n2");
@@ -145,7 +148,7 @@ describe("a container that has run, on a node that is lost", () => {
     expect(plain.home()).toMatch(/n[23]/);
 
     const kept = new Scene();
-    kept.drive.run(WEB, "web", "n1");
+    kept.drive.run(WEB, "web", "n1", PERIODIC);
     kept.checkpoint();
     kept.drive.must(command("nodeSchedulableSet", { node: "n2", schedulable: false }));
     kept.lose();

@@ -3,17 +3,27 @@
  * Pure functions.
  */
 
-import { NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
+import { DesiredState, NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { takeOverCheck } from "../resources/volumes/commands.ts";
 import { isStolen } from "../state/removed-hosts.ts";
-import { completeCheckpoints } from "../state/checkpoint-fit.ts";
+import { newestCheckpoint } from "../state/checkpoint-fit.ts";
+import { failoverCheckpoints } from "../state/checkpoint-schedule.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
-import { needsItsFiles, needsItsMemory, unfencedStorage, whyPoliciesWait } from "../state/failover.ts";
+import {
+  isFenced,
+  isGivenUp,
+  needsItsFiles,
+  needsItsMemory,
+  unfencedStorage,
+  whyPoliciesWait,
+} from "../state/failover.ts";
 import { volumesNeededBy, volumesOf } from "../state/sharing.ts";
 import { heldBackReason } from "./held-back.ts";
 import { unreplicatedData } from "./replicas.ts";
 import { formatTime } from "../model/quantity.ts";
+import type { ObservedNodes } from "./observed-cluster.ts";
+import { allCopiedAtMs } from "./volume-health.ts";
 
 const MAX_NAMES = 5;
 
@@ -25,7 +35,7 @@ export const keepsItsFiles = (cluster: Cluster, container: Container): boolean =
   unfencedStorage(cluster.state.nodes, container) !== undefined ||
   (needsItsFiles(cluster, container) &&
     (cluster.state.nodes[container.allocation?.node ?? ""] !== undefined ||
-      completeCheckpoints(cluster, container.id).length > 0));
+      newestCheckpoint(cluster, container.id) !== undefined));
 
 export interface Stranding {
   /** The lost or removed node. */
@@ -36,7 +46,12 @@ export interface Stranding {
   readonly onlyCopy?: "files" | "volume" | undefined;
 }
 
-const volumeReason = (cluster: Cluster, container: Container, volume: Volume): string => {
+const volumeReason = (
+  cluster: Cluster,
+  container: Container,
+  volume: Volume,
+  seen: ObservedNodes | undefined,
+): string => {
   const { name, node, replicaNode } = volume;
   const where = `its volume ${name} is on ${node}, which ${cluster.state.nodes[node] === undefined ? "was removed" : "is lost"}`;
   if (replicaNode === "")
@@ -46,23 +61,53 @@ const volumeReason = (cluster: Cluster, container: Container, volume: Volume): s
     return `${where}, and ${unreplicated}: it continues when ${node} is back; "godwit start --anew ${nameOf(container)}" gives that data up`;
   const obstacle = takeOverCheck(cluster, container, replicaNode)?.message;
   if (obstacle !== undefined) return `${where}: it cannot continue with the replica yet, because ${obstacle}`;
-  return `${where}: it continues with the replica on ${replicaNode} if that is complete and recent; "godwit start --anew ${nameOf(container)}" accepts an older one`;
+  const anew = `"godwit start --anew ${nameOf(container)}"`;
+  const home = cluster.state.nodes[node];
+  if (seen === undefined || (home !== undefined && !isFenced(home)))
+    return `${where}: it continues with the replica on ${replicaNode} if that is complete and recent; ${anew} accepts an older one`;
+  // A recent replica takes over as soon as the node is fenced.
+  const atMs = allCopiedAtMs(cluster, seen, container);
+  if (atMs === 0)
+    return `${where}, and ${replicaNode} reports no complete replica: it waits; "godwit kept ls" and "godwit backup ls" list other copies`;
+  const replica = `the replica on ${replicaNode} has the files of ${formatTime(atMs)}`;
+  return home === undefined || isGivenUp(container)
+    ? `${where}: ${replica}, and is about to take over`
+    : `${where}, and ${replica}, which is too old to take over by itself: it continues when ${node} is back; ${anew} gives up all later writes`;
 };
+
+/** Names the commands with which an operator can do without the container's files or memory on its node. */
+export function waysBack(cluster: Cluster, container: Container): string {
+  const anew = `to restart it from its image, "godwit start --anew ${nameOf(container)}"`;
+  const checkpoint = newestCheckpoint(cluster, container.id);
+  return checkpoint === undefined
+    ? anew
+    : `to put it back to its checkpoint of ${formatTime(checkpoint.startedAtMs)}, "godwit checkpoint restore ${checkpoint.id}"; ${anew}`;
+}
 
 const storageReason = (container: Container, node: string, storage: string): string =>
   `${node} is lost and may still write to the storage ${storage}, which is not fenced: it continues when ${node} is back; once ${node} is off or shut out of ${storage}, "godwit start --anew ${nameOf(container)}" starts it elsewhere`;
 
-const memoryReason = (container: Container, node: string): string =>
-  `it is asleep, and its memory is on ${node}, which is lost: it can wake when ${node} is back; to give that memory up and go on elsewhere, "godwit start --anew ${nameOf(container)}"`;
+const memoryReason = (cluster: Cluster, container: Container, node: string): string =>
+  `it is asleep, and its memory is on ${node}, which is lost: it can wake when ${node} is back; ${waysBack(cluster, container)}`;
 
-/** Returns undefined when the container does not wait for files that it would otherwise lose. */
-export const strandingOf = (cluster: Cluster, container: Container): Stranding | undefined => {
+/**
+ * Returns undefined when the container does not wait for files that it would otherwise lose.
+ * @param seen the reports, which know the age of replicas
+ */
+export const strandingOf = (
+  cluster: Cluster,
+  container: Container,
+  seen?: ObservedNodes,
+): Stranding | undefined => {
   const { allocation, migrationId } = container;
   if (allocation === undefined || migrationId !== "" || container.removing) return undefined;
   const node = cluster.state.nodes[allocation.node];
-  if (node?.state === NodeState.READY || whyPoliciesWait(container) !== undefined) return undefined;
+  if (node?.state === NodeState.READY) return undefined;
+  // Policies make a container wait for its node, so they do not explain why one waits whose node was removed.
+  if (whyPoliciesWait(container) !== undefined && (node !== undefined || !keepsItsFiles(cluster, container)))
+    return undefined;
   if (node !== undefined && needsItsMemory(container) && !isStolen(cluster.state, allocation.node))
-    return { node: allocation.node, reason: memoryReason(container, allocation.node) };
+    return { node: allocation.node, reason: memoryReason(cluster, container, allocation.node) };
   const storage = unfencedStorage(cluster.state.nodes, container);
   if (storage !== undefined)
     return { node: allocation.node, reason: storageReason(container, allocation.node, storage) };
@@ -74,34 +119,36 @@ export const strandingOf = (cluster: Cluster, container: Container): Stranding |
   if (volume !== undefined)
     return {
       node: allocation.node,
-      reason: volumeReason(cluster, container, volume),
+      reason: volumeReason(cluster, container, volume, seen),
       onlyCopy: volume.replicaNode === "" ? "volume" : undefined,
     };
   if (!keepsItsFiles(cluster, container)) return undefined;
-  const name = nameOf(container);
-  const [checkpoint] = completeCheckpoints(cluster, container.id);
+  const hasCheckpoint = newestCheckpoint(cluster, container.id) !== undefined;
   // A host that is marked as stolen never comes back: the container is restarted from its image once nothing runs
   // there.
   const isStolenNode = isStolen(cluster.state, allocation.node);
-  if (isStolenNode && checkpoint === undefined) return undefined;
+  if (isStolenNode && !hasCheckpoint) return undefined;
   const isGone = node === undefined || isStolenNode;
   const where = `its files are on ${allocation.node}, which ${node === undefined ? "was removed" : "is lost"}`;
+  const [checkpoint] = failoverCheckpoints(cluster, container);
   const orBack = isGone ? "" : `, unless ${allocation.node} is back first`;
+  const waits = isGone ? "it waits" : `it continues when ${allocation.node} is back`;
   const reason =
     checkpoint === undefined
-      ? `${where}, and it has no checkpoint: it continues when ${allocation.node} is back; to give these files up and restart it from its image, "godwit start --anew ${name}"`
+      ? `${where}, and it has no checkpoint${hasCheckpoint ? " that is on schedule" : ""}: ${waits}; ${waysBack(cluster, container)}`
       : `${where}: it is restored from its checkpoint of ${formatTime(checkpoint.startedAtMs)} as soon as ${checkpoint.keepers.join(" or ")} can take it${orBack}`;
-  return { node: allocation.node, reason, onlyCopy: checkpoint === undefined ? "files" : undefined };
+  return { node: allocation.node, reason, onlyCopy: hasCheckpoint ? undefined : "files" };
 };
 
 /** Warning in the cluster's status; undefined when no container waits. */
-export const strandedWarning = (
-  { index, state }: Cluster,
-  explained?: ReadonlySet<string>,
-): string | undefined => {
-  const ids = [...index.stranded].filter(
-    (id) => !explained?.has(state.containers[id]?.allocation?.node ?? ""),
-  );
+export const strandedWarning = (cluster: Cluster, explained?: ReadonlySet<string>): string | undefined => {
+  const { index, state } = cluster;
+  const ids = [...index.unplaced].filter((id) => {
+    const container = state.containers[id];
+    if (container?.allocation === undefined || explained?.has(container.allocation.node)) return false;
+    if (container.desired !== DesiredState.RUNNING) return false;
+    return keepsItsFiles(cluster, container) || volumesNeededBy(cluster, container).length > 0;
+  });
   const size = ids.length;
   if (size === 0) return undefined;
   const names: string[] = [];

@@ -4,7 +4,7 @@
  * There are two rules. The log's rule (`isHomeless`) says what is possible without two running copies.
  * Entries of earlier versions are replayed by it, so it must not change. The planners' rule (`needsItsFiles`)
  * says that no files are given up without somebody's decision: such a container is placed elsewhere only with
- * a checkpoint, and waits for its node otherwise.
+ * a recent checkpoint (checkpoint-schedule.ts), and waits for its node otherwise.
  */
 
 import { fencedStorageFeature, isVolume } from "../../proto/contract/volumes.ts";
@@ -74,6 +74,12 @@ export const whyPoliciesWait = (container: Waiter): string | undefined => {
 
 /** Whether nothing runs on the node any more, as far as its fence can be trusted. */
 export const isFenced = (node: Node): boolean => node.state === NodeState.LOST && node.fenced;
+
+/** Returns when the lost or removed node of an allocation was last heard; undefined if that is not known. */
+export const silentSinceMs = (
+  nodes: { readonly [name: string]: Node },
+  allocation: Pick<Allocation, "node" | "silentSinceMs">,
+): number | undefined => (nodes[allocation.node] ?? allocation).silentSinceMs;
 
 /** Whether the container has no node, or none on which it can continue. */
 export const isHomeless = (nodes: { readonly [name: string]: Node }, container: Container): boolean => {

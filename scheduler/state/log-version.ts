@@ -150,7 +150,10 @@ const NEWER_FIELDS: {
   serviceRolloutEnded: { failedContainer: SINCE.v0_3, pauses: SINCE.v0_5 },
   serviceRemoveRequested: { dependents: SINCE.v0_4 },
   serviceRolledBack: { checksPorts: SINCE.v0_3 },
-  containerRestored: { checksRoom: SINCE.v0_2 },
+  containerRestored: { checksRoom: SINCE.v0_2, leavesLostNode: SINCE.v0_5 },
+  nodeStateChanged: { silentMs: SINCE.v0_5 },
+  hostBarred: { silentMs: SINCE.v0_5 },
+  allocationPlaced: { notesLoss: SINCE.v0_5 },
   containerReverted: { checksRoom: SINCE.v0_2 },
   keptCopyRestored: { checksRoom: SINCE.v0_2 },
 };

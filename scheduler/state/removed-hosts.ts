@@ -8,7 +8,7 @@
 import { NodeState, type BarredHost, type HostBarred, type NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "./cluster.ts";
 import { formatKey, sameKey } from "./node-key.ts";
-import { noSuchNode, reject, type Outcome } from "./rejection.ts";
+import { noSuchNode, reject, type ApplyContext, type Outcome } from "./rejection.ts";
 import { touchNode, touchPeers } from "./touched.ts";
 
 const NOBODY: BarredHost = {
@@ -31,7 +31,11 @@ export const isStolen = ({ barredHosts }: RemovedHosts, name: string): boolean =
   return removed?.putOut === true && removed.admittedKey.length === 0;
 };
 
-export const hostBarred = (cluster: Cluster, { node: name, putOut }: HostBarred): Outcome => {
+export const hostBarred = (
+  cluster: Cluster,
+  { node: name, putOut, silentMs }: HostBarred,
+  { atMs }: ApplyContext,
+): Outcome => {
   const { barredHosts, nodes } = cluster.state;
   const node = nodes[name];
   const before = barredHosts[name];
@@ -50,6 +54,7 @@ export const hostBarred = (cluster: Cluster, { node: name, putOut }: HostBarred)
   delete cluster.state.hostKeys[name];
   if (!putOut || node === undefined) return undefined;
   Object.assign(node, { state: NodeState.LOST, stateReason: "it was put out as lost or stolen" });
+  if (silentMs !== undefined) node.silentSinceMs ??= Math.max(0, atMs - silentMs);
   cluster.altered.add(name);
   cluster.news.gained.add(name);
   touchNode(cluster, name);

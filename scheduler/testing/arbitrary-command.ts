@@ -117,7 +117,12 @@ const plainCommand = fc.oneof(
       .map(make("nodeJoined")),
   },
   fc
-    .record({ node, state: fc.constantFrom(NodeState.READY, NodeState.LOST), reason: fc.constant("") })
+    .record({
+      node,
+      state: fc.constantFrom(NodeState.READY, NodeState.LOST),
+      reason: fc.constant(""),
+      silentMs: fc.constantFrom(undefined, 6_000),
+    })
     .map(make("nodeStateChanged")),
   fc.record({ node, schedulable: fc.boolean() }).map(make("nodeSchedulableSet")),
   fc.record({ node }).map(make("nodeRemoved")),
@@ -259,7 +264,17 @@ const plainCommand = fc.oneof(
   sleepCommands,
   fc.record({ id, force: fc.boolean() }).map(make("containerRemoveRequested")),
   fc.record({ id }).map(make("containerRemoved")),
-  { weight: 10, arbitrary: fc.record({ containerId: id, node, epoch }).map(make("allocationPlaced")) },
+  {
+    weight: 10,
+    arbitrary: fc
+      .record({ containerId: id, node, epoch, notesLoss: fc.boolean() })
+      .map(make("allocationPlaced")),
+  },
+  fc
+    .record({
+      containers: fc.array(fc.record({ id, untilMs: fc.constantFrom(0, 2 ** 50) }), { maxLength: 2 }),
+    })
+    .map(make("lossesAcknowledged")),
   {
     weight: 4,
     arbitrary: fc

@@ -18,7 +18,7 @@ export type Explained = Readonly<
 
 /** @param containers the containers that may be waiting for a node */
 export function warningsOf(
-  scheduler: Pick<Scheduler, "ingress" | "jobs" | "placement" | "services" | "state">,
+  scheduler: Pick<Scheduler, "failover" | "ingress" | "jobs" | "placement" | "services" | "state">,
   containers: readonly StateContainer[],
   status: ReturnType<Scheduler["status"]>,
   explained?: Explained,
@@ -43,6 +43,7 @@ export function warningsOf(
     }));
   return [
     ...warnings,
+    ...scheduler.failover.warnings(),
     ...scheduler.placement.portWarnings(),
     ...scheduler.placement.ruleWarnings(),
     ...scheduler.services.warnings(explained?.services),

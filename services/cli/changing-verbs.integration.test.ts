@@ -457,6 +457,7 @@ describe("API calls that change something refuse an incomplete name, as older co
     setLease: NAMES_NOTHING,
     setProtection: BY_KEY,
     whatIf: READS,
+    acknowledgeLosses: NAMES_NOTHING,
     listProtections: READS,
     setFailover: NAMES_NOTHING,
     setVerifyMoves: NAMES_NOTHING,

@@ -27,7 +27,7 @@ export function addCheckpointVerbs(program: Command): void {
   checkpoint
     .command("restore")
     .description(
-      "resume a stopped container from a checkpoint, with its memory and files of that time; its TCP connections are closed",
+      "resume a container that is stopped or on a lost node from a checkpoint, with its memory and files of that time; its TCP connections are closed",
     )
     .argument("<id>")
     .option("--node <name>", "resume it on this node, which must have a copy of the checkpoint", "")

@@ -22,6 +22,12 @@ export function addSwitchVerbs(program: Command): void {
       "how long a host may be silent before it is lost, from 6s to 1h",
       parseDurationMs,
     )
+    .addOption(
+      new Option(
+        "--ack [names...]",
+        "print what failovers have lost, of these containers or of all, and clear the warnings of that",
+      ).conflicts("lease"),
+    )
     .addOption(outputOption())
     .addOption(apiOption())
     .action(lazily<[boolean | undefined]>(async () => (await import("./verb/failover.ts")).failover));

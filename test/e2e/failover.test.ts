@@ -439,6 +439,12 @@ describe("lost hosts", () => {
         expect(events.some(({ kind, subject }) => kind === "container.failed-over" && subject === name)).toBe(
           true,
         );
+      const loss = /failed over from n3 to n\d and lost its connections and all that it did after/;
+      for (const verb of [["status"], ["why", "cache"], ["failover", "--ack", "cache"]])
+        expect(await cluster.must(...verb)).toMatch(loss);
+      expect(await cluster.must("status")).not.toMatch(loss);
+      expect(await cluster.must("failover", "--ack")).toMatch(/container one .*its memory and its own files/);
+      expect(await cluster.must("status")).not.toContain("failed over");
     },
   );
 });

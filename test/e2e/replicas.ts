@@ -77,6 +77,7 @@ export async function expectTakeOver(cluster: TestCluster): Promise<void> {
   await failOver(cluster, second, "n1", async () => {
     expect(await cluster.sh("db", "md5sum -c /data/sum")).toContain("OK");
     expect(await godwit("events")).toMatch(/container.failed-over.*with its volume as it was at/);
+    expect(await godwit("status")).toMatch(/container db failed over.*any writes to its volumes after/);
     await replicated("touch /data/later");
   });
   // The lost host's files may have writes that the replica lacks, so they must not be overwritten by a move there.

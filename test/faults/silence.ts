@@ -17,7 +17,9 @@ export async function awaitReplica(cluster: Pick<TestCluster, "json">, volume: s
 export async function awaitWhole(cluster: TestCluster): Promise<void> {
   await until("the cluster to be whole", async () => {
     const { warnings } = await cluster.json<{ warnings: string[] }>("status");
-    const open = warnings.filter((one) => /lost|silent|replica|behind|frozen|leader|nats/i.test(one));
+    const open = warnings.filter(
+      (one) => !one.includes("failed over") && /lost|silent|replica|behind|frozen|leader|nats/i.test(one),
+    );
     if (open.length > 0) throw new Error(open.join("; "));
     return true;
   });

@@ -32,7 +32,8 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "container.released": "It no longer reserves room on its node, and waits for room to start again.",
     "container.lost": "Its node was lost, and it is not started elsewhere; the message says why.",
     "container.failed-over":
-      "It was given another node, where it resumes from a checkpoint or restarts from its image.",
+      "It was given another node, where it resumes from a checkpoint or restarts from its image; the message says what it lost.",
+    "container.loss-acknowledged": "Somebody has seen what its failovers lost.",
     "container.held-back": "It may have caused the loss of its node, so it waits before it is placed again.",
     "container.given-up": "Its files on its former node were given up, and it restarts from its image.",
     "container.restored":

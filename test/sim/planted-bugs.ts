@@ -6,6 +6,7 @@
 import type { Planted } from "./plant.ts";
 import { PLANTED_IN_SHUTDOWNS } from "./planted-in-shutdowns.ts";
 import { PLANTED_IN_SLEEP } from "./sleep/planted-bugs.ts";
+import { PLANTED_ROLLBACKS } from "./planted-rollbacks.ts";
 import { PLANTED_IN_STORAGE } from "./storage/planted-bugs.ts";
 import { PLANTED_IN_POWER } from "./power/planted-bugs.ts";
 import { PLANTED_IN_EVERYTHING } from "./everything/planted-bugs.ts";
@@ -614,6 +615,7 @@ export const PLANTED: readonly Planted[] = [
       },
     ],
   },
+  ...PLANTED_ROLLBACKS,
   ...PLANTED_IN_STORAGE,
   ...PLANTED_IN_SLEEP,
   ...PLANTED_IN_SHUTDOWNS,

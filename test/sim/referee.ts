@@ -24,6 +24,7 @@ import { movesWith } from "../../scheduler/state/sharing.ts";
 import type { Kernel, Ruling } from "./kernel.ts";
 import { hasOwnData, ownDataBreach } from "./own-data.ts";
 import { Refusals } from "./refusals.ts";
+import { RollbackRule } from "./rollback-rule.ts";
 import { rebootBreach } from "./shutdowns.ts";
 import { sleepBreach } from "./sleep/rules.ts";
 import { isClosed, neighbourFault, outdatedCopyBreach, stateFault } from "./state-rules.ts";
@@ -95,6 +96,7 @@ export class Referee implements Ruling {
   readonly #takenAtMs = new Map<string, number>();
   readonly #refusals = new Refusals();
   readonly #zones = new ZoneRule();
+  readonly #rollbacks = new RollbackRule();
   /** Migrations that are known to have lost something. */
   readonly #lost = new Set<string>();
   /** For each migration, the life of its container that was switched. */
@@ -127,6 +129,7 @@ export class Referee implements Ruling {
     const before = isStale ? this.#contentHash() : undefined;
     const explained = new Map(this.#explain());
     const breaches: (string | undefined)[] = [];
+    const sequels: ((() => void) | undefined)[] = [];
     this.#madeAtMs = entry.atMs;
     // Checks each command before it is applied, and records the rule that it would break if it is accepted.
     const { outcomes } = this.replica.apply(stored, (command) => {
@@ -134,11 +137,14 @@ export class Referee implements Ruling {
       // A node may be lost, fenced and back within one entry.
       if (command.command?.$case === "nodeFenced")
         for (const [id, how] of this.#explain()) if (!explained.has(id)) explained.set(id, how);
+      const rollback = this.#rollbacks.look(this.state, command, entry.atMs);
+      sequels.push(rollback.taken);
       breaches.push(
         this.#breach(command) ??
           this.#zones.breach(this.state, command) ??
           sleepBreach(this.state, command) ??
           (hasOwnData(this.#world.seed) ? ownDataBreach(this.state, command) : undefined) ??
+          rollback.breach ??
           outdatedCopyBreach(this.state, command),
       );
       if (this.#requests.has(command.requestId ?? "")) this.#repeated = this.#contentHash();
@@ -157,6 +163,7 @@ export class Referee implements Ruling {
       this.#count(command, isAccepted);
       const refusal = this.#refusals.note(stored.sequence, command, isAccepted);
       if (refusal !== undefined) this.#world.violated(`entry ${stored.sequence}: ${refusal}`);
+      if (isAccepted && !isRepeated) sequels[at]?.();
       const breach = breaches[at];
       if (isAccepted && !isRepeated && breach !== undefined)
         this.#world.violated(`entry ${stored.sequence}: ${breach}`);
@@ -418,7 +425,7 @@ export class Referee implements Ruling {
       this.#epochs.set(id, allocation.epoch);
       this.#given.add(given);
     }
-    const fault = stateFault(state);
+    const fault = stateFault(state) ?? this.#rollbacks.fault(state);
     if (fault !== undefined) this.#world.violated(`after entry ${state.lastSequence}: ${fault}`);
   }
 

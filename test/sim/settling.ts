@@ -44,6 +44,10 @@ const containerFault = (cluster: SimCluster, container: Container): string | und
     (container.job !== undefined && allocation.state === AllocationState.FAILED)
   )
     return running.length > 0 ? `${id} is paused or has failed, and runs on ${where}` : undefined;
+  if (record?.status.kind === "stopped" && record.status.isHeld === true)
+    return allocation.state === AllocationState.FAILED
+      ? undefined
+      : `${id} lacks its files, and the log does not say so`;
   if (allocation.state === AllocationState.ASLEEP) return sleeperFault(cluster, container);
   if (container.sleepRequests?.open === true) return `nobody answers the request for ${id} to sleep or wake`;
   if (running.length !== 1 || running[0]?.name !== allocation.node)

@@ -10,6 +10,7 @@ import {
   MigrationPhase,
   Role,
 } from "../../../proto/gen/godwit/v1/agent.ts";
+import { NOT_RESTORED } from "../../../proto/contract/orders.ts";
 import type { RestoreOrder } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { restoreFromCheckpoint } from "../../checkpoints/restore.ts";
 import { PageFetcher } from "../../migration/postcopy/page-fetcher.ts";
@@ -100,8 +101,8 @@ export class IncomingMigration {
 
   /**
    * Restores the container from a checkpoint. If its memory cannot be restored, it is started with the files
-   * of the checkpoint, as after a power cut. If these cannot be read either, it is restarted from its image.
-   * The container's message says which.
+   * of the checkpoint, as after a power cut. If these cannot be read either, it stays stopped, unless its
+   * policy lets it restart from its image. The container's message says which.
    */
   async restore(desired: DesiredAllocation, order: RestoreOrder, signal: AbortSignal): Promise<void> {
     const { checkpointId } = order;
@@ -124,8 +125,21 @@ export class IncomingMigration {
       await (hasFiles ? runtime.tearDown() : runtime.remove());
       this.#container.begin(desired, past);
       await runtime.makeFolders();
+      const why = `checkpoint ${checkpointId} ${NOT_RESTORED}: ${failure.message}`;
+      if (!hasFiles && order.needsFiles === true) {
+        const message = `left stopped ("godwit restart" starts it from its image): ${why}`;
+        this.#container.found({
+          kind: "stopped",
+          exitCode: 127,
+          failed: true,
+          message,
+          startAtMs: 0,
+          isHeld: true,
+        });
+        return;
+      }
       this.#startsAnew(
-        `restarted ${hasFiles ? "with the files of its checkpoint, without its memory" : "from its image"}: checkpoint ${checkpointId} could not be restored: ${failure.message}`,
+        `restarted ${hasFiles ? "with the files of its checkpoint, without its memory" : "from its image"}: ${why}`,
       );
     }
   }

@@ -24,7 +24,7 @@ export const FAILOVER = {
   failover: {
     flag: flag(
       "--failover <policy>",
-      "what to do if its node is lost: checkpoint (default; resume it elsewhere from a checkpoint, or wait for the node if there is none), auto (restart it from its image instead of waiting) or never (always wait)",
+      "what to do if its node is lost: checkpoint (default; resume it elsewhere from a checkpoint of --checkpoint-every, or wait for the node if there is none), auto (restart it from its image instead of waiting) or never (always wait)",
       parseFailover,
     ),
     key: key(

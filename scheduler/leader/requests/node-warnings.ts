@@ -4,11 +4,11 @@
  */
 
 import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
-import { NodeState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
+import { DesiredState, NodeState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { formatBytes, formatSeconds } from "../../model/quantity.ts";
 import { describeLostNode, expectedUntilMs, type VotersAwaited } from "../../plan/failover.ts";
 import { votersOf } from "../../resources/failover/voters.ts";
-import type { Cluster } from "../../state/cluster.ts";
+import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { describeLeaving } from "../../state/leaving.ts";
 import type { Reports } from "../hosts/reports.ts";
 import { isDown } from "../../state/power.ts";
@@ -38,9 +38,15 @@ const awaitedVoters = (
 
 export const lostWarning = (cluster: Cluster, watch: Watch | undefined, name: string, node: Node): string => {
   const { failoverOff } = cluster.state;
+  if (node.fenced) {
+    const waiting = [...(cluster.index.onNode.get(name) ?? [])]
+      .flatMap((id) => cluster.state.containers[id] ?? [])
+      .filter(({ desired, removing }) => desired === DesiredState.RUNNING && !removing);
+    return describeLostNode(name, node, { failoverOff, waiting: waiting.map(nameOf).sort() });
+  }
   if (watch === undefined) return describeLostNode(name, node, { failoverOff });
   const { nowMs, reports } = watch;
-  const bootMs = failoverOff || node.fenced ? 0 : expectedUntilMs(cluster, reports, name) - nowMs();
+  const bootMs = failoverOff ? 0 : expectedUntilMs(cluster, reports, name) - nowMs();
   if (bootMs > 0)
     return `node ${name} is expected back after a boot: its containers wait for it, and none starts elsewhere for another ${formatSeconds(bootMs)}`;
   const awaited = awaitedVoters(cluster, reports, name);

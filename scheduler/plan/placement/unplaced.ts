@@ -15,7 +15,7 @@ import { nextEpoch, type Cluster } from "../../state/cluster.ts";
 import { isResting } from "../../state/failover.ts";
 import { priorityOf } from "../../state/placement-index.ts";
 import { obstaclesToResume } from "../../state/resting.ts";
-import { completeCheckpoints } from "../../state/checkpoint-fit.ts";
+import { failoverCheckpoints } from "../../state/checkpoint-schedule.ts";
 import { placeWithCheckpoint } from "../checkpoints.ts";
 import { command, LONGEST_REASON } from "../command.ts";
 import { holdingOf } from "../held-back.ts";
@@ -187,13 +187,14 @@ class PlacementRound {
   /** Places a container whose files were not given up: from its checkpoint, or not now. */
   #resume(container: Container): void {
     const common = { planned: this.#planned, seen: this.#seen };
-    const resumed = placeWithCheckpoint(this.#cluster, container, common);
+    const resumed = placeWithCheckpoint(this.#cluster, container, common, this.#nowMs);
     if (resumed !== undefined) {
       this.#put(container, resumed);
       return;
     }
-    if (completeCheckpoints(this.#cluster, container.id).length === 0) return;
-    this.#room.resumable.add(container.id);
+    if (failoverCheckpoints(this.#cluster, container, this.#nowMs).length > 0)
+      this.#room.resumable.add(container.id);
+    else if (this.#cluster.state.nodes[container.allocation?.node ?? ""] !== undefined) return;
     const reason = strandingOf(this.#cluster, container)?.reason.slice(0, LONGEST_REASON) ?? "";
     if (reason !== container.placementFailure) this.commands.push(pending(container.id, reason));
   }
@@ -202,7 +203,12 @@ class PlacementRound {
     this.#planned.add(place.node, container);
     this.#room.planned.set(container.id, place.node);
     this.commands.push(
-      command("allocationPlaced", { containerId: container.id, epoch: nextEpoch(container), ...place }),
+      command("allocationPlaced", {
+        containerId: container.id,
+        epoch: nextEpoch(container),
+        ...place,
+        ...(container.allocation && { notesLoss: true }),
+      }),
     );
   }
 
@@ -218,7 +224,7 @@ class PlacementRound {
   #place(container: Container, among: Iterable<string> | undefined): boolean {
     const common = { planned: this.#planned, seen: this.#seen };
     const options = optionsFor(container, among === undefined ? common : { ...common, among });
-    const resumed = placeWithCheckpoint(this.#cluster, container, common);
+    const resumed = placeWithCheckpoint(this.#cluster, container, common, this.#nowMs);
     const node = resumed?.node ?? placeOne(this.#cluster, container, options);
     if (node === undefined) return false;
     this.#put(container, resumed ?? { node });

@@ -32,7 +32,7 @@ import {
   type Cluster,
 } from "../../state/cluster.ts";
 import { settleLimits } from "../limits/commands.ts";
-import { isHomeless } from "../../state/failover.ts";
+import { isFenced, isHomeless } from "../../state/failover.ts";
 import { targetCheck } from "../../state/move-check.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";
@@ -242,6 +242,8 @@ export const checkpointRemoved = (cluster: Cluster, { id }: CheckpointRemoved): 
       `${checkpoint.containerName} is being restored from checkpoint ${id}: try again when it runs`,
     );
   markLast(cluster, checkpoint, false);
+  // A container whose node was removed may have waited only because of this checkpoint.
+  if (cluster.index.unplaced.has(checkpoint.containerId)) cluster.news.seeking.add(checkpoint.containerId);
   release(cluster, checkpoint);
   return undefined;
 };
@@ -280,7 +282,12 @@ export const restoreCheck = (
  * Returns why the container cannot be started from files other than its present ones: it may still run.
  * Undefined means that it can.
  */
-export const replaceCheck = (cluster: Cluster, container: Container, epoch: number): Outcome => {
+export const replaceCheck = (
+  cluster: Cluster,
+  container: Container,
+  epoch: number,
+  leavesLostNode = false,
+): Outcome => {
   const name = nameOf(container);
   const { allocation } = container;
   if (container.removing || container.retiring) return reject("refused", `${name} is being removed`);
@@ -289,8 +296,10 @@ export const replaceCheck = (cluster: Cluster, container: Container, epoch: numb
   if (epoch !== nextEpoch(container))
     return reject("refused", `epoch ${epoch} is not the next one of ${name}: try again`);
   // The container must have ended, so that two copies never run at the same time.
+  const home = cluster.state.nodes[allocation?.node ?? ""];
   const hasEnded =
     allocation === undefined ||
+    (leavesLostNode && home !== undefined && isFenced(home)) ||
     isHomeless(cluster.state.nodes, container) ||
     (container.desired === DesiredState.STOPPED &&
       (allocation.state === AllocationState.EXITED || allocation.state === AllocationState.FAILED));
@@ -299,7 +308,7 @@ export const replaceCheck = (cluster: Cluster, container: Container, epoch: numb
 
 export const containerRestored = (
   cluster: Cluster,
-  { checkpointId, checksRoom, containerId, epoch, node }: ContainerRestored,
+  { checkpointId, checksRoom, containerId, epoch, leavesLostNode, node }: ContainerRestored,
   { atMs }: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[containerId];
@@ -307,7 +316,7 @@ export const containerRestored = (
   const refused =
     // Skip the isolation rule if the node is lost: converting the container would mean removing the checkpoint, its only copy.
     (cluster.index.unplaced.has(containerId) ? undefined : changeCheck(cluster, container)) ??
-    replaceCheck(cluster, container, epoch) ??
+    replaceCheck(cluster, container, epoch, leavesLostNode) ??
     restoreCheck(cluster, containerId, checkpointId, node) ??
     (checksRoom ? roomCheck(cluster, containerId, node) : undefined);
   if (refused !== undefined) return refused;

@@ -66,6 +66,7 @@ export class CheckpointOperations extends Operations {
         node: to ?? "",
         epoch,
         checksRoom: true,
+        leavesLostNode: true,
       }),
     );
     return to ?? "";

@@ -1,6 +1,7 @@
 /** Commands of containers and their allocations. */
 
 import { isId } from "../../../proto/contract/ids.ts";
+import { NOT_RESTORED } from "../../../proto/contract/orders.ts";
 import {
   AllocationState,
   DesiredState,
@@ -25,6 +26,7 @@ import { imageOf } from "../../state/image-of.ts";
 import { dropUnusedReplaced } from "../images/commands.ts";
 import { abortMigrationOf, endMigration } from "../migrations/commands.ts";
 import { forgetCheckpointsOf, restoreCheck } from "../checkpoints/commands.ts";
+import { forgetOwnLosses, noteLoss, noteSetback } from "../failover/losses.ts";
 import { secretsCheck } from "../secrets/commands.ts";
 import { takeOverCheck, takeOverReplicas } from "../volumes/commands.ts";
 import { relocate } from "../volumes/sharers.ts";
@@ -258,6 +260,7 @@ export const containerRemoved = (
   const { asleep, node = "" } = container.allocation ?? {};
   if (asleep !== undefined || state.nodes[node]?.state !== NodeState.READY) sever(cluster, container, atMs);
   forgetCheckpointsOf(cluster, id);
+  forgetOwnLosses(cluster, id);
   rememberZone(cluster, container);
   leave(cluster, container);
   if (container.nominatedNode !== "") cluster.news.freed.add(container.nominatedNode);
@@ -300,6 +303,8 @@ export const allocationPlaced = (
   const [volumes, sharers] = isTakenOver
     ? [volumesWith(cluster, container), sharersOf(cluster, container)]
     : [[], []];
+  if (placed.notesLoss === true)
+    for (const one of [container, ...sharers]) if (!one.removing) noteLoss(cluster, one, placed, atMs);
   sever(cluster, container, atMs);
   reindex(cluster, container, () => {
     endBackupSeries(container);
@@ -372,6 +377,7 @@ export const allocationObserved = (
   if (container.heldBack !== undefined && hasRun(allocation)) container.heldBack = undefined;
   // The container has started from the checkpoint or failed to; from now on it is started like any other.
   if (BEGUN.has(seen.state) && allocation.restoreFrom !== undefined && seen.restorePending !== true) {
+    if (seen.message.includes(NOT_RESTORED)) noteSetback(cluster, container, seen.message);
     allocation.restoreFrom = undefined;
     touchContainer(cluster, container);
   }

@@ -1,10 +1,11 @@
 /** The events of containers and their allocations. */
 
-import { AllocationState, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
+import { AllocationState, type Container, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatTime } from "../../model/quantity.ts";
 import { changedSettings } from "../../model/spec-update.ts";
 import { containerName, event, type Events } from "../event.ts";
+import { lossOf, whatWasLost } from "../failover/losses.ts";
 import { abortedFor } from "../migrations/events.ts";
 import { sharersOf } from "../../state/sharing.ts";
 import { sleepEventsOf } from "../sleep/events.ts";
@@ -50,11 +51,17 @@ export const events: Events = {
     event("container.removing", containerName(cluster, id)),
   ],
   containerRemoved: ({ id }, cluster) => event("container.removed", containerName(cluster, id)),
-  allocationPlaced({ checkpointId = "", containerId, node, replicaAtMs }, cluster) {
+  allocationPlaced(placed, cluster) {
+    const { checkpointId = "", containerId, node, replicaAtMs } = placed;
     const { checkpoints, containers } = cluster.state;
     const name = containerName(cluster, containerId);
     const volume =
       replicaAtMs === undefined ? "" : `, with its volume as it was at ${formatTime(replicaAtMs)}`;
+    const lostBy = (one: Container | undefined): string => {
+      const loss = one && lossOf(cluster, one, placed);
+      return loss === undefined ? "" : `; it lost ${whatWasLost(loss)}`;
+    };
+    const lost = lostBy(containers[containerId]);
     const before = containers[containerId]?.allocation?.node;
     const container = replicaAtMs === undefined ? undefined : containers[containerId];
     const along = (container === undefined ? [] : sharersOf(cluster, container))
@@ -63,14 +70,15 @@ export const events: Events = {
         event(
           "container.failed-over",
           containerName(cluster, one.id),
-          `${one.allocation?.node} → ${node}: together with ${name}${volume}`,
+          `${one.allocation?.node} → ${node}: together with ${name}${volume}${lostBy(one)}`,
         ),
       );
-    if (before === undefined) return [event("container.placed", name, `on ${node}${volume}`), ...along];
+    if (before === undefined)
+      return [event("container.placed", name, `on ${node}${volume}${lost}`), ...along];
     const at = formatTime(checkpoints[checkpointId]?.startedAtMs ?? 0);
     const how =
       checkpointId === "" ? "restarted from its image" : `restored from checkpoint ${checkpointId} of ${at}`;
-    return [event("container.failed-over", name, `${before} → ${node}: ${how}${volume}`), ...along];
+    return [event("container.failed-over", name, `${before} → ${node}: ${how}${volume}${lost}`), ...along];
   },
   allocationObserved(seen, cluster) {
     const { containerId, exitCode, health, message, node, state } = seen;

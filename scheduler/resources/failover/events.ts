@@ -4,7 +4,7 @@ import { DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import { formatSeconds } from "../../model/quantity.ts";
 import { heldBackReason } from "../../plan/held-back.ts";
 import { strandingOf } from "../../plan/stranded.ts";
-import { completeCheckpoints } from "../../state/checkpoint-fit.ts";
+import { failoverCheckpoints } from "../../state/checkpoint-schedule.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { whyItWaits } from "../../state/failover.ts";
 import { volumesNeededBy } from "../../state/sharing.ts";
@@ -20,7 +20,9 @@ const notStartedElsewhere = (cluster: Cluster, node: string): EventDraft[] =>
     if (container?.desired !== DesiredState.RUNNING) return [];
     const why =
       whyItWaits(container) ??
-      (completeCheckpoints(cluster, id).length > 0 ? undefined : strandingOf(cluster, container)?.reason);
+      (failoverCheckpoints(cluster, container).length > 0
+        ? undefined
+        : strandingOf(cluster, container)?.reason);
     if (why === undefined) return [];
     const volumes = whyItWaits(container) === undefined ? volumesNeededBy(cluster, container) : [];
     const hasReplicas = volumes.length > 0 && volumes.every(({ replicaNode }) => replicaNode !== "");
@@ -55,6 +57,13 @@ export const events: Events = {
   leaseSet: ({ leaseMs }) => event("lease.set", "cluster", formatSeconds(leaseMs)),
   protectionSet: ({ protection }) => event("protection.set", protection?.project || "cluster"),
   failoverSet: ({ enabled }) => event(enabled ? "failover.on" : "failover.off", "cluster"),
+  lossesAcknowledged: ({ containers }, { state }) =>
+    containers.flatMap(({ id }) => {
+      const losses = state.losses[id];
+      if (losses === undefined) return [];
+      const name = state.containers[id]?.spec?.name ?? losses.name;
+      return { ...event("container.loss-acknowledged", name), project: losses.project };
+    }),
   startHeldBack({ containerId }, cluster) {
     const container = cluster.state.containers[containerId];
     const reason = container === undefined ? undefined : heldBackReason(cluster, container);

@@ -3,6 +3,7 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { type Container, DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
+import { checkpointWarnings } from "../../plan/checkpoint-warnings.ts";
 import { command } from "../../plan/command.ts";
 import { type Stranding, strandingOf } from "../../plan/stranded.ts";
 import { allCopiedAtMs, whyOutOfReach } from "../../plan/volume-health.ts";
@@ -15,6 +16,7 @@ import { Operations } from "../operations.ts";
 import { replicaFitCheck } from "../volumes/commands.ts";
 import { dataGivenUp, failoverSet, leaseSet, nodeFenced, nodeFenceSet } from "./commands.ts";
 import { events } from "./events.ts";
+import { lossesAcknowledged, lossLines, lossWarnings, type UnseenLosses, unseenLosses } from "./losses.ts";
 import { nodeStoodStill } from "./standstill.ts";
 import { previousVotersDropped, votersSet } from "./voters.ts";
 import { ProtectionSet } from "../../../proto/gen/godwit/v1/failover.ts";
@@ -26,12 +28,39 @@ import { protectionSet } from "../../state/protection.ts";
 
 const STOP_POLL_MS = 100;
 const MAX_STOP_POLLS = 150;
+/** This keeps an entry of the log small. */
+const ACKNOWLEDGED_AT_ONCE = 1_000;
 
 export class FailoverOperations extends Operations {
   /** Why the container neither runs nor is started elsewhere while its files are on a lost node. */
   strandingOf(containerId: string): Stranding | undefined {
     const container = this.cluster.state.containers[containerId];
-    return container === undefined ? undefined : strandingOf(this.cluster, container);
+    return container === undefined ? undefined : strandingOf(this.cluster, container, this.context.reports());
+  }
+
+  /** Returns the losses of failovers that nobody has acknowledged. */
+  losses(): UnseenLosses[] {
+    return unseenLosses(this.cluster);
+  }
+
+  /** Resolves with a sentence for each of these losses. Later ones stay. */
+  async acknowledge(seen: readonly UnseenLosses[]): Promise<string[]> {
+    this.requires(SINCE.v0_5);
+    const lines = seen.flatMap(lossLines);
+    const containers = seen.map(({ id, list }) => ({ id, untilMs: list.at(-1)?.atMs ?? 0 }));
+    for (let at = 0; at < containers.length; at += ACKNOWLEDGED_AT_ONCE)
+      await this.record(
+        command("lossesAcknowledged", { containers: containers.slice(at, at + ACKNOWLEDGED_AT_ONCE) }),
+      );
+    return lines;
+  }
+
+  /** Warns of what failovers have lost, and of checkpoints that have stopped coming. */
+  warnings(): { projects: string[]; text: string }[] {
+    return [
+      ...lossWarnings(this.cluster),
+      ...checkpointWarnings(this.cluster, this.seen, this.context.nowMs()),
+    ];
   }
 
   /**
@@ -129,6 +158,7 @@ export const failover = {
     dataGivenUp,
     failoverSet,
     leaseSet,
+    lossesAcknowledged,
     protectionSet,
     nodeFenced,
     nodeFenceSet,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { Feature } from "../../../proto/contract/sandbox.ts";
-import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
+import { AllocationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import {
   FailoverPolicy,
   HealthState,
@@ -16,6 +16,10 @@ import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { memoryLimit, MIB, sampleImage, sampleNode } from "../../testing/sample.ts";
 import { backupWarnings, dueVolumes, nextBackup } from "../backups/schedule.ts";
+import { nodeWarnings } from "../../leader/requests/node-warnings.ts";
+import { planReplicas } from "../../plan/replicas.ts";
+import { strandedWarning, strandingOf } from "../../plan/stranded.ts";
+import { lossWarnings } from "./losses.ts";
 import { whatIf } from "./what-if.ts";
 
 const restart = RestartPolicy.ALWAYS;
@@ -93,6 +97,28 @@ test.each([
     });
   },
 );
+
+test("status says that a container waits for an old replica, and then what that has cost, even after its removal", () => {
+  const rack = new Rack();
+  const { cluster, seen } = rack;
+  rack.atMs = 300_700;
+  seen.leases.set("n1", rack.atMs);
+  rack.must(command("nodeStateChanged", { node: "n1", state: NodeState.LOST, reason: "", silentMs: 0 }));
+  rack.must(command("nodeFenced", { node: "n1" }));
+  expect(planReplicas(cluster, seen, rack.atMs)).toEqual([]);
+  expect(nodeWarnings(cluster, undefined).join()).toContain("db runs nowhere else");
+  expect(strandedWarning(cluster)).toContain("db (n1)");
+  expect(strandingOf(cluster, rack.container(1), seen)?.reason).toContain("too old to take over by itself");
+
+  rack.must(command("dataGivenUp", { containerId: idOf(1), epoch: 1 }));
+  for (const one of planReplicas(cluster, seen, rack.atMs)) rack.must(one);
+  expect(nodeWarnings(cluster, undefined).join()).toContain("none of them waits");
+  rack.must(command("containerRemoveRequested", { id: idOf(1), force: true }));
+  rack.must(command("containerRemoved", { id: idOf(1) }));
+  expect(lossWarnings(cluster)[0]?.text).toMatch(
+    /^container db .*writes to its volumes after \S+ \(5 ?m.* before n1 fell silent/,
+  );
+});
 
 test("the room for a failover is taken only when no other node fits", () => {
   const rack = new Rack();

@@ -109,7 +109,7 @@ function play(copy: Cluster, { nodes }: ObservedNodes, loss: Loss): Played {
   // Plan once before the loss, because containers that are already waiting are placed first.
   planNodes(copy, seen, new PlannedDisruptions(copy), { newId, nowMs, waiting });
   for (const node of loss.nodes)
-    take(command("nodeStateChanged", { node, state: NodeState.LOST, reason: "" }));
+    take(command("nodeStateChanged", { node, state: NodeState.LOST, reason: "", silentMs: 0 }));
   for (const node of loss.nodes) if (obstacleOn(copy, node, loss) === undefined) take(fenced(node));
   const played: Played = { placements: new Map(), cleared: new Set(), notices: [] };
   for (let round = 0, isOver = false; !isOver && round < MOST_ROUNDS; round += 1) {
@@ -169,6 +169,7 @@ function whyWaits(copy: Cluster, container: Container, loss: Loss): Partial<Fate
       reason: takeOverCheck(copy, container, there)?.message ?? "its replica is incomplete or too old",
     };
   if (placementFailure !== "") return { reason: placementFailure };
+  if (spec?.checkpointEverySeconds) return { reason: "it has no checkpoint that is on schedule" };
   return { reason: "only its host has its files", remedy: update("--checkpoint-every 1m") };
 }
 

@@ -36,7 +36,7 @@ const freeIndex = (cluster: Cluster): number | undefined => {
 
 const becomeReady = (cluster: Cluster, name: string, node: Node): void => {
   const set = (): void => {
-    Object.assign(node, { state: NodeState.READY, stateReason: "", fenced: false });
+    Object.assign(node, { state: NodeState.READY, stateReason: "", fenced: false, silentSinceMs: undefined });
     // Files that were given up while the node was away are available again.
     for (const id of cluster.index.onNode.get(name) ?? []) {
       const container = cluster.state.containers[id];
@@ -138,7 +138,11 @@ export const nodeKeyTrusted = (cluster: Cluster, { node: name, key }: NodeKeyTru
   return undefined;
 };
 
-export const nodeStateChanged = (cluster: Cluster, change: NodeStateChanged): Outcome => {
+export const nodeStateChanged = (
+  cluster: Cluster,
+  change: NodeStateChanged,
+  { atMs }: ApplyContext,
+): Outcome => {
   const node = cluster.state.nodes[change.node];
   if (node === undefined) return noSuchNode(change.node);
   if (change.state === NodeState.UNSPECIFIED)
@@ -148,6 +152,7 @@ export const nodeStateChanged = (cluster: Cluster, change: NodeStateChanged): Ou
   if (change.state === NodeState.READY) becomeReady(cluster, change.node, node);
   else {
     Object.assign(node, { state: change.state, stateReason: change.reason });
+    if (change.silentMs !== undefined) node.silentSinceMs ??= Math.max(0, atMs - change.silentMs);
     cluster.relisted.nodes.add(change.node);
     cluster.altered.add(change.node);
   }
@@ -217,6 +222,10 @@ export const nodeRemoved = (
   severAllOn(cluster, name, context.atMs);
   forgetEvacuees(cluster, name);
   if (node.zone !== undefined) state.formerZones[name] = node.zone;
+  for (const id of index.onNode.get(name) ?? []) {
+    const allocation = state.containers[id]?.allocation;
+    if (allocation !== undefined) allocation.silentSinceMs = node.silentSinceMs;
+  }
   reindexNode(cluster, name, () => {
     delete state.nodes[name];
   });

@@ -51,7 +51,7 @@ export class NodeOperations extends Operations {
     );
     if (!Object.hasOwn(this.cluster.state.barredHosts, node)) this.#checkNode(node);
     const held = this.#heldBy(node).map(nameOf);
-    await this.propose(command("hostBarred", { node, putOut: true }));
+    await this.propose(command("hostBarred", { node, putOut: true, silentMs: 0 }));
     return held;
   }
 

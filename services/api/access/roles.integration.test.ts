@@ -192,6 +192,7 @@ const REQUESTS: Record<CallName, object | (() => object | Promise<object>)> = {
     setConnectivity: {},
     setLease: { leaseMs: 0 },
     whatIf: { nodes: [] },
+    acknowledgeLosses: { containers: [] },
     listProtections: {},
     setProtection: {},
     setFailover: { enabled: true },

@@ -1,7 +1,8 @@
 /** Handles the API's calls about failover. */
 
 import type { Scheduler } from "../../../scheduler/mod.ts";
-import { type Handlers, inCluster } from "../access/policy.ts";
+import { type Handlers, inCluster, inProject } from "../access/policy.ts";
+import { lookUpOwn, may } from "../access/scope.ts";
 import type { Calls } from "../calls.ts";
 import { findNode } from "../find.ts";
 import { GodwitError } from "../../../shared/error.ts";
@@ -37,6 +38,26 @@ export const failoverHandlers = (calls: Calls, scheduler: Scheduler, hasReposito
           );
         await scheduler.failover.setLease(leaseMs);
         return {};
+      }),
+    ],
+    acknowledgeLosses: [
+      inProject("run"),
+      calls.change(async ({ containers }) => {
+        const losses = scheduler.failover.losses();
+        const seen =
+          containers.length === 0
+            ? losses.filter(({ project }) => may("run", project))
+            : containers.flatMap((wanted) => {
+                const { name, project } = lookUpOwn(
+                  losses,
+                  wanted,
+                  "unacknowledged loss of",
+                  'see "godwit status"',
+                );
+                // Removed containers may have had the same name.
+                return losses.filter((one) => one.name === name && one.project === project);
+              });
+        return { losses: await scheduler.failover.acknowledge([...new Set(seen)]) };
       }),
     ],
     whatIf: [

@@ -1,5 +1,6 @@
-/** `failover`: shows or sets whether containers of lost nodes are started elsewhere. */
+/** `failover`: shows or sets whether containers of lost nodes are started elsewhere, and acknowledges losses. */
 
+import { GodwitError } from "../../../shared/error.ts";
 import { type OutputFormat, printJson } from "../output.ts";
 import { connectApi } from "../session.ts";
 import { say } from "../say.ts";
@@ -7,9 +8,23 @@ import { formatDuration } from "../../../shared/text/quantity.ts";
 
 export async function failover(
   enabled: boolean | undefined,
-  options: { readonly api?: string; readonly lease?: number; readonly output: OutputFormat },
+  options: {
+    readonly api?: string;
+    readonly ack?: true | string[];
+    readonly lease?: number;
+    readonly output: OutputFormat;
+  },
 ): Promise<void> {
+  const { ack } = options;
+  if (ack !== undefined && enabled !== undefined)
+    throw new GodwitError("invalid", "--ack changes no setting; leave out on or off");
   using api = await connectApi(options.api);
+  if (ack !== undefined) {
+    const { losses } = await api.call("acknowledgeLosses", { containers: ack === true ? [] : ack });
+    if (options.output === "json") printJson({ losses });
+    else for (const line of losses.length > 0 ? losses : ["there is no loss to acknowledge"]) say(line);
+    return;
+  }
   if (options.lease !== undefined)
     await api.call("setLease", { leaseMs: Math.min(options.lease, 2 ** 32 - 1) });
   if (enabled !== undefined) await api.call("setFailover", { enabled });

@@ -50,6 +50,11 @@ async function untilRestarted(
 ): Promise<string> {
   for await (const info of followStream(() => api.stub.watchContainer({ nameOrId: id }), signal)) {
     see(info);
+    if (info.epoch === epoch && ["running", "asleep", "paused"].includes(info.state))
+      throw new ExitWith(
+        EXIT.failed,
+        `${name} was not restarted: ${info.node} came back first, with all of it`,
+      );
     if (info.epoch === epoch) continue;
     if (info.state === "running" || (info.state === "exited" && info.exitCode === 0)) return info.node;
     if (info.state === "failed" || info.state === "exited")

@@ -1,6 +1,7 @@
 /** Bugs that seeds with sleep must find; see ../planted-bugs.ts. */
 
 import type { Planted } from "../plant.ts";
+import { RESTORES_ANY_CHECKPOINT } from "../planted-rollbacks.ts";
 
 export const PLANTED_IN_SLEEP: readonly Planted[] = [
   {
@@ -12,6 +13,7 @@ export const PLANTED_IN_SLEEP: readonly Planted[] = [
         line: "container.allocation.hasLastCheckpoint !== true &&",
         instead: "false &&",
       },
+      RESTORES_ANY_CHECKPOINT,
     ],
   },
   {

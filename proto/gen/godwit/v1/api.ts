@@ -90,7 +90,15 @@ import {
   RestoreDefinitionsRequest,
   SaveDefinitionsRequest,
 } from "./definitions.ts";
-import { ListProtectionsRequest, Protections, ProtectionSet, WhatIfRequest, WhatIfResponse } from "./failover.ts";
+import {
+  AcknowledgeLossesRequest,
+  AcknowledgeLossesResponse,
+  ListProtectionsRequest,
+  Protections,
+  ProtectionSet,
+  WhatIfRequest,
+  WhatIfResponse,
+} from "./failover.ts";
 import {
   IngressInfo,
   InspectIngressRequest,
@@ -20202,6 +20210,18 @@ export const GodwitService = {
     responseSerialize: (value: SetFailoverResponse): Buffer => Buffer.from(SetFailoverResponse.encode(value).finish()),
     responseDeserialize: (value: Buffer): SetFailoverResponse => SetFailoverResponse.decode(value),
   },
+  /** Returns what failovers have lost, and clears the warnings of that. */
+  acknowledgeLosses: {
+    path: "/godwit.v1.Godwit/AcknowledgeLosses" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: AcknowledgeLossesRequest): Buffer =>
+      Buffer.from(AcknowledgeLossesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AcknowledgeLossesRequest => AcknowledgeLossesRequest.decode(value),
+    responseSerialize: (value: AcknowledgeLossesResponse): Buffer =>
+      Buffer.from(AcknowledgeLossesResponse.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AcknowledgeLossesResponse => AcknowledgeLossesResponse.decode(value),
+  },
   /** Says what would become of the containers if these nodes died now. */
   whatIf: {
     path: "/godwit.v1.Godwit/WhatIf" as const,
@@ -20961,6 +20981,8 @@ export interface GodwitServer extends UntypedServiceImplementation {
   removeCheckpoint: handleUnaryCall<RemoveCheckpointRequest, RemoveCheckpointResponse>;
   /** Sets whether containers of lost nodes are started elsewhere, for the whole cluster. */
   setFailover: handleUnaryCall<SetFailoverRequest, SetFailoverResponse>;
+  /** Returns what failovers have lost, and clears the warnings of that. */
+  acknowledgeLosses: handleUnaryCall<AcknowledgeLossesRequest, AcknowledgeLossesResponse>;
   /** Says what would become of the containers if these nodes died now. */
   whatIf: handleUnaryCall<WhatIfRequest, WhatIfResponse>;
   /** Sets the replicas and backups that volumes get by default. */
@@ -22187,6 +22209,22 @@ export interface GodwitClient extends Client {
     metadata: Metadata,
     options: Partial<CallOptions>,
     callback: (error: ServiceError | null, response: SetFailoverResponse) => void,
+  ): ClientUnaryCall;
+  /** Returns what failovers have lost, and clears the warnings of that. */
+  acknowledgeLosses(
+    request: AcknowledgeLossesRequest,
+    callback: (error: ServiceError | null, response: AcknowledgeLossesResponse) => void,
+  ): ClientUnaryCall;
+  acknowledgeLosses(
+    request: AcknowledgeLossesRequest,
+    metadata: Metadata,
+    callback: (error: ServiceError | null, response: AcknowledgeLossesResponse) => void,
+  ): ClientUnaryCall;
+  acknowledgeLosses(
+    request: AcknowledgeLossesRequest,
+    metadata: Metadata,
+    options: Partial<CallOptions>,
+    callback: (error: ServiceError | null, response: AcknowledgeLossesResponse) => void,
   ): ClientUnaryCall;
   /** Says what would become of the containers if these nodes died now. */
   whatIf(

@@ -249,7 +249,11 @@ export interface ContainerRestored {
   node: string;
   epoch: number;
   /** Refuses a container that gave up its room on this node and does not fit now. Earlier versions did not. */
-  checksRoom?: boolean | undefined;
+  checksRoom?:
+    | boolean
+    | undefined;
+  /** A container on a fenced node is restored whatever makes it wait there. Earlier versions refused that. */
+  leavesLostNode?: boolean | undefined;
 }
 
 /** ---- orders to agents, and their reports ---- */
@@ -283,11 +287,15 @@ export interface CheckpointLink {
   key: Buffer;
 }
 
-/** base: all checkpoints on which this one builds, beginning with the one that contains everything. */
+/**
+ * base: all checkpoints on which this one builds, beginning with the one that contains everything.
+ * needs_files: if the checkpoint's files cannot be read, the container stays stopped instead of starting from its image.
+ */
 export interface RestoreOrder {
   checkpointId: string;
   key: Buffer;
   base: CheckpointLink[];
+  needsFiles?: boolean | undefined;
 }
 
 export interface CheckpointReport {
@@ -1362,7 +1370,7 @@ export const CheckpointRemoved: MessageFns<CheckpointRemoved> = {
 };
 
 function createBaseContainerRestored(): ContainerRestored {
-  return { containerId: "", checkpointId: "", node: "", epoch: 0, checksRoom: undefined };
+  return { containerId: "", checkpointId: "", node: "", epoch: 0, checksRoom: undefined, leavesLostNode: undefined };
 }
 
 export const ContainerRestored: MessageFns<ContainerRestored> = {
@@ -1381,6 +1389,9 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
     }
     if (message.checksRoom !== undefined) {
       writer.uint32(3760).bool(message.checksRoom);
+    }
+    if (message.leavesLostNode !== undefined) {
+      writer.uint32(33760).bool(message.leavesLostNode);
     }
     return writer;
   },
@@ -1438,6 +1449,14 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
             message.checksRoom = reader.bool();
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.leavesLostNode = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1469,6 +1488,11 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
         : isSet(object.checks_room)
         ? globalThis.Boolean(object.checks_room)
         : undefined,
+      leavesLostNode: isSet(object.leavesLostNode)
+        ? globalThis.Boolean(object.leavesLostNode)
+        : isSet(object.leaves_lost_node)
+        ? globalThis.Boolean(object.leaves_lost_node)
+        : undefined,
     };
   },
 
@@ -1489,6 +1513,9 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
     if (message.checksRoom !== undefined) {
       obj.checksRoom = message.checksRoom;
     }
+    if (message.leavesLostNode !== undefined) {
+      obj.leavesLostNode = message.leavesLostNode;
+    }
     return obj;
   },
 
@@ -1502,6 +1529,7 @@ export const ContainerRestored: MessageFns<ContainerRestored> = {
     message.node = object.node ?? "";
     message.epoch = object.epoch ?? 0;
     message.checksRoom = object.checksRoom ?? undefined;
+    message.leavesLostNode = object.leavesLostNode ?? undefined;
     return message;
   },
 };
@@ -1923,7 +1951,7 @@ export const CheckpointLink: MessageFns<CheckpointLink> = {
 };
 
 function createBaseRestoreOrder(): RestoreOrder {
-  return { checkpointId: "", key: Buffer.alloc(0), base: [] };
+  return { checkpointId: "", key: Buffer.alloc(0), base: [], needsFiles: undefined };
 }
 
 export const RestoreOrder: MessageFns<RestoreOrder> = {
@@ -1936,6 +1964,9 @@ export const RestoreOrder: MessageFns<RestoreOrder> = {
     }
     for (const v of message.base) {
       CheckpointLink.encode(v!, writer.uint32(1202).fork()).join();
+    }
+    if (message.needsFiles !== undefined) {
+      writer.uint32(33760).bool(message.needsFiles);
     }
     return writer;
   },
@@ -1977,6 +2008,14 @@ export const RestoreOrder: MessageFns<RestoreOrder> = {
             message.base.push(CheckpointLink.decode(reader, reader.uint32()));
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.needsFiles = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1998,6 +2037,11 @@ export const RestoreOrder: MessageFns<RestoreOrder> = {
         : "",
       key: isSet(object.key) ? Buffer.from(bytesFromBase64(object.key)) : Buffer.alloc(0),
       base: globalThis.Array.isArray(object?.base) ? object.base.map((e: any) => CheckpointLink.fromJSON(e)) : [],
+      needsFiles: isSet(object.needsFiles)
+        ? globalThis.Boolean(object.needsFiles)
+        : isSet(object.needs_files)
+        ? globalThis.Boolean(object.needs_files)
+        : undefined,
     };
   },
 
@@ -2012,6 +2056,9 @@ export const RestoreOrder: MessageFns<RestoreOrder> = {
     if (message.base?.length) {
       obj.base = message.base.map((e) => CheckpointLink.toJSON(e));
     }
+    if (message.needsFiles !== undefined) {
+      obj.needsFiles = message.needsFiles;
+    }
     return obj;
   },
 
@@ -2023,6 +2070,7 @@ export const RestoreOrder: MessageFns<RestoreOrder> = {
     message.checkpointId = object.checkpointId ?? "";
     message.key = object.key ?? Buffer.alloc(0);
     message.base = object.base?.map((e) => CheckpointLink.fromPartial(e)) || [];
+    message.needsFiles = object.needsFiles ?? undefined;
     return message;
   },
 };

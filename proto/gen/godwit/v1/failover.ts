@@ -35,6 +35,51 @@ export interface ProtectionSet {
 export interface ListProtectionsRequest {
 }
 
+/** What a failover has cost a container. */
+export interface Loss {
+  atMs: number;
+  from: string;
+  to: string;
+  /** The epoch that the container had on `from`. 0: it had no node yet, and only its volumes were there. */
+  epoch: number;
+  /** When `from` was last heard. 0: not known. */
+  silentSinceMs: number;
+  /** The container had run, so it had memory and files of its own. */
+  hasOwnFiles: boolean;
+  /** The time of the checkpoint, or of the replicas, with which it continued. 0: it had none. */
+  checkpointAtMs: number;
+  replicaAtMs: number;
+  /** The host's message if the checkpoint could not be restored. */
+  setback: string;
+}
+
+/** The losses of one container that nobody has acknowledged, oldest first. The container may have been removed. */
+export interface Losses {
+  name: string;
+  project: string;
+  list: Loss[];
+}
+
+/** Somebody has seen the losses of these containers, each up to a time. */
+export interface LossesAcknowledged {
+  containers: LossesSeen[];
+}
+
+export interface LossesSeen {
+  id: string;
+  untilMs: number;
+}
+
+export interface AcknowledgeLossesRequest {
+  /** Names of containers. Empty means all that the caller may run. */
+  containers: string[];
+}
+
+export interface AcknowledgeLossesResponse {
+  /** A sentence for each loss that was acknowledged. */
+  losses: string[];
+}
+
 export interface WhatIfRequest {
   /** Each is the name of a node, or a label of nodes such as "rack=a". All of them die at once. */
   nodes: string[];
@@ -353,6 +398,634 @@ export const ListProtectionsRequest: MessageFns<ListProtectionsRequest> = {
   },
   fromPartial(_: DeepPartial<ListProtectionsRequest>): ListProtectionsRequest {
     const message = createBaseListProtectionsRequest();
+    return message;
+  },
+};
+
+function createBaseLoss(): Loss {
+  return {
+    atMs: 0,
+    from: "",
+    to: "",
+    epoch: 0,
+    silentSinceMs: 0,
+    hasOwnFiles: false,
+    checkpointAtMs: 0,
+    replicaAtMs: 0,
+    setback: "",
+  };
+}
+
+export const Loss: MessageFns<Loss> = {
+  encode(message: Loss, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.atMs !== 0) {
+      writer.uint32(8).int64(message.atMs);
+    }
+    if (message.from !== "") {
+      writer.uint32(18).string(message.from);
+    }
+    if (message.to !== "") {
+      writer.uint32(26).string(message.to);
+    }
+    if (message.epoch !== 0) {
+      writer.uint32(32).uint64(message.epoch);
+    }
+    if (message.silentSinceMs !== 0) {
+      writer.uint32(40).int64(message.silentSinceMs);
+    }
+    if (message.hasOwnFiles !== false) {
+      writer.uint32(48).bool(message.hasOwnFiles);
+    }
+    if (message.checkpointAtMs !== 0) {
+      writer.uint32(56).int64(message.checkpointAtMs);
+    }
+    if (message.replicaAtMs !== 0) {
+      writer.uint32(64).int64(message.replicaAtMs);
+    }
+    if (message.setback !== "") {
+      writer.uint32(74).string(message.setback);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Loss {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLoss();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.atMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.from = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.to = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.epoch = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.silentSinceMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.hasOwnFiles = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.checkpointAtMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.replicaAtMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.setback = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Loss {
+    return {
+      atMs: isSet(object.atMs)
+        ? globalThis.Number(object.atMs)
+        : isSet(object.at_ms)
+        ? globalThis.Number(object.at_ms)
+        : 0,
+      from: isSet(object.from) ? globalThis.String(object.from) : "",
+      to: isSet(object.to) ? globalThis.String(object.to) : "",
+      epoch: isSet(object.epoch) ? globalThis.Number(object.epoch) : 0,
+      silentSinceMs: isSet(object.silentSinceMs)
+        ? globalThis.Number(object.silentSinceMs)
+        : isSet(object.silent_since_ms)
+        ? globalThis.Number(object.silent_since_ms)
+        : 0,
+      hasOwnFiles: isSet(object.hasOwnFiles)
+        ? globalThis.Boolean(object.hasOwnFiles)
+        : isSet(object.has_own_files)
+        ? globalThis.Boolean(object.has_own_files)
+        : false,
+      checkpointAtMs: isSet(object.checkpointAtMs)
+        ? globalThis.Number(object.checkpointAtMs)
+        : isSet(object.checkpoint_at_ms)
+        ? globalThis.Number(object.checkpoint_at_ms)
+        : 0,
+      replicaAtMs: isSet(object.replicaAtMs)
+        ? globalThis.Number(object.replicaAtMs)
+        : isSet(object.replica_at_ms)
+        ? globalThis.Number(object.replica_at_ms)
+        : 0,
+      setback: isSet(object.setback) ? globalThis.String(object.setback) : "",
+    };
+  },
+
+  toJSON(message: Loss): unknown {
+    const obj: any = {};
+    if (message.atMs !== 0) {
+      obj.atMs = Math.round(message.atMs);
+    }
+    if (message.from !== "") {
+      obj.from = message.from;
+    }
+    if (message.to !== "") {
+      obj.to = message.to;
+    }
+    if (message.epoch !== 0) {
+      obj.epoch = Math.round(message.epoch);
+    }
+    if (message.silentSinceMs !== 0) {
+      obj.silentSinceMs = Math.round(message.silentSinceMs);
+    }
+    if (message.hasOwnFiles !== false) {
+      obj.hasOwnFiles = message.hasOwnFiles;
+    }
+    if (message.checkpointAtMs !== 0) {
+      obj.checkpointAtMs = Math.round(message.checkpointAtMs);
+    }
+    if (message.replicaAtMs !== 0) {
+      obj.replicaAtMs = Math.round(message.replicaAtMs);
+    }
+    if (message.setback !== "") {
+      obj.setback = message.setback;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Loss>): Loss {
+    return Loss.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Loss>): Loss {
+    const message = createBaseLoss();
+    message.atMs = object.atMs ?? 0;
+    message.from = object.from ?? "";
+    message.to = object.to ?? "";
+    message.epoch = object.epoch ?? 0;
+    message.silentSinceMs = object.silentSinceMs ?? 0;
+    message.hasOwnFiles = object.hasOwnFiles ?? false;
+    message.checkpointAtMs = object.checkpointAtMs ?? 0;
+    message.replicaAtMs = object.replicaAtMs ?? 0;
+    message.setback = object.setback ?? "";
+    return message;
+  },
+};
+
+function createBaseLosses(): Losses {
+  return { name: "", project: "", list: [] };
+}
+
+export const Losses: MessageFns<Losses> = {
+  encode(message: Losses, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.project !== "") {
+      writer.uint32(18).string(message.project);
+    }
+    for (const v of message.list) {
+      Loss.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Losses {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLosses();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.project = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.list.push(Loss.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Losses {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      project: isSet(object.project) ? globalThis.String(object.project) : "",
+      list: globalThis.Array.isArray(object?.list) ? object.list.map((e: any) => Loss.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: Losses): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.project !== "") {
+      obj.project = message.project;
+    }
+    if (message.list?.length) {
+      obj.list = message.list.map((e) => Loss.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Losses>): Losses {
+    return Losses.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Losses>): Losses {
+    const message = createBaseLosses();
+    message.name = object.name ?? "";
+    message.project = object.project ?? "";
+    message.list = object.list?.map((e) => Loss.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseLossesAcknowledged(): LossesAcknowledged {
+  return { containers: [] };
+}
+
+export const LossesAcknowledged: MessageFns<LossesAcknowledged> = {
+  encode(message: LossesAcknowledged, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.containers) {
+      LossesSeen.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LossesAcknowledged {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLossesAcknowledged();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.containers.push(LossesSeen.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): LossesAcknowledged {
+    return {
+      containers: globalThis.Array.isArray(object?.containers)
+        ? object.containers.map((e: any) => LossesSeen.fromJSON(e))
+        : [],
+    };
+  },
+
+  toJSON(message: LossesAcknowledged): unknown {
+    const obj: any = {};
+    if (message.containers?.length) {
+      obj.containers = message.containers.map((e) => LossesSeen.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<LossesAcknowledged>): LossesAcknowledged {
+    return LossesAcknowledged.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LossesAcknowledged>): LossesAcknowledged {
+    const message = createBaseLossesAcknowledged();
+    message.containers = object.containers?.map((e) => LossesSeen.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseLossesSeen(): LossesSeen {
+  return { id: "", untilMs: 0 };
+}
+
+export const LossesSeen: MessageFns<LossesSeen> = {
+  encode(message: LossesSeen, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.untilMs !== 0) {
+      writer.uint32(16).int64(message.untilMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LossesSeen {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLossesSeen();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.untilMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): LossesSeen {
+    return {
+      id: isSet(object.id) ? globalThis.String(object.id) : "",
+      untilMs: isSet(object.untilMs)
+        ? globalThis.Number(object.untilMs)
+        : isSet(object.until_ms)
+        ? globalThis.Number(object.until_ms)
+        : 0,
+    };
+  },
+
+  toJSON(message: LossesSeen): unknown {
+    const obj: any = {};
+    if (message.id !== "") {
+      obj.id = message.id;
+    }
+    if (message.untilMs !== 0) {
+      obj.untilMs = Math.round(message.untilMs);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<LossesSeen>): LossesSeen {
+    return LossesSeen.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<LossesSeen>): LossesSeen {
+    const message = createBaseLossesSeen();
+    message.id = object.id ?? "";
+    message.untilMs = object.untilMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseAcknowledgeLossesRequest(): AcknowledgeLossesRequest {
+  return { containers: [] };
+}
+
+export const AcknowledgeLossesRequest: MessageFns<AcknowledgeLossesRequest> = {
+  encode(message: AcknowledgeLossesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.containers) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AcknowledgeLossesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAcknowledgeLossesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.containers.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AcknowledgeLossesRequest {
+    return {
+      containers: globalThis.Array.isArray(object?.containers)
+        ? object.containers.map((e: any) => globalThis.String(e))
+        : [],
+    };
+  },
+
+  toJSON(message: AcknowledgeLossesRequest): unknown {
+    const obj: any = {};
+    if (message.containers?.length) {
+      obj.containers = message.containers;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AcknowledgeLossesRequest>): AcknowledgeLossesRequest {
+    return AcknowledgeLossesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AcknowledgeLossesRequest>): AcknowledgeLossesRequest {
+    const message = createBaseAcknowledgeLossesRequest();
+    message.containers = object.containers?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseAcknowledgeLossesResponse(): AcknowledgeLossesResponse {
+  return { losses: [] };
+}
+
+export const AcknowledgeLossesResponse: MessageFns<AcknowledgeLossesResponse> = {
+  encode(message: AcknowledgeLossesResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.losses) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AcknowledgeLossesResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAcknowledgeLossesResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.losses.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): AcknowledgeLossesResponse {
+    return {
+      losses: globalThis.Array.isArray(object?.losses) ? object.losses.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: AcknowledgeLossesResponse): unknown {
+    const obj: any = {};
+    if (message.losses?.length) {
+      obj.losses = message.losses;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<AcknowledgeLossesResponse>): AcknowledgeLossesResponse {
+    return AcknowledgeLossesResponse.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<AcknowledgeLossesResponse>): AcknowledgeLossesResponse {
+    const message = createBaseAcknowledgeLossesResponse();
+    message.losses = object.losses?.map((e) => e) || [];
     return message;
   },
 };

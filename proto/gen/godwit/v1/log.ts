@@ -34,7 +34,7 @@ import {
   CheckpointStored,
   ContainerRestored,
 } from "./checkpoint.ts";
-import { Protections, ProtectionSet } from "./failover.ts";
+import { Losses, LossesAcknowledged, Protections, ProtectionSet } from "./failover.ts";
 import { Ingress, IngressSet, IngressSettings } from "./ingress.ts";
 import {
   Job,
@@ -575,6 +575,7 @@ export interface Command {
     | { $case: "failoverSet"; value: FailoverSet }
     | { $case: "leaseSet"; value: LeaseSet }
     | { $case: "protectionSet"; value: ProtectionSet }
+    | { $case: "lossesAcknowledged"; value: LossesAcknowledged }
     | { $case: "balanceSet"; value: BalanceSet }
     | { $case: "balancePaused"; value: BalancePaused }
     | { $case: "balanceMeasured"; value: BalanceMeasured }
@@ -731,6 +732,8 @@ export interface NodeStateChanged {
   node: string;
   state: NodeState;
   reason: string;
+  /** With LOST: for how long the node has not been heard. */
+  silentMs?: number | undefined;
 }
 
 export interface NodeSchedulableSet {
@@ -750,6 +753,8 @@ export interface NodeRemoved {
 export interface HostBarred {
   node: string;
   putOut: boolean;
+  /** with put_out; see NodeStateChanged */
+  silentMs?: number | undefined;
 }
 
 /** An operator has accepted the node's new key. A node shows a new one after it lost its data folder. */
@@ -1074,7 +1079,11 @@ export interface AllocationPlaced {
   node: string;
   epoch: number;
   checkpointId?: string | undefined;
-  replicaAtMs?: number | undefined;
+  replicaAtMs?:
+    | number
+    | undefined;
+  /** What this costs is recorded in State.losses. Earlier versions did not do that. */
+  notesLoss?: boolean | undefined;
 }
 
 export interface AllocationObserved {
@@ -1386,6 +1395,8 @@ export interface State {
   protections?:
     | Protections
     | undefined;
+  /** by the container's id */
+  losses: { [key: string]: Losses };
   /** See KeepSet. */
   keepSeconds: number;
   /** by id */
@@ -1499,6 +1510,11 @@ export interface State_ServicesEntry {
 export interface State_JobsEntry {
   key: string;
   value: Job | undefined;
+}
+
+export interface State_LossesEntry {
+  key: string;
+  value: Losses | undefined;
 }
 
 export interface State_CheckpointsEntry {
@@ -1682,6 +1698,10 @@ export interface Node {
   fenceFault: string;
   /** The node is lost, and its containers are frozen. */
   fenced: boolean;
+  /** When the lost node was last heard. Absent: it is not lost, or that is not known. */
+  silentSinceMs?:
+    | number
+    | undefined;
   /** Containers that were evacuated from this node and have not come back, in the order in which they left. */
   evacuees?:
     | Evacuees
@@ -1919,6 +1939,10 @@ export interface Allocation {
   /** Memory that was saved for a shutdown does not make it wait for its host; see NodeFenced. */
   leavesSaved?:
     | boolean
+    | undefined;
+  /** Node.silent_since_ms, kept when the node is removed. */
+  silentSinceMs?:
+    | number
     | undefined;
   /** The value of `restarts` when the present revision of its service started it again. */
   restartsWhenRevived?: number | undefined;
@@ -2367,6 +2391,9 @@ export const Command: MessageFns<Command> = {
         break;
       case "protectionSet":
         ProtectionSet.encode(message.command.value, writer.uint32(28010).fork()).join();
+        break;
+      case "lossesAcknowledged":
+        LossesAcknowledged.encode(message.command.value, writer.uint32(33762).fork()).join();
         break;
       case "balanceSet":
         BalanceSet.encode(message.command.value, writer.uint32(1122).fork()).join();
@@ -3080,6 +3107,17 @@ export const Command: MessageFns<Command> = {
             }
 
             message.command = { $case: "protectionSet", value: ProtectionSet.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 4220: {
+            if (tag !== 33762) {
+              break;
+            }
+
+            message.command = {
+              $case: "lossesAcknowledged",
+              value: LossesAcknowledged.decode(reader, reader.uint32()),
+            };
             continue;
           }
           case 140: {
@@ -3916,6 +3954,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "protectionSet", value: ProtectionSet.fromJSON(object.protectionSet) }
         : isSet(object.protection_set)
         ? { $case: "protectionSet", value: ProtectionSet.fromJSON(object.protection_set) }
+        : isSet(object.lossesAcknowledged)
+        ? { $case: "lossesAcknowledged", value: LossesAcknowledged.fromJSON(object.lossesAcknowledged) }
+        : isSet(object.losses_acknowledged)
+        ? { $case: "lossesAcknowledged", value: LossesAcknowledged.fromJSON(object.losses_acknowledged) }
         : isSet(object.balanceSet)
         ? { $case: "balanceSet", value: BalanceSet.fromJSON(object.balanceSet) }
         : isSet(object.balance_set)
@@ -4315,6 +4357,8 @@ export const Command: MessageFns<Command> = {
       obj.leaseSet = LeaseSet.toJSON(message.command.value);
     } else if (message.command?.$case === "protectionSet") {
       obj.protectionSet = ProtectionSet.toJSON(message.command.value);
+    } else if (message.command?.$case === "lossesAcknowledged") {
+      obj.lossesAcknowledged = LossesAcknowledged.toJSON(message.command.value);
     } else if (message.command?.$case === "balanceSet") {
       obj.balanceSet = BalanceSet.toJSON(message.command.value);
     } else if (message.command?.$case === "balancePaused") {
@@ -4839,6 +4883,15 @@ export const Command: MessageFns<Command> = {
       case "protectionSet": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "protectionSet", value: ProtectionSet.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "lossesAcknowledged": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = {
+            $case: "lossesAcknowledged",
+            value: LossesAcknowledged.fromPartial(object.command.value),
+          };
         }
         break;
       }
@@ -6058,7 +6111,7 @@ export const NodeJoined: MessageFns<NodeJoined> = {
 };
 
 function createBaseNodeStateChanged(): NodeStateChanged {
-  return { node: "", state: NodeState.UNSPECIFIED, reason: "" };
+  return { node: "", state: NodeState.UNSPECIFIED, reason: "", silentMs: undefined };
 }
 
 export const NodeStateChanged: MessageFns<NodeStateChanged> = {
@@ -6071,6 +6124,9 @@ export const NodeStateChanged: MessageFns<NodeStateChanged> = {
     }
     if (message.reason !== "") {
       writer.uint32(26).string(message.reason);
+    }
+    if (message.silentMs !== undefined) {
+      writer.uint32(33760).uint64(message.silentMs);
     }
     return writer;
   },
@@ -6112,6 +6168,14 @@ export const NodeStateChanged: MessageFns<NodeStateChanged> = {
             message.reason = reader.string();
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.silentMs = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6129,6 +6193,11 @@ export const NodeStateChanged: MessageFns<NodeStateChanged> = {
       node: isSet(object.node) ? globalThis.String(object.node) : "",
       state: isSet(object.state) ? nodeStateFromJSON(object.state) : NodeState.UNSPECIFIED,
       reason: isSet(object.reason) ? globalThis.String(object.reason) : "",
+      silentMs: isSet(object.silentMs)
+        ? globalThis.Number(object.silentMs)
+        : isSet(object.silent_ms)
+        ? globalThis.Number(object.silent_ms)
+        : undefined,
     };
   },
 
@@ -6143,6 +6212,9 @@ export const NodeStateChanged: MessageFns<NodeStateChanged> = {
     if (message.reason !== "") {
       obj.reason = message.reason;
     }
+    if (message.silentMs !== undefined) {
+      obj.silentMs = Math.round(message.silentMs);
+    }
     return obj;
   },
 
@@ -6154,6 +6226,7 @@ export const NodeStateChanged: MessageFns<NodeStateChanged> = {
     message.node = object.node ?? "";
     message.state = object.state ?? NodeState.UNSPECIFIED;
     message.reason = object.reason ?? "";
+    message.silentMs = object.silentMs ?? undefined;
     return message;
   },
 };
@@ -6311,7 +6384,7 @@ export const NodeRemoved: MessageFns<NodeRemoved> = {
 };
 
 function createBaseHostBarred(): HostBarred {
-  return { node: "", putOut: false };
+  return { node: "", putOut: false, silentMs: undefined };
 }
 
 export const HostBarred: MessageFns<HostBarred> = {
@@ -6321,6 +6394,9 @@ export const HostBarred: MessageFns<HostBarred> = {
     }
     if (message.putOut !== false) {
       writer.uint32(16).bool(message.putOut);
+    }
+    if (message.silentMs !== undefined) {
+      writer.uint32(33760).uint64(message.silentMs);
     }
     return writer;
   },
@@ -6354,6 +6430,14 @@ export const HostBarred: MessageFns<HostBarred> = {
             message.putOut = reader.bool();
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.silentMs = longToNumber(reader.uint64());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6374,6 +6458,11 @@ export const HostBarred: MessageFns<HostBarred> = {
         : isSet(object.put_out)
         ? globalThis.Boolean(object.put_out)
         : false,
+      silentMs: isSet(object.silentMs)
+        ? globalThis.Number(object.silentMs)
+        : isSet(object.silent_ms)
+        ? globalThis.Number(object.silent_ms)
+        : undefined,
     };
   },
 
@@ -6385,6 +6474,9 @@ export const HostBarred: MessageFns<HostBarred> = {
     if (message.putOut !== false) {
       obj.putOut = message.putOut;
     }
+    if (message.silentMs !== undefined) {
+      obj.silentMs = Math.round(message.silentMs);
+    }
     return obj;
   },
 
@@ -6395,6 +6487,7 @@ export const HostBarred: MessageFns<HostBarred> = {
     const message = createBaseHostBarred();
     message.node = object.node ?? "";
     message.putOut = object.putOut ?? false;
+    message.silentMs = object.silentMs ?? undefined;
     return message;
   },
 };
@@ -10494,7 +10587,7 @@ export const ContainerResumed: MessageFns<ContainerResumed> = {
 };
 
 function createBaseAllocationPlaced(): AllocationPlaced {
-  return { containerId: "", node: "", epoch: 0, checkpointId: undefined, replicaAtMs: undefined };
+  return { containerId: "", node: "", epoch: 0, checkpointId: undefined, replicaAtMs: undefined, notesLoss: undefined };
 }
 
 export const AllocationPlaced: MessageFns<AllocationPlaced> = {
@@ -10513,6 +10606,9 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
     }
     if (message.replicaAtMs !== undefined) {
       writer.uint32(2880).int64(message.replicaAtMs);
+    }
+    if (message.notesLoss !== undefined) {
+      writer.uint32(33760).bool(message.notesLoss);
     }
     return writer;
   },
@@ -10570,6 +10666,14 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
             message.replicaAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.notesLoss = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10601,6 +10705,11 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
         : isSet(object.replica_at_ms)
         ? globalThis.Number(object.replica_at_ms)
         : undefined,
+      notesLoss: isSet(object.notesLoss)
+        ? globalThis.Boolean(object.notesLoss)
+        : isSet(object.notes_loss)
+        ? globalThis.Boolean(object.notes_loss)
+        : undefined,
     };
   },
 
@@ -10621,6 +10730,9 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
     if (message.replicaAtMs !== undefined) {
       obj.replicaAtMs = Math.round(message.replicaAtMs);
     }
+    if (message.notesLoss !== undefined) {
+      obj.notesLoss = message.notesLoss;
+    }
     return obj;
   },
 
@@ -10634,6 +10746,7 @@ export const AllocationPlaced: MessageFns<AllocationPlaced> = {
     message.epoch = object.epoch ?? 0;
     message.checkpointId = object.checkpointId ?? undefined;
     message.replicaAtMs = object.replicaAtMs ?? undefined;
+    message.notesLoss = object.notesLoss ?? undefined;
     return message;
   },
 };
@@ -14050,6 +14163,7 @@ function createBaseState(): State {
     failoverOff: false,
     leaseMs: undefined,
     protections: undefined,
+    losses: {},
     keepSeconds: 0,
     checkpoints: {},
     projects: {},
@@ -14138,6 +14252,9 @@ export const State: MessageFns<State> = {
     if (message.protections !== undefined) {
       Protections.encode(message.protections, writer.uint32(28010).fork()).join();
     }
+    globalThis.Object.entries(message.losses).forEach(([key, value]: [string, Losses]) => {
+      State_LossesEntry.encode({ key: key as any, value }, writer.uint32(33762).fork()).join();
+    });
     if (message.keepSeconds !== 0) {
       writer.uint32(1840).uint32(message.keepSeconds);
     }
@@ -14401,6 +14518,17 @@ export const State: MessageFns<State> = {
             }
 
             message.protections = Protections.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4220: {
+            if (tag !== 33762) {
+              break;
+            }
+
+            const entry4220 = State_LossesEntry.decode(reader, reader.uint32());
+            if (entry4220.value !== undefined) {
+              message.losses[entry4220.key] = entry4220.value;
+            }
             continue;
           }
           case 230: {
@@ -14830,6 +14958,20 @@ export const State: MessageFns<State> = {
         ? globalThis.Number(object.lease_ms)
         : undefined,
       protections: isSet(object.protections) ? Protections.fromJSON(object.protections) : undefined,
+      losses: isObject(object.losses)
+        ? (globalThis.Object.entries(object.losses) as [string, any][]).reduce(
+          (acc: { [key: string]: Losses }, [key, value]: [string, any]) => {
+            globalThis.Object.defineProperty(acc, key, {
+              value: Losses.fromJSON(value),
+              enumerable: true,
+              configurable: true,
+              writable: true,
+            });
+            return acc;
+          },
+          {},
+        )
+        : {},
       keepSeconds: isSet(object.keepSeconds)
         ? globalThis.Number(object.keepSeconds)
         : isSet(object.keep_seconds)
@@ -15215,6 +15357,15 @@ export const State: MessageFns<State> = {
     if (message.protections !== undefined) {
       obj.protections = Protections.toJSON(message.protections);
     }
+    if (message.losses) {
+      const entries = globalThis.Object.entries(message.losses) as [string, Losses][];
+      if (entries.length > 0) {
+        obj.losses = {};
+        entries.forEach(([k, v]) => {
+          obj.losses[k] = Losses.toJSON(v);
+        });
+      }
+    }
     if (message.keepSeconds !== 0) {
       obj.keepSeconds = Math.round(message.keepSeconds);
     }
@@ -15460,6 +15611,15 @@ export const State: MessageFns<State> = {
     message.protections = (object.protections !== undefined && object.protections !== null)
       ? Protections.fromPartial(object.protections)
       : undefined;
+    message.losses = (globalThis.Object.entries(object.losses ?? {}) as [string, Losses][]).reduce(
+      (acc: { [key: string]: Losses }, [key, value]: [string, Losses]) => {
+        if (value !== undefined) {
+          acc[key] = Losses.fromPartial(value);
+        }
+        return acc;
+      },
+      {},
+    );
     message.keepSeconds = object.keepSeconds ?? 0;
     message.checkpoints = (globalThis.Object.entries(object.checkpoints ?? {}) as [string, Checkpoint][]).reduce(
       (acc: { [key: string]: Checkpoint }, [key, value]: [string, Checkpoint]) => {
@@ -16127,6 +16287,93 @@ export const State_JobsEntry: MessageFns<State_JobsEntry> = {
     const message = createBaseState_JobsEntry();
     message.key = object.key ?? "";
     message.value = (object.value !== undefined && object.value !== null) ? Job.fromPartial(object.value) : undefined;
+    return message;
+  },
+};
+
+function createBaseState_LossesEntry(): State_LossesEntry {
+  return { key: "", value: undefined };
+}
+
+export const State_LossesEntry: MessageFns<State_LossesEntry> = {
+  encode(message: State_LossesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== undefined) {
+      Losses.encode(message.value, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): State_LossesEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseState_LossesEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = Losses.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): State_LossesEntry {
+    return {
+      key: isSet(object.key) ? globalThis.String(object.key) : "",
+      value: isSet(object.value) ? Losses.fromJSON(object.value) : undefined,
+    };
+  },
+
+  toJSON(message: State_LossesEntry): unknown {
+    const obj: any = {};
+    if (message.key !== "") {
+      obj.key = message.key;
+    }
+    if (message.value !== undefined) {
+      obj.value = Losses.toJSON(message.value);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<State_LossesEntry>): State_LossesEntry {
+    return State_LossesEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<State_LossesEntry>): State_LossesEntry {
+    const message = createBaseState_LossesEntry();
+    message.key = object.key ?? "";
+    message.value = (object.value !== undefined && object.value !== null)
+      ? Losses.fromPartial(object.value)
+      : undefined;
     return message;
   },
 };
@@ -18408,6 +18655,7 @@ function createBaseNode(): Node {
     fenceMs: 0,
     fenceFault: "",
     fenced: false,
+    silentSinceMs: undefined,
     evacuees: undefined,
     power: undefined,
     return: undefined,
@@ -18449,6 +18697,9 @@ export const Node: MessageFns<Node> = {
     }
     if (message.fenced !== false) {
       writer.uint32(1216).bool(message.fenced);
+    }
+    if (message.silentSinceMs !== undefined) {
+      writer.uint32(33760).int64(message.silentSinceMs);
     }
     if (message.evacuees !== undefined) {
       Evacuees.encode(message.evacuees, writer.uint32(1042).fork()).join();
@@ -18567,6 +18818,14 @@ export const Node: MessageFns<Node> = {
             message.fenced = reader.bool();
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.silentSinceMs = longToNumber(reader.int64());
+            continue;
+          }
           case 130: {
             if (tag !== 1042) {
               break;
@@ -18662,6 +18921,11 @@ export const Node: MessageFns<Node> = {
         ? globalThis.String(object.fence_fault)
         : "",
       fenced: isSet(object.fenced) ? globalThis.Boolean(object.fenced) : false,
+      silentSinceMs: isSet(object.silentSinceMs)
+        ? globalThis.Number(object.silentSinceMs)
+        : isSet(object.silent_since_ms)
+        ? globalThis.Number(object.silent_since_ms)
+        : undefined,
       evacuees: isSet(object.evacuees) ? Evacuees.fromJSON(object.evacuees) : undefined,
       power: isSet(object.power) ? NodePower.fromJSON(object.power) : undefined,
       return: isSet(object.return) ? NodeReturn.fromJSON(object.return) : undefined,
@@ -18717,6 +18981,9 @@ export const Node: MessageFns<Node> = {
     if (message.fenced !== false) {
       obj.fenced = message.fenced;
     }
+    if (message.silentSinceMs !== undefined) {
+      obj.silentSinceMs = Math.round(message.silentSinceMs);
+    }
     if (message.evacuees !== undefined) {
       obj.evacuees = Evacuees.toJSON(message.evacuees);
     }
@@ -18762,6 +19029,7 @@ export const Node: MessageFns<Node> = {
     message.fenceMs = object.fenceMs ?? 0;
     message.fenceFault = object.fenceFault ?? "";
     message.fenced = object.fenced ?? false;
+    message.silentSinceMs = object.silentSinceMs ?? undefined;
     message.evacuees = (object.evacuees !== undefined && object.evacuees !== null)
       ? Evacuees.fromPartial(object.evacuees)
       : undefined;
@@ -20983,6 +21251,7 @@ function createBaseAllocation(): Allocation {
     sleepFailure: undefined,
     hasLastCheckpoint: undefined,
     leavesSaved: undefined,
+    silentSinceMs: undefined,
     restartsWhenRevived: undefined,
   };
 }
@@ -21042,6 +21311,9 @@ export const Allocation: MessageFns<Allocation> = {
     }
     if (message.leavesSaved !== undefined) {
       writer.uint32(28000).bool(message.leavesSaved);
+    }
+    if (message.silentSinceMs !== undefined) {
+      writer.uint32(33760).int64(message.silentSinceMs);
     }
     if (message.restartsWhenRevived !== undefined) {
       writer.uint32(28800).uint32(message.restartsWhenRevived);
@@ -21206,6 +21478,14 @@ export const Allocation: MessageFns<Allocation> = {
             message.leavesSaved = reader.bool();
             continue;
           }
+          case 4220: {
+            if (tag !== 33760) {
+              break;
+            }
+
+            message.silentSinceMs = longToNumber(reader.int64());
+            continue;
+          }
           case 3600: {
             if (tag !== 28800) {
               break;
@@ -21282,6 +21562,11 @@ export const Allocation: MessageFns<Allocation> = {
         : isSet(object.leaves_saved)
         ? globalThis.Boolean(object.leaves_saved)
         : undefined,
+      silentSinceMs: isSet(object.silentSinceMs)
+        ? globalThis.Number(object.silentSinceMs)
+        : isSet(object.silent_since_ms)
+        ? globalThis.Number(object.silent_since_ms)
+        : undefined,
       restartsWhenRevived: isSet(object.restartsWhenRevived)
         ? globalThis.Number(object.restartsWhenRevived)
         : isSet(object.restarts_when_revived)
@@ -21346,6 +21631,9 @@ export const Allocation: MessageFns<Allocation> = {
     if (message.leavesSaved !== undefined) {
       obj.leavesSaved = message.leavesSaved;
     }
+    if (message.silentSinceMs !== undefined) {
+      obj.silentSinceMs = Math.round(message.silentSinceMs);
+    }
     if (message.restartsWhenRevived !== undefined) {
       obj.restartsWhenRevived = Math.round(message.restartsWhenRevived);
     }
@@ -21377,6 +21665,7 @@ export const Allocation: MessageFns<Allocation> = {
     message.sleepFailure = object.sleepFailure ?? undefined;
     message.hasLastCheckpoint = object.hasLastCheckpoint ?? undefined;
     message.leavesSaved = object.leavesSaved ?? undefined;
+    message.silentSinceMs = object.silentSinceMs ?? undefined;
     message.restartsWhenRevived = object.restartsWhenRevived ?? undefined;
     return message;
   },
