@@ -10,7 +10,7 @@ import { scheduleOutage } from "./outage.ts";
 import { checkNothingHidden } from "./storage/hidden-files.ts";
 import { scheduleTheft } from "./stolen.ts";
 import { scheduleSleep } from "./sleep/events.ts";
-import { loseSleeper } from "./sleep/lost-sleeper.ts";
+import { loseWithCheckpoint } from "./lost-with-checkpoint.ts";
 import { hasEverything, hasShutdowns, POWER_OFFSET } from "./seed-kind.ts";
 import { scheduleShutdowns } from "./shutdowns.ts";
 import { scheduleSplits } from "./splits.ts";
@@ -92,8 +92,7 @@ export const simulate = async (
     await leakLateReports(cluster);
     open = await settle(cluster);
   }
-  if (open === undefined && cluster.hasSleep && (await loseSleeper(cluster, operator)))
-    open = await settle(cluster);
+  if (open === undefined && (await loseWithCheckpoint(cluster, operator, seed))) open = await settle(cluster);
   if (open === undefined && hasEverything(seed) && hasSharers(seed)) {
     await shuffleGroup(cluster, operator);
     open = await settle(cluster);
