@@ -319,6 +319,20 @@ describe("lost hosts", () => {
     await cluster.must("rm", "--force", "odd");
   });
 
+  test("a container whose checkpoint cannot be read stays stopped until it is restarted", async () => {
+    await cluster.must(..."run --node n1 --stop-grace 0s torn redis -- sleep 9999".split(" "));
+    const { id } = await cluster.json<CheckpointRow>("checkpoint", "create", "torn");
+    await cluster.must("stop", "torn");
+    const file = join(cluster.dev.node("n2").dataDir, "checkpoints", `${id}.checkpoint`);
+    writeFileSync(file, readFileSync(file).fill(0, 64, 320));
+    await cluster.must("checkpoint", "restore", id, "--node", "n2");
+    await until("it to fail", async () => (await row("torn")).state === "failed");
+    expect((await row("torn")).message).toMatch(/^left stopped .*could not be restored/);
+    await cluster.must("restart", "torn");
+    expect(await row("torn")).toMatchObject({ node: "n2", state: "running" });
+    await cluster.must("rm", "--force", "torn");
+  });
+
   test("a container's own files in a volume at / move, are committed, and outlive their host", async () => {
     const godwit = (line: string): Promise<string> => cluster.must(...line.split(" "));
     const RUN = `run --stop-signal KILL --node n2 --volume root:/:size=64m${FS},copies=2 --volume own:/own:size=64m${FS},copies=2`;
