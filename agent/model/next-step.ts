@@ -206,6 +206,8 @@ function ownerStep(desired: DesiredAllocation, observed: Observation, migrationI
       if (isToAmend(desired, observed)) return { kind: "amend" };
       if (desired.desired !== DesiredState.RUNNING) return NONE;
       if (desired.restartGeneration > record.restartGeneration) return { kind: "start" };
+      // The leader stops a paused container when it hears of its end.
+      if (desired.paused === true) return NONE;
       if (!startsByItself(record.spec, status)) return NONE;
       return leftDelayMs(status.startAtMs, observed.nowMs, record.spec.backoff) === 0
         ? { kind: "start" }

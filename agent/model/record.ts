@@ -100,8 +100,11 @@ export type RecordStatus =
       /** Why a part of its clean-up has failed. The step "finish" repeats that. */
       readonly unfinished?: string | undefined;
     }
-  /** From the first side effect of a start until the container runs. */
-  | { readonly kind: "starting" }
+  /**
+   * From the first side effect of a start until the container runs. One that must not be restarted gets `init` before its
+   * program is let go.
+   */
+  | { readonly kind: "starting"; readonly init?: InitProcess }
   | {
       readonly kind: "running";
       readonly init: InitProcess;

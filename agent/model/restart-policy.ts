@@ -1,7 +1,14 @@
 /** Whether and when a container that has ended is restarted. No I/O. */
 
-import { RestartPolicy, type ContainerSpec, type RestartBackoff } from "../../proto/gen/godwit/v1/spec.ts";
+import type { DesiredAllocation } from "../../proto/gen/godwit/v1/agent.ts";
+import {
+  MigrationMode,
+  RestartPolicy,
+  type ContainerSpec,
+  type RestartBackoff,
+} from "../../proto/gen/godwit/v1/spec.ts";
 import { GuestExit, isGuest } from "./guest.ts";
+import type { ContainerRecord } from "./record.ts";
 
 const FIRST_DELAY_MS = 500;
 const LONGEST_DELAY_MS = 30_000;
@@ -20,6 +27,20 @@ export function isRestarted(spec: ContainerSpec, exitCode: number): boolean {
   if (spec.restart === RestartPolicy.NEVER) return false;
   if (spec.restart === RestartPolicy.ON_FAILURE) return exitCode !== 0;
   return true;
+}
+
+/**
+ * Whether a start would be the second one of a container that must not be restarted. Its record does not say that it has
+ * ended, because a start or a restore was cut short.
+ */
+export function wouldRepeat(
+  { migration, restartGeneration, spec }: DesiredAllocation,
+  record: ContainerRecord,
+): boolean {
+  if (spec?.restart !== RestartPolicy.NEVER || restartGeneration > record.restartGeneration) return false;
+  const { status } = record;
+  if (status.kind === "starting") return status.init !== undefined;
+  return status.kind === "restoring" && migration?.mode !== MigrationMode.COLD;
 }
 
 const longestDelayMs = (backoff: RestartBackoff | undefined): number =>

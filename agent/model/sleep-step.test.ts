@@ -56,6 +56,16 @@ function stepOf(orders: Orders, seen: Partial<SleeperObservation>, status: Recor
   }).kind;
 }
 
+test("a paused container neither wakes nor starts again by itself", () => {
+  const ended: RecordStatus = { kind: "stopped", exitCode: 137, failed: true, message: "", startAtMs: 0 };
+  const steps = (paused: boolean) =>
+    [ASLEEP, ended].map((one) => stepOf({ paused }, { isCalled: true }, one));
+  expect([steps(true), steps(false)]).toEqual([
+    ["none", "none"],
+    ["wake", "start"],
+  ]);
+});
+
 describe("the next step of a sleeper on its own host", () => {
   const CALLED = { isCalled: true };
   const FULL = { hasRoom: () => false };

@@ -49,7 +49,8 @@ export function sleeperStep(
   }
   // The log has called its move off, or given it back.
   if (!mayResumeAlone(status)) return { kind: "listen" };
-  const shouldWake = mayWake && (isCalled || desired.paused === true) && hasRoom();
+  // It would run between its wake and the next freeze, so a paused container sleeps until it is unpaused.
+  const shouldWake = mayWake && isCalled && desired.paused !== true && hasRoom();
   if (shouldWake && (againAtMs ?? nowMs) <= nowMs) return { kind: "wake" };
   if (!isListening) return { kind: "listen" };
   return shouldWake ? { kind: "wait", untilMs: againAtMs ?? nowMs } : undefined;

@@ -76,6 +76,8 @@ async function save(inputs: SaveInputs): Promise<Saved> {
   if (cause === SleepCause.IDLE && host.exec().isBusy(runtime.id))
     throw new GodwitError("cancelled", 'a "godwit exec" session is open in it');
   const beganAt = performance.now();
+  // A copy lets the container run between its attempts to find it at rest.
+  using _paused = record.paused === true ? runtime.cgroup.keepFrozen() : undefined;
   using quiet = cause === SleepCause.SHUTDOWN ? undefined : new Quiet(runtime.watchTraffic(record));
   const signal = AbortSignal.any([inputs.signal, ...(quiet === undefined ? [] : [quiet.broken])]);
   await filled(lazyPages, signal);

@@ -12,7 +12,7 @@ import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
 import { placeAtOnce } from "../plan/placement/on-creation.ts";
-import { commandForAll, SINCE } from "../state/log-version.ts";
+import { commandForAll, portSettlement, SINCE } from "../state/log-version.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
 import { isStolen } from "../state/removed-hosts.ts";
@@ -266,7 +266,7 @@ export class Leader implements AsyncDisposable {
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
         planPower: () => this.#planPower(),
         rewritesSchedules: this.#options.logVersion() >= SINCE.v0_5,
-        settlesPorts: this.#options.logVersion() >= SINCE.v0_3,
+        settlesPorts: portSettlement(this.#options.logVersion()),
         movesGroups: this.#options.logVersion() >= SINCE.v0_4,
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });

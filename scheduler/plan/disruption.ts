@@ -10,6 +10,7 @@ import { isAvailable } from "../state/availability.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { companionsOf } from "../state/group-move.ts";
 import { reject, type Outcome } from "../state/rejection.ts";
+import { whyOnlyOnce } from "../state/run-once.ts";
 import { isAsleep } from "../state/sleep.ts";
 import { timesFor } from "../state/tenant-times.ts";
 
@@ -112,6 +113,7 @@ export const needsStandIn = (cluster: Cluster, container: Container, nowMs: numb
   const node = allocation?.node ?? "";
   if (!index.draining.has(node) || spec?.migration === MigrationPolicy.NEVER || isAsleep({ allocation }))
     return false;
+  if (whyOnlyOnce(cluster, container) !== undefined) return false;
   const deadlineMs = state.nodes[node]?.drain?.deadlineMs ?? 0;
   const { coldAtMs = Infinity } = timesFor(cluster, state.nodes[node], container) ?? {};
   return (

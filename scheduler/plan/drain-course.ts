@@ -17,6 +17,7 @@ import { isResting } from "../state/failover.ts";
 import { companionsCheck } from "../state/group-move.ts";
 import { leaveCheck } from "../state/move-check.ts";
 import type { Outcome } from "../state/rejection.ts";
+import { repeatCheck } from "../state/run-once.ts";
 import { sharersOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
 import { disruptionCheck, type PlannedDisruptions } from "./disruption.ts";
@@ -250,7 +251,11 @@ export const courseOf = (options: CourseOptions, container: Container): Course =
       if (refused !== undefined) return { kind: "wait", why: refused.message, patient: true };
       return { kind: "cold", to: move, why: live?.why ?? "" };
     }
-    cold = move;
+    // What keeps it from moving live is then the obstacle that somebody can remove.
+    cold =
+      live !== undefined && repeatCheck(cluster, container, MigrationMode.COLD) !== undefined
+        ? { ...live, why: `${live.why}; ${move.why}` }
+        : move;
   }
   const failing = cold ?? live ?? { why: "" };
   if (isLate && force) return stopOf(options, container, failing.why);

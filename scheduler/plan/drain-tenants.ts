@@ -5,6 +5,8 @@ import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import type { Container, Drain, Migration } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Cluster } from "../state/cluster.ts";
+import { companionsOf } from "../state/group-move.ts";
+import { repeatCheck } from "../state/run-once.ts";
 import { movesWith } from "../state/sharing.ts";
 import { timesFor, turnMsOf } from "../state/tenant-times.ts";
 import { disruptionCheck, PlannedDisruptions } from "./disruption.ts";
@@ -37,6 +39,11 @@ export function isTooLate(cluster: Cluster, seen: ObservedMoves, move: Migration
   const coldMs = LEAST_MOVE_MS + (1000 * fileBytes) / (copyBytesPerSecond || Infinity);
   const leftMs = times.stopAtMs - nowMs;
   if ((liveMs > 0 && liveMs <= leftMs) || coldMs > leftMs) return false;
+  const group = [
+    { container, mode: MigrationMode.COLD },
+    ...companionsOf(cluster, container, MigrationMode.COLD),
+  ];
+  if (group.some((one) => repeatCheck(cluster, one.container, one.mode) !== undefined)) return false;
   return (
     node.drain.force ||
     (container.spec?.migration !== MigrationPolicy.NEVER &&

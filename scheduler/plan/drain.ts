@@ -398,12 +398,13 @@ export const planDepartures = (
   round: DrainRound,
 ): Command[] => {
   const savesPower = isSavingPower(cluster.state.nodes[node]);
-  const commands = view.stops.map(({ desired, id, restartGeneration }) =>
+  const commands = view.stops.map(({ allocation, desired, id, restartGeneration }) =>
     command("containerDesiredSet", {
       id,
       desired: DesiredState.STOPPED,
       restartGeneration,
-      ...(desired === DesiredState.STOPPED && { kill: true }),
+      // A paused container would have to run for its stop signal.
+      ...((desired === DesiredState.STOPPED || allocation?.paused === true) && { kill: true }),
     }),
   );
   let begun = 0;

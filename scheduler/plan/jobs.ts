@@ -5,7 +5,13 @@
 
 import { lastTime, nextTime, scheduleOf } from "../../proto/contract/schedule.ts";
 import type { Job, JobAttempt, JobRun, JobSpec } from "../../proto/gen/godwit/v1/job.ts";
-import { AllocationState, type Command, type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  AllocationState,
+  type Command,
+  type Container,
+  DesiredState,
+  NodeState,
+} from "../../proto/gen/godwit/v1/log.ts";
 import { isOver } from "../model/allocation-state.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { newContainerCheck } from "../resources/containers/commands.ts";
@@ -13,6 +19,7 @@ import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
 import { containerOfRun, endingOf, isOpen, liveAttempt, runAhead, specOfRun } from "../state/jobs.ts";
 import { unmetOf } from "../state/order.ts";
+import { CHECKS_PORTS } from "../state/port-owners.ts";
 import { command, LONGEST_REASON } from "./command.ts";
 
 /** The wait before the first retry doubles with each further one, up to the longest. */
@@ -76,7 +83,7 @@ export function waitOfRun(cluster: Cluster, job: Job, run: JobRun, clock: JobClo
       return { reason: `after ${formatSeconds(STUCK_MS)} still ${reason}`, isStuck, isHopeless: true };
     return { reason, isStuck, isHopeless: outlook === "failed" };
   }
-  const refused = newContainerCheck(cluster, { id: UNUSED_ID, spec: specOfRun(job, run), checksPorts: true });
+  const refused = newContainerCheck(cluster, { id: UNUSED_ID, spec: specOfRun(job, run), ...CHECKS_PORTS });
   if (refused === undefined) return undefined;
   const reason = `no container can be made: ${refused.message}`;
   return {
@@ -110,7 +117,14 @@ function planAttempt(
     if (endingOf(cluster, attempt) !== undefined) return [command("jobAttemptEnded", { name, containerId })];
     const limitMs = (job.spec?.timeoutSeconds ?? 0) * 1_000;
     const isLate = limitMs > 0 && startedAtMs > 0 && failure === "" && clock.nowMs - startedAtMs >= limitMs;
-    return isLate ? [command("jobAttemptTimedOut", { name, containerId })] : [];
+    if (!isLate) return [];
+    // A paused container would have to run for its stop signal.
+    const kill = { id: containerId, desired: DesiredState.STOPPED, restartGeneration: 0, kill: true };
+    const isPaused = cluster.state.containers[containerId]?.allocation?.paused === true;
+    return [
+      ...(isPaused ? [command("containerDesiredSet", kill)] : []),
+      command("jobAttemptTimedOut", { name, containerId }),
+    ];
   }
   const container = cluster.state.containers[containerId];
   if (output !== undefined || job.removing) return container === undefined ? [] : removal(cluster, container);
@@ -131,7 +145,9 @@ function planJob(cluster: Cluster, name: string, job: Job, clock: JobClock, newI
     if (!isOpen(run) || liveAttempt(run) !== undefined) continue;
     const wait = waitOfRun(cluster, job, run, clock);
     if (wait === undefined)
-      commands.push(command("jobAttemptCreated", { name, run: run.number, containerId: newId() }));
+      commands.push(
+        command("jobAttemptCreated", { name, run: run.number, containerId: newId(), solePorts: true }),
+      );
     else if (wait.isHopeless === true)
       commands.push(
         command("jobRunGivenUp", { name, run: run.number, reason: wait.reason.slice(0, LONGEST_REASON) }),

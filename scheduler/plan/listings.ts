@@ -9,7 +9,7 @@ import { Allowance, type Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { nodeAddress } from "../model/network.ts";
 import { addressesOf } from "../state/addresses.ts";
 import { isAvailable } from "../state/availability.ts";
-import { nameOf, type Cluster } from "../state/cluster.ts";
+import { nameOf, publisherOf, type Cluster } from "../state/cluster.ts";
 import { projectOf } from "../state/placement-index.ts";
 import { grantedParts } from "../state/port-owners.ts";
 import { domainFault } from "../state/routes.ts";
@@ -53,7 +53,8 @@ const containerItem = (cluster: Cluster, id: string): Listing["item"] => {
   // Nobody can reach a replica that waits for a node, and one project's thousands of them would keep all hosts busy.
   if (service !== "" && container.allocation === undefined) return undefined;
   const withheld = cluster.state.withheldPorts?.list ?? [];
-  const granted = spec.ports.flatMap((port) => grantedParts(withheld, projectOf(container), port));
+  const claimant = { publisher: publisherOf(container), project: projectOf(container) };
+  const granted = spec.ports.flatMap((port) => grantedParts(withheld, { ...claimant, port }));
   const value = {
     ...{ id, name: nameOf(container), project: projectOf(container), service, address, createdAtMs },
     networking: networkingOf(cluster, container),

@@ -12,6 +12,7 @@ import { groupDemandOf } from "../state/fit/group-demand.ts";
 import { companionsCheck, companionsOf, heldBy } from "../state/group-move.ts";
 import { leaveCheck, modeCheck, modeFor, stoppedMoveCheck, targetReasons } from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
+import { repeatCheck } from "../state/run-once.ts";
 import { volumesOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
 import { ReasonTally, type ReasonCount } from "./placement/explain.ts";
@@ -83,7 +84,11 @@ const groupCheck = (
   mode: MigrationMode,
 ): Outcome => {
   const blocked = companionsOf(cluster, container, mode)
-    .map((one) => asRejection(nameOf(one.container), blockersOf(seen, one.container, one.mode)))
+    .map(
+      (one) =>
+        asRejection(nameOf(one.container), blockersOf(seen, one.container, one.mode)) ??
+        repeatCheck(cluster, one.container, one.mode),
+    )
     .find(Boolean);
   return companionsCheck(cluster, container, mode, force) ?? (blocked && heldBy(container, blocked));
 };
@@ -93,17 +98,17 @@ export const usualMode = (container: Container): MigrationMode =>
   modeFor(container, MigrationMode.AUTO) ?? MigrationMode.PRECOPY;
 
 /**
- * Why the container cannot leave its node, whatever the target. A container that cannot be checkpointed can
- * still be moved cold.
+ * Why the container cannot leave its node at an operator's request, whatever the target. A container that cannot be
+ * checkpointed can still be moved cold.
  * @param isTried its agent is about to test again whether CRIU can dump it, so an earlier result does not
  * count
  */
-export const stayCheck = (
+export const askedStayCheck = (
   cluster: Cluster,
   seen: ObservedMoves,
   container: Container,
   force: boolean,
-  mode = usualMode(container),
+  mode: MigrationMode,
   isTried = false,
 ): Outcome => {
   const refused = leaveCheck(cluster, container, force) ?? modeCheck(container, mode, force);
@@ -113,6 +118,15 @@ export const stayCheck = (
   );
   return asRejection(nameOf(container), blockers) ?? groupCheck(cluster, seen, container, force, mode);
 };
+
+/** Like `askedStayCheck`, for a move that nobody has asked for by name. Even with `force`, it repeats no program that runs once. */
+export const stayCheck = (
+  cluster: Cluster,
+  seen: ObservedMoves,
+  container: Container,
+  force: boolean,
+  mode = usualMode(container),
+): Outcome => askedStayCheck(cluster, seen, container, force, mode) ?? repeatCheck(cluster, container, mode);
 
 /** Lists everything that keeps the node from taking the container. */
 export const targetRefusals = (

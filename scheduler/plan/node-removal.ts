@@ -7,6 +7,7 @@ import { newestCheckpoint } from "../state/checkpoint-fit.ts";
 import { failoverCheckpoints } from "../state/checkpoint-schedule.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { needsItsFiles } from "../state/failover.ts";
+import { isSpent } from "../state/run-once.ts";
 import { userOf, volumesOf } from "../state/sharing.ts";
 import { isAsleep } from "../state/sleep.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
@@ -32,7 +33,8 @@ function fateOf(cluster: Cluster, seen: ObservedNodes, container: Container): st
   const atMs = volume === undefined ? 0 : allCopiedAtMs(cluster, seen, container);
   if (volume !== undefined && atMs === 0)
     return `does not start without its volume ${volume.name}: ${wayOut(cluster, seen, volume)}`;
-  if (container.desired !== DesiredState.RUNNING) return "stays stopped, and has lost its own files";
+  if (container.desired !== DesiredState.RUNNING || isSpent(container))
+    return "stays stopped, and has lost its own files";
   if (volume !== undefined) {
     const obstacle = replicaFitCheck(cluster, container, volume.replicaNode)?.message;
     return obstacle === undefined

@@ -9,7 +9,7 @@ import {
   type Container,
 } from "../../proto/gen/godwit/v1/log.ts";
 import type { ObservedAllocation } from "../../proto/gen/godwit/v1/agent.ts";
-import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
+import { HealthState, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../model/allocation-state.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { hasSleepNews } from "../resources/sleep/commands.ts";
@@ -135,6 +135,15 @@ const withInterruption = (
     ? { ...observed, state: AllocationState.FAILED }
     : observed;
 
+/** A paused container that has ended, as with its host, is stopped. Its restart policy would let it run otherwise. */
+function endOfPause(container: Container, observed: ObservedAllocation): Command | undefined {
+  const { allocation, id, removing, restartGeneration, spec } = container;
+  const hasEnded = isOver(observed.state) && observed.restartGeneration >= restartGeneration;
+  return allocation?.paused === true && hasEnded && !removing && spec?.restart !== RestartPolicy.NEVER
+    ? command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration })
+    : undefined;
+}
+
 /**
  * Compares a report with the log. "agreed" means that the log needs no entry, "later" that it may still need
  * one.
@@ -152,6 +161,8 @@ const compare = (
   const { allocation } = container;
   if (allocation?.node !== node || allocation.epoch !== observed.epoch) return "agreed";
   if (observed.state === AllocationState.UNSPECIFIED) return "agreed";
+  const stop = endOfPause(container, observed);
+  if (stop !== undefined) return stop;
   if (isMigrationFreeze(cluster, container, observed, current)) return "later";
   if (isHeldAtTarget(cluster, container, observed, report.fenceClosed)) return "later";
   if (startsAgainInMove(cluster, container, observed)) return "later";

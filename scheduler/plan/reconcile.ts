@@ -3,7 +3,7 @@
  * log. Pure functions.
  */
 
-import type { Command } from "../../proto/gen/godwit/v1/log.ts";
+import type { Command, PortsSettled } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { arePortsSettled } from "../state/port-owners.ts";
 import { command } from "./command.ts";
@@ -52,8 +52,8 @@ export interface ReconcileOptions {
   readonly planPower?: () => Command[];
   /** False while some scheduler is too old to read schedules by cron's rule. */
   readonly rewritesSchedules?: boolean;
-  /** False while some scheduler is too old to read log entries about the owners of ports. */
-  readonly settlesPorts?: boolean;
+  /** Undefined while some scheduler is too old to read log entries about the owners of ports. */
+  readonly settlesPorts?: PortsSettled | undefined;
   /** False while some scheduler is too old to accept the balancer's moves of containers that share volumes. */
   readonly movesGroups?: boolean;
   /** Creates an AES-256 key, for a checkpoint or as the secret of sleep. */
@@ -122,7 +122,9 @@ export const reconcile = (
     ...planCheckpoints(cluster, observed, options),
     ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
     ...planEntry(cluster, options.newId),
-    ...(options.settlesPorts === true && !arePortsSettled(cluster) ? [command("portsSettled", {})] : []),
+    ...(options.settlesPorts && !arePortsSettled(cluster, options.settlesPorts)
+      ? [command("portsSettled", options.settlesPorts)]
+      : []),
     ...planJobs(
       cluster,
       { nowMs: options.timeOfDayMs ?? nowMs, leaderSinceMs: observed.leaderSinceMs },

@@ -11,5 +11,5 @@ export const planStolenHosts = ({ index, state }: Cluster): Command[] =>
     const node = state.nodes[name];
     if (node === undefined || !isStolen(state, name) || stoppingCheck(name, node) !== undefined) return [];
     const holds = index.onNode.has(name) || index.arriving.has(name) || index.leaving.has(name);
-    return holds && !node.fenced ? [] : command("nodeRemoved", { node: name });
+    return holds && !node.fenced ? [] : command("nodeRemoved", { node: name, stopsOneShots: true });
   });

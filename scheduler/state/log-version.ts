@@ -5,7 +5,7 @@
 
 import { GodwitError } from "../../shared/error.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import type { Command, NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
+import type { Command, NodeInfo, PortsSettled } from "../../proto/gen/godwit/v1/log.ts";
 import {
   type BalanceForecast,
   ContainerSpec,
@@ -127,6 +127,12 @@ export const infoForAll = (info: NodeInfo, logVersion: number): NodeInfo => ({
   prefersXfs: logVersion < SINCE.v0_4 ? undefined : info.prefersXfs,
 });
 
+/** Returns the command that decides about contested ports, as far as all schedulers can follow it. */
+export function portSettlement(logVersion: number): PortsSettled | undefined {
+  if (logVersion < SINCE.v0_3) return undefined;
+  return logVersion < SINCE.v0_5 ? {} : { withinProjects: true };
+}
+
 type Case = NonNullable<Command["command"]>;
 
 /** Fields without which a command still works, each with the version that first knew it. */
@@ -144,12 +150,14 @@ const NEWER_FIELDS: {
   imageAdded: { keepsImages: SINCE.v0_3 },
   containerRemoved: { keepsImages: SINCE.v0_3 },
   serviceContainerAmended: { amendsVolumes: SINCE.v0_3 },
-  containerCreated: { checksPorts: SINCE.v0_3 },
-  containerUpdated: { checksPorts: SINCE.v0_3 },
-  servicesApplied: { checksPorts: SINCE.v0_3 },
+  containerCreated: { checksPorts: SINCE.v0_3, solePorts: SINCE.v0_5 },
+  containerUpdated: { checksPorts: SINCE.v0_3, solePorts: SINCE.v0_5 },
+  servicesApplied: { checksPorts: SINCE.v0_3, solePorts: SINCE.v0_5 },
+  jobAttemptCreated: { solePorts: SINCE.v0_5 },
+  nodeRemoved: { stopsOneShots: SINCE.v0_5 },
   serviceRolloutEnded: { failedContainer: SINCE.v0_3, pauses: SINCE.v0_5 },
   serviceRemoveRequested: { dependents: SINCE.v0_4 },
-  serviceRolledBack: { checksPorts: SINCE.v0_3 },
+  serviceRolledBack: { checksPorts: SINCE.v0_3, solePorts: SINCE.v0_5 },
   containerRestored: { checksRoom: SINCE.v0_2, leavesLostNode: SINCE.v0_5 },
   nodeStateChanged: { silentMs: SINCE.v0_5 },
   hostBarred: { silentMs: SINCE.v0_5 },

@@ -12,6 +12,9 @@ export interface Publisher {
   readonly id: string;
 }
 
+/** Returns the publisher as `WithheldPort` names it. */
+export const publisherKey = ({ id, kind }: Publisher): string => `${kind} ${id}`;
+
 export interface PortClaim {
   readonly publisher: Publisher;
   readonly project: string;
@@ -55,6 +58,11 @@ export const claimKey = ({ port, project, publisher }: PortClaim): string =>
     port.hostPort,
     port.lastHostPort,
   ].join();
+
+/** Call this when a container has begun or ceased to run, which decides who gets a contested port. */
+export function reexamine(index: PortIndex): void {
+  if (index.examined?.withheld.length !== 0) index.examined = undefined;
+}
 
 /** Adds the ports of a container or template to the index, or removes them from it. */
 export function countClaims(index: PortIndex, publisher: Publisher, spec: ContainerSpec, sign: 1 | -1): void {

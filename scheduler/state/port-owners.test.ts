@@ -1,9 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { ContainerSpec, Image, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
+import { AllocationState, DesiredState, type PortsSettled } from "../../proto/gen/godwit/v1/log.ts";
+import { ContainerSpec, Image, PublishedPort, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
 import { everything, listingsOf } from "../plan/listings.ts";
 import { operationsOf } from "../resources/all.ts";
 import { Drive, idOf } from "../testing/drive.ts";
+import { JobWorld } from "../testing/job-world.ts";
 import { contextOf } from "../testing/operations-context.ts";
 import { digestOf, sampleImage, sampleSpec } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
@@ -122,33 +124,111 @@ describe("a port of another project", () => {
   });
 });
 
-test("a port that is shared within a project is a notice", async () => {
-  const drive = new Drive("n1");
-  const { containers, services } = operations(drive);
-  const first = await run(drive, "a", "shop", "80");
-  expect(containers.notices(first.id)).toEqual([]);
-  const [plan] = await services.apply([service("web", "shop", "80", "81")]);
-  expect(plan?.notices).toEqual([expect.stringMatching(/^web: port 80\/tcp is shared with a: /)]);
-  const second = await run(drive, "b", "shop", "80");
-  expect(containers.notices(second.id).join()).toContain("is shared with a, the service web: ");
+/** Lists the ports that lead to each container, as the hosts are told. */
+const listed = ({ cluster }: Drive): string[] =>
+  [...listingsOf(cluster, { ...everything(cluster), nodes: new Set() })]
+    .flatMap(({ item }) => (item?.$case === "container" ? item.value : []))
+    .map(({ name, ports }) =>
+      [name, ...ports.map((one) => `${one.hostPort}-${one.lastHostPort ?? ""}>${one.containerPort}`)].join(
+        " ",
+      ),
+    )
+    .sort();
+const settle = (drive: Drive, settled: PortsSettled = { withinProjects: true }): void => {
+  if (!arePortsSettled(drive.cluster, settled)) drive.must(command("portsSettled", settled));
+  expect(arePortsSettled(drive.cluster, settled)).toBe(true);
+};
+
+describe("a port of the same project", () => {
+  test.each([LOG_VERSION, SINCE.v0_4])("is refused on every way, with log version %i", async (version) => {
+    const drive = new Drive("n1");
+    const { containers, kept, services } = operations(drive, version);
+    await services.apply([service("old", "shop", "80")]);
+    await services.apply([service("old", "shop", "81")]);
+    await containers.setDesired((await run(drive, "prod", "shop", "80")).id, "stop");
+    const wanted = publishing("shop", "192.0.2.1:79-80");
+    const { id, spec } = drive.create(1, "b", { project: "shop" });
+    const before = ContainerSpec.fromPartial(spec ?? {});
+    const attempts = [
+      () => containers.create(sampleSpec("c", wanted)),
+      () => containers.update({ id, before, after: { ...before, ...wanted }, restart: false }),
+      () => services.apply([service("new", "shop", "80")]),
+      () => services.rollBack("old", 1),
+    ];
+    for (const attempt of attempts) await expect(attempt()).rejects.toThrow("80/tcp belongs to prod:");
+    expect(kept.lostPorts(sampleSpec("c", wanted))).toEqual(wanted.ports);
+    for (const first of [service("old", "shop", "81"), service("one", "shop", "82")]) {
+      const second = { spec: { ...first.spec, name: "two" } };
+      await expect(services.apply([first, second])).rejects.toThrow(/belongs to the service/);
+    }
+  });
+
+  test("goes to one of several requests at once", async () => {
+    const drive = new Drive("n1");
+    const outcomes = await Promise.allSettled([
+      run(drive, "a", "shop", "80"),
+      run(drive, "b", "shop", "80"),
+      operations(drive).services.apply([service("c", "shop", "80")]),
+    ]);
+    expect(outcomes.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "rejected"]);
+  });
+
+  test("makes a job's run wait until it is free", () => {
+    const world = new JobWorld();
+    world.applyJob("first", { template: publishing("", "80") });
+    world.applyJob("second", { template: publishing("", "80") });
+    world.settle();
+    expect(world.names).toEqual(["first-run1"]);
+    world.exit("first-run1", 0);
+    expect(world.names).toEqual(["second-run1"]);
+  });
+
+  test("is shared by a service's replicas, and passes to another service only when they have let go", async () => {
+    const world = new ServiceWorld();
+    const { drive } = world;
+    const named = (name: string, replicas: number, ...ports: string[]) => ({
+      spec: webSpec("a", { name, replicas, template: publishing("shop", ...ports) }),
+    });
+    await operations(drive).services.apply([named("web", 2, "80")]);
+    world.settle();
+    settle(drive);
+    expect(listed(drive)).toEqual(["web-1 80->80", "web-2 80->80"]);
+    drive.atMs += 1;
+    await operations(drive).services.apply([named("proxy", 1, "80"), named("web", 2)]);
+    settle(drive);
+    expect(drive.cluster.state.withheldPorts?.list).toMatchObject([{ publisher: "service proxy" }]);
+    world.settle();
+    drive.place(parseInt(drive.cluster.index.idByName.get("proxy-1") ?? "", 16), "n1");
+    settle(drive);
+    expect(listed(drive).filter((line) => line.includes("80"))).toEqual(["proxy-1 80->80"]);
+  });
+
+  test("that an earlier version gave to several leads to the oldest that runs, and all keep running", async () => {
+    const drive = new Drive("n1", "n2", "n3", "n4");
+    await operations(drive).services.apply([service("unused", "shop", "80")]);
+    for (const [at, name] of ["ended", "prod", "test"].entries()) {
+      drive.atMs += 1;
+      drive.run(at + 1, name, `n${at + 1}`, { ...publishing("shop", "80"), restart: RestartPolicy.NEVER });
+    }
+    // This is how a scheduler of 0.4 decides.
+    settle(drive, {});
+    expect(drive.cluster.state.withheldPorts).toBeUndefined();
+    drive.observe(1, AllocationState.EXITED);
+    settle(drive);
+    expect(listed(drive)).toEqual(["ended", "prod 80->80", "test"]);
+    expect(drive.container(3)).toMatchObject({ desired: DesiredState.RUNNING, restartGeneration: 0 });
+    expect(drive.startMove(9, 3, "n4")).toBeUndefined();
+    const { containers, placement } = operations(drive);
+    expect(placement.portWarnings().map(({ text }) => text)).toContainEqual(
+      expect.stringContaining("belongs to prod and leads only there, but test publishes it too"),
+    );
+    await containers.setDesired(idOf(2), "stop");
+    settle(drive);
+    expect(listed(drive)).toEqual(["ended", "prod", "test"]);
+  });
 });
 
 describe("a port that earlier versions gave to two projects", () => {
-  /** Lists the ports that lead to each container, as the hosts are told. */
-  const listed = ({ cluster }: Drive): string[] =>
-    [...listingsOf(cluster, { ...everything(cluster), nodes: new Set() })]
-      .flatMap(({ item }) => (item?.$case === "container" ? item.value : []))
-      .map(({ name, ports }) =>
-        [name, ...ports.map((one) => `${one.hostPort}-${one.lastHostPort ?? ""}>${one.containerPort}`)].join(
-          " ",
-        ),
-      )
-      .sort();
-  const settle = (drive: Drive): void => {
-    if (!arePortsSettled(drive.cluster)) drive.must(command("portsSettled", {}));
-    expect(arePortsSettled(drive.cluster)).toBe(true);
-  };
-
   test("stays with the first service through its updates, and passes on when that is removed", async () => {
     const world = new ServiceWorld();
     const { drive } = world;
@@ -191,12 +271,12 @@ describe("a port that earlier versions gave to two projects", () => {
     drive.create(2, "second", publishing("blog", "80"));
     settle(drive);
     drive.atMs += 1;
-    const { id } = await run(drive, "newer", "shop", "80");
+    const { id } = drive.create(3, "newer", publishing("shop", "80"));
     drive.must(command("containerRemoveRequested", { id: idOf(1), force: true }));
     drive.must(command("containerRemoved", { id: idOf(1) }));
     await operations(drive).containers.setDesired(id, "stop");
     const copy = decodeCluster(Buffer.concat([...canonicalPieces(drive.cluster)]));
-    expect([arePortsSettled(drive.cluster), arePortsSettled(copy)]).toEqual([true, true]);
+    expect([drive.cluster, copy].map((one) => arePortsSettled(one, {}))).toEqual([true, true]);
     expect(listed(drive)).toEqual(["newer", "second"]);
   });
 

@@ -1,15 +1,22 @@
 /**
- * A published port belongs to one project, for as long as one of its containers or services names it. Earlier versions
- * let two projects publish the same port. Such a port is withheld from all but the first. Pure.
+ * A published port belongs to one container or service, for as long as that names it. Earlier versions let several
+ * name the same port, and so does a service that takes one over. Such a port is withheld from all but the first:
+ * from other projects, and then from the other publishers of its project. Pure.
  */
 
 import { lastHostPortOf } from "../../proto/contract/network.ts";
-import { DesiredState, type WithheldPort } from "../../proto/gen/godwit/v1/log.ts";
+import {
+  DesiredState,
+  type PortsSettled,
+  type SolePorts,
+  type WithheldPort,
+} from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, PublishedPort } from "../../proto/gen/godwit/v1/spec.ts";
 import { portsOverlap, portText } from "../../proto/settings/check/placement.ts";
 import { someOf } from "../model/quantity.ts";
 import { type Cluster, nameOf } from "./cluster.ts";
-import { claimKey, claimsOf, hostSide, type PortClaim, type Publisher } from "./port-claims.ts";
+import { staysStopped } from "./conditions.ts";
+import { claimKey, claimsOf, hostSide, type PortClaim, type Publisher, publisherKey } from "./port-claims.ts";
 import { type Outcome, reject } from "./rejection.ts";
 import { sameValue } from "../../shared/same-value.ts";
 
@@ -23,19 +30,22 @@ const isSame = (a: Publisher, b: Publisher): boolean => a.kind === b.kind && a.i
 const areRivals = (a: PortClaim, b: PortClaim): boolean =>
   a.project !== b.project && collide(a.port, b.port) && !isSame(a.publisher, b.publisher);
 
-const concerns = (withheld: WithheldPort, project: string, port: PublishedPort): boolean =>
+const areNeighbours = (a: PortClaim, b: PortClaim): boolean =>
+  a.project === b.project && collide(a.port, b.port) && !isSame(a.publisher, b.publisher);
+
+const isOfProject = ({ publisher }: WithheldPort): boolean => publisher === undefined;
+
+const concerns = (withheld: WithheldPort, { port, project, publisher }: PortClaim): boolean =>
   withheld.project === project &&
+  (isOfProject(withheld) || withheld.publisher === publisherKey(publisher)) &&
   withheld.port !== undefined &&
   withheld.port.hostAddress === port.hostAddress &&
   portsOverlap(withheld.port, port);
 
-/** Returns the parts of a project's port or range that are not withheld from it. */
-export function grantedParts(
-  withheld: readonly WithheldPort[],
-  project: string,
-  port: PublishedPort,
-): PublishedPort[] {
-  const holes = withheld.flatMap((one) => (concerns(one, project, port) ? (one.port ?? []) : []));
+/** Returns the parts of a port or range that are not withheld from its publisher. */
+export function grantedParts(withheld: readonly WithheldPort[], claim: PortClaim): PublishedPort[] {
+  const { port } = claim;
+  const holes = withheld.flatMap((one) => (concerns(one, claim) ? (one.port ?? []) : []));
   if (holes.length === 0) return [port];
   const parts: PublishedPort[] = [];
   let first = port.hostPort;
@@ -60,20 +70,35 @@ function claimedAtMs({ state }: Cluster, claim: PortClaim): number {
   return at > 0 ? (history[at]?.atMs ?? 0) : createdAtMs;
 }
 
+/** The log is replayed by this rule, which knows less than `isIdle`. */
+const isStopped = ({ state }: Cluster, { id, kind }: Publisher): boolean =>
+  kind === "container" && state.containers[id]?.desired === DesiredState.STOPPED;
+
+/** Whether the publisher has no container that runs, or is going to. */
+const isIdle = ({ index, state }: Cluster, { id, kind }: Publisher): boolean =>
+  [...(kind === "container" ? [id] : (index.ofService.get(id) ?? []))]
+    .flatMap((one) => state.containers[one] ?? [])
+    .every((one) => one.desired !== DesiredState.RUNNING || one.removing || staysStopped(one));
+
 /**
- * Sorts the claims to a port, the best first. An earlier decision stands. A stopped container does not take the port
+ * Sorts the claims to a port, the best first. An earlier decision stands. A stopped publisher does not take the port
  * from one that is serving it.
  */
-function ranked(cluster: Cluster, claims: readonly PortClaim[]): PortClaim[] {
-  const { containers, withheldPorts } = cluster.state;
-  const hasLost = ({ port, project }: PortClaim): number =>
-    Number(withheldPorts?.list.some((one) => concerns(one, project, port)) ?? false);
-  const isStopped = ({ publisher: { id, kind } }: PortClaim): number =>
-    Number(kind === "container" && containers[id]?.desired === DesiredState.STOPPED);
+function ranked(
+  cluster: Cluster,
+  claims: readonly PortClaim[],
+  among: "projects" | "publishers",
+): PortClaim[] {
+  const decided = (cluster.state.withheldPorts?.list ?? []).filter(
+    (one) => isOfProject(one) === (among === "projects"),
+  );
+  const hasLost = (claim: PortClaim): number => Number(decided.some((one) => concerns(one, claim)));
+  const rests = ({ publisher }: PortClaim): number =>
+    Number((among === "projects" ? isStopped : isIdle)(cluster, publisher));
   return claims.toSorted(
     (a, b) =>
       hasLost(a) - hasLost(b) ||
-      isStopped(a) - isStopped(b) ||
+      rests(a) - rests(b) ||
       claimedAtMs(cluster, a) - claimedAtMs(cluster, b) ||
       (claimKey(a) < claimKey(b) ? -1 : 1),
   );
@@ -105,15 +130,31 @@ function decide(cluster: Cluster, group: readonly PortClaim[]): WithheldPort[] {
         .map((claim) => ({ ...claim, port: hostSide(claim.port, first, (edges[at + 1] ?? 0) - 1) }));
       const granted: PortClaim[] = [];
       const withheld = new Map<string, WithheldPort>();
-      for (const claim of ranked(cluster, pieces)) {
+      for (const claim of ranked(cluster, pieces, "projects")) {
         const { port, project } = claim;
         const owner = granted.find((one) => areRivals(one, claim))?.project;
         if (owner === undefined) granted.push(claim);
         else withheld.set(`${project} ${port.hostAddress}`, { project, port, owner });
       }
+      const owners: PortClaim[] = [];
+      for (const claim of ranked(cluster, granted, "publishers")) {
+        const [{ port, project }, publisher] = [claim, publisherKey(claim.publisher)];
+        if (!owners.some((one) => areNeighbours(one, claim))) owners.push(claim);
+        else
+          withheld.set(`${project} ${port.hostAddress} ${publisher}`, {
+            project,
+            port,
+            owner: project,
+            publisher,
+          });
+      }
       return [...withheld].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
     });
 }
+
+const isContested = ([first, ...others]: readonly PortClaim[]): boolean =>
+  first !== undefined &&
+  others.some(({ project, publisher }) => project !== first.project || !isSame(publisher, first.publisher));
 
 /** Returns the ports that have to be withheld now. `state.withheldPorts` follows with the next `portsSettled`. */
 export function portsToWithhold(cluster: Cluster): readonly WithheldPort[] {
@@ -121,18 +162,22 @@ export function portsToWithhold(cluster: Cluster): readonly WithheldPort[] {
   ports.examined ??= {
     keys: new Set(ports.claims.keys()),
     withheld: overlapping([...ports.claims.values()])
-      .filter((group) => group.some(({ project }) => project !== group[0]?.project))
+      .filter(isContested)
       .flatMap((group) => decide(cluster, group)),
   };
   return ports.examined.withheld;
 }
 
-export const arePortsSettled = (cluster: Cluster): boolean =>
-  sameValue(portsToWithhold(cluster), cluster.state.withheldPorts?.list ?? []);
+/** Returns the ports that are withheld after the command. */
+export const withheldAfter = (cluster: Cluster, { withinProjects }: PortsSettled): WithheldPort[] =>
+  portsToWithhold(cluster).filter((one) => withinProjects === true || isOfProject(one));
 
-export function portsSettled(cluster: Cluster): Outcome {
+export const arePortsSettled = (cluster: Cluster, settled: PortsSettled): boolean =>
+  sameValue(withheldAfter(cluster, settled), cluster.state.withheldPorts?.list ?? []);
+
+export function portsSettled(cluster: Cluster, settled: PortsSettled): Outcome {
   const { index, relisted, state } = cluster;
-  const list = [...portsToWithhold(cluster)];
+  const list = withheldAfter(cluster, settled);
   const projects = new Set([...list, ...(state.withheldPorts?.list ?? [])].map(({ project }) => project));
   state.withheldPorts = list.length === 0 ? undefined : { list };
   index.ports.examined = undefined;
@@ -144,36 +189,55 @@ export function portsSettled(cluster: Cluster): Outcome {
   return undefined;
 }
 
+/** Every command that gives ports has these fields. */
+export const CHECKS_PORTS = { checksPorts: true, solePorts: { yielding: [] } };
+
+interface PortTerms {
+  /** Undefined means that a project's publishers may share a port, as in log entries of earlier versions. */
+  readonly solePorts: SolePorts | undefined;
+  /** Claims that are made by the same change. */
+  readonly alongside?: readonly PortClaim[];
+  /** It ends the refusal. */
+  readonly advice?: string;
+}
+
 /**
  * Returns why the publisher cannot have the ports of this spec; undefined means that it can. It may always keep the
  * ports that it names already.
- * @param alongside claims that are made by the same command
- * @param advice ends the refusal
  */
 export function portsCheck(
   cluster: Cluster,
   publisher: Publisher,
   spec: ContainerSpec | undefined,
-  alongside: readonly PortClaim[] = [],
-  advice = "publish another one",
+  { advice, alongside = [], solePorts }: PortTerms = CHECKS_PORTS,
 ): Outcome {
   const { claims } = cluster.index.ports;
+  const yields = ({ id, kind }: Publisher): boolean =>
+    solePorts === undefined || (kind === "service" && solePorts.yielding.includes(id));
   for (const claim of claimsOf(publisher, spec)) {
     if (claims.has(claimKey(claim))) continue;
-    const isOwner = (other: PortClaim): boolean =>
-      areRivals(claim, other) &&
-      grantedParts(portsToWithhold(cluster), other.project, other.port).some((part) =>
-        collide(part, claim.port),
-      );
-    const owner = claims.values().find(isOwner) ?? alongside.find((other) => areRivals(claim, other));
+    const isOwner = (other: PortClaim): boolean => {
+      const isNeighbour = areNeighbours(claim, other) && !yields(other.publisher);
+      if (!isNeighbour && !areRivals(claim, other)) return false;
+      const withheld = withheldAfter(cluster, { withinProjects: isNeighbour });
+      return grantedParts(withheld, other).some((part) => collide(part, claim.port));
+    };
+    const owner =
+      claims.values().find(isOwner) ??
+      alongside.find((other) => areRivals(claim, other) || (solePorts && areNeighbours(claim, other)));
     if (owner === undefined) continue;
     const [first, last] = [
       Math.max(claim.port.hostPort, owner.port.hostPort),
       Math.min(lastHostPortOf(claim.port), lastHostPortOf(owner.port)),
     ];
+    // The names in another project are none of the caller's business.
+    const [name, remedy] =
+      owner.project === claim.project
+        ? [publisherName(cluster, owner.publisher), "publish another one, or take it from there first"]
+        : [`the project ${owner.project}`, "publish another one"];
     return reject(
       "refused",
-      `port ${portText(hostSide(claim.port, first, last))} belongs to the project ${owner.project}: ${advice}`,
+      `port ${portText(hostSide(claim.port, first, last))} belongs to ${name}: ${advice ?? remedy}`,
     );
   }
   return undefined;
@@ -187,39 +251,43 @@ function publisherName({ state }: Cluster, { id, kind }: Publisher): string {
 const namesOf = (cluster: Cluster, claims: readonly PortClaim[]): string =>
   someOf([...new Set(claims.map(({ publisher }) => publisherName(cluster, publisher)))].sort());
 
-/** Says which of these ports the publisher shares with others of its project, or does not get. */
-export function portNotices(
+/** Names whoever has a withheld port. */
+export function ownerName(cluster: Cluster, withheld: WithheldPort): string {
+  const { owner, port } = withheld;
+  if (isOfProject(withheld) || port === undefined) return `the project ${owner}`;
+  const isOwner = (claim: PortClaim): boolean =>
+    claim.project === owner &&
+    grantedParts(portsToWithhold(cluster), claim).some((part) => collide(part, port));
+  return namesOf(cluster, [...cluster.index.ports.claims.values().filter(isOwner)]);
+}
+
+/** Says which of these ports the publisher does not get. */
+export const portNotices = (
   cluster: Cluster,
   publisher: Publisher,
   spec: ContainerSpec | undefined,
-  alongside: readonly PortClaim[] = [],
-): string[] {
-  return claimsOf(publisher, spec).flatMap(({ port, project }) => {
-    const lost = portsToWithhold(cluster).find((one) => concerns(one, project, port));
-    if (lost !== undefined)
-      return `port ${portText(lost.port ?? port)} leads to the project ${lost.owner}, which had it first`;
-    const others = [...cluster.index.ports.claims.values(), ...alongside].filter(
-      (other) =>
-        other.project === project && collide(other.port, port) && !isSame(other.publisher, publisher),
-    );
-    return others.length === 0
+): string[] =>
+  claimsOf(publisher, spec).flatMap((claim) => {
+    const lost = portsToWithhold(cluster).find((one) => concerns(one, claim));
+    return lost === undefined
       ? []
-      : `port ${portText(port)} is shared with ${namesOf(cluster, others)}: it leads to a node's own container, and on other nodes to the oldest one`;
+      : `port ${portText(lost.port ?? claim.port)} leads to ${ownerName(cluster, lost)}, which had it first`;
   });
-}
 
 /** Returns a warning for each contested port, with the projects that may see it. */
 export const portWarnings = (cluster: Cluster): { projects: string[]; text: string }[] =>
   portsToWithhold(cluster).flatMap((withheld) => {
     const { owner, port, project } = withheld;
     if (port === undefined) return [];
-    const losers = [...cluster.index.ports.claims.values()].filter((one) =>
-      concerns(withheld, one.project, one.port),
-    );
-    const effect =
-      cluster.state.withheldPorts === undefined
-        ? "will lead only there once all schedulers are upgraded"
-        : "leads only there";
-    const text = `port ${portText(port)} belongs to the project ${owner} and ${effect}, but the project ${project} publishes it too: give ${namesOf(cluster, losers)} another port`;
-    return { projects: [owner, project], text };
+    const losers = namesOf(cluster, [
+      ...cluster.index.ports.claims.values().filter((one) => concerns(withheld, one)),
+    ]);
+    const effect = cluster.state.withheldPorts?.list.some((one) => sameValue(one, withheld))
+      ? "leads only there"
+      : "will lead only there once all schedulers are upgraded";
+    const rest = isOfProject(withheld)
+      ? `the project ${project} publishes it too: give ${losers} another port`
+      : `${losers} publishes it too: take it from one of them`;
+    const text = `port ${portText(port)} belongs to ${ownerName(cluster, withheld)} and ${effect}, but ${rest}`;
+    return { projects: [...new Set([owner, project])], text };
   });

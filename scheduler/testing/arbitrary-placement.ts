@@ -59,7 +59,7 @@ export const placementCommands: fc.Arbitrary<Command>[] = [
   fc
     .record({ containers: fc.constantFrom(0, 1, 2), memoryBytes: fc.constantFrom(0, 1 << 20) })
     .map((limits) => command("projectSet", { project: Project.fromPartial({ name: "team", ...limits }) })),
-  fc.constant(command("portsSettled", {})),
+  fc.constantFrom({}, { withinProjects: true }).map((value) => command("portsSettled", value)),
   fc.constant(command("projectRemoved", { name: "team" })),
   fc
     .constantFrom(PlacementStrategy.PACK, PlacementStrategy.SPREAD)

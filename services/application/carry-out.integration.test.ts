@@ -318,6 +318,19 @@ test("a renamed service is gone before its successor mounts its volume", async (
   ]);
 });
 
+test("a port passes from one service to another in one apply, and never goes to both", async () => {
+  const ports = [{ hostPort: 18_080, containerPort: 80 }];
+  const withPort = (...owners: string[]) =>
+    app("handover", {
+      services: ["web", "proxy"].map((name) => service(name, { ports: owners.includes(name) ? ports : [] })),
+    });
+  await apply(withPort("web"));
+  await expect(apply(withPort("web", "proxy"))).rejects.toThrow("belongs to the service web.handover");
+  await apply(withPort("proxy"));
+  const { services } = cluster.scheduler.state();
+  expect(services["proxy.handover"]?.spec?.template?.ports).toMatchObject(ports);
+});
+
 test("the commands wait for a job, fail with its reason, finish with the next apply, and take all down", async () => {
   const file = `${cluster.folder}/chain.yaml`;
   const text = `application: chain

@@ -72,7 +72,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
   network: [
     "When the agent repairs a host's network, it leaves alone what others have added, such as a routing rule with a higher priority. It repairs nothing before its first orders, or while the fence is closed.",
     "The link groups 4781 to 4784 are Godwit's. If a LAN has --range6, agents turn on IPv6 forwarding, and accept_ra=2 so that the host keeps its default route. If a port names 127.0.0.1, they set route_localnet on the bridge; containers still cannot reach the host's loopback.",
-    "If several containers publish the same port, a node prefers its own container, then its own programs, then the oldest container elsewhere.",
+    "If one of a node's own programs listens on a published port, it keeps that port there unless the container is on that node.",
     "A project that is named like a top-level domain hides outside names: api.dev would be its container.",
     "A node's TCP ports 22, 4222, 6222 and 7443 to 7446, and its ports 4223 and 4753, never lead to a container on another node. No rule opens its TCP port 4223 to containers.",
     "Every host keeps a list of all containers, and gets it anew from each new leader.",

@@ -42,13 +42,15 @@ export const sizeWords = ({ diskBytes, memoryBytes }: Asleep): string =>
   `${formatBytes(memoryBytes)} of memory in ${formatBytes(diskBytes)} on disk`;
 
 /** Returns the phrases that describe the container's sleep; none if it has nothing to do with sleep. */
-export function sleepPhrases({ node, sleep, spec }: ContainerInfo, nowMs: number): string[] {
+export function sleepPhrases({ node, sleep, spec, state }: ContainerInfo, nowMs: number): string[] {
   const { asleep, failure, requested, wakeMs = 0, wokenBy = NEVER_WOKEN } = sleep ?? {};
   const afterSeconds = spec?.sleepAfterSeconds;
   return [
     asleep &&
       `asleep for ${formatAge(nowMs - asleep.sinceMs)}${SLEPT[asleep.cause][1]}: ${sizeWords(asleep)}`,
-    asleep?.wakesAfterBoot && `wakes when ${node} is back`,
+    asleep && state === "paused"
+      ? "wakes when it is unpaused"
+      : asleep?.wakesAfterBoot && `wakes when ${node} is back`,
     asleep?.lacks && `waits for room to wake: ${node} lacks ${asleep.lacks}`,
     requested && `was asked to ${requested}`,
     failure && `could not ${asleep ? "wake" : "sleep"}: ${failure}`,

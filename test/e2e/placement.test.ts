@@ -43,18 +43,11 @@ describe("placement", () => {
     "keeps containers apart by anti-affinity, and their published ports follow a move",
     mainPathOf("scheduling"),
     async () => {
-      const rules = [
-        "--label",
-        "app=web",
-        "--anti-affinity",
-        "app=web",
-        "--publish",
-        "8080:6379",
-        "--memory",
-        "64m",
-      ];
-      for (const name of ["w1", "w2"])
-        await cluster.must("run", ...rules, name, "redis", "--", ...REDIS_COMMAND);
+      const rules = ["--label", "app=web", "--anti-affinity", "app=web", "--memory", "64m"];
+      await cluster.must("run", ...rules, "--publish", "8080:6379", "w1", "redis", "--", ...REDIS_COMMAND);
+      const taken = await cluster.cli(["run", "--publish", "8080:6379", "w2", "redis"]);
+      expect([taken.code, taken.stderr]).toEqual([3, expect.stringContaining("8080/tcp belongs to w1")]);
+      await cluster.must("run", ...rules, "w2", "redis", "--", ...REDIS_COMMAND);
       const [first, second] = [await row("w1"), await row("w2")];
       expect(first?.node).not.toBe(second?.node);
       const third = ["n1", "n2", "n3"].find((node) => node !== first?.node && node !== second?.node) ?? "";
@@ -68,7 +61,6 @@ describe("placement", () => {
         [
           "2 have a container with app=web (anti-affinity)",
           "2 have a container that must not run beside app=web",
-          "2 have their port 8080/tcp taken",
           "1 cordoned",
         ].toSorted((a, b) => Number(b[0]) - Number(a[0]) || (a.slice(2) < b.slice(2) ? -1 : 1)),
       );

@@ -167,7 +167,7 @@ const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "access.removed": "Its roles were removed.",
     "project.set": "A project was created, or its quota or its rule of isolation changed.",
     "project.port-withheld":
-      "A port that it publishes no longer leads to it, because another project had it first.",
+      "A port that it publishes no longer leads to it, or to one of its publishers, because another had it first.",
     "project.removed": "A project was removed.",
     "limits.set": "The default limits of containers were set.",
     "placement.default": "The default strategy of placement changed.",

@@ -22,6 +22,8 @@ export interface Ruling {
   isRemoved(containerId: string): boolean;
   /** Returns true if the node must keep the checkpoint. */
   isKept(checkpointId: string, node: string): boolean;
+  /** Checks a container whose program begins, or that runs on. */
+  sees(what: "begins" | "runs", machine: Machine, containerId: string): void;
 }
 
 /** A checkpoint from which the allocation with this epoch must resume. */
@@ -43,6 +45,7 @@ export class Kernel {
     isForgotten: () => true,
     isRemoved: () => false,
     isKept: () => false,
+    sees: () => undefined,
   };
   /**
    * The newest life of each container that has run. A life begins when the container starts from its image or
@@ -261,6 +264,7 @@ export class Kernel {
       this.#world.violated(
         `${containerId} starts from nothing on ${machine.name}, and is to go on from checkpoint ${wanted.checkpointId}`,
       );
+    this.ruling.sees("begins", machine, containerId);
     this.#nextLife += 1;
     copy.life = this.#nextLife;
     this.#lives.set(containerId, copy.life);
@@ -334,6 +338,7 @@ export class Kernel {
     const { containerId } = copy;
     this.#world.trace(`${machine.name} runs ${containerId} epoch ${epoch} life ${copy.life}`);
     this.#ranOn.set(copy.life, machine);
+    this.ruling.sees("runs", machine, containerId);
     const others = this.runningOn(containerId).filter((other) => other !== machine);
     if (others.length > 0)
       this.#world.violated(

@@ -160,7 +160,9 @@ export class Machine {
   newInit(): InitProcess {
     return { pid: (this.#nextPid += 1), startTicks: this.#nextPid };
   }
-  record(containerId: string): Pick<ContainerRecord, "epoch" | "restartGeneration" | "status"> | undefined {
+  record(
+    containerId: string,
+  ): Pick<ContainerRecord, "epoch" | "paused" | "restartGeneration" | "status"> | undefined {
     const text = this.records.get(containerId);
     return text === undefined ? undefined : (JSON.parse(text) as ContainerRecord);
   }

@@ -127,6 +127,17 @@ export const PLANTED: readonly Planted[] = [
     ],
   },
   {
+    name: "port-shared",
+    what: "Two containers of one project may publish the same port",
+    rewrites: [
+      {
+        file: "scheduler/state/port-owners.ts",
+        line: "a.project === b.project && collide",
+        instead: "false && collide",
+      },
+    ],
+  },
+  {
     name: "capacity-ignored",
     what: "A node takes more than it has",
     rewrites: [

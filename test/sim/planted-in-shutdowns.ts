@@ -15,6 +15,13 @@ export const PLANTED_IN_SHUTDOWNS: readonly Planted[] = [
     ],
   },
   {
+    name: "notice-repeats",
+    what: "A notice or a deadline moves a container cold that must run once",
+    rewrites: [
+      { file: "scheduler/plan/movable.ts", line: " ?? repeatCheck(cluster, container, mode);", instead: ";" },
+    ],
+  },
+  {
     name: "reboot-fails-over",
     what: "A host that has said that it reboots is failed over like any lost host",
     rewrites: [

@@ -22,6 +22,8 @@ import { Replica, stateHash } from "../../scheduler/log/replica.ts";
 import type { StoredEntry } from "../../scheduler/log/log-store.ts";
 import { movesWith } from "../../scheduler/state/sharing.ts";
 import type { Kernel, Ruling } from "./kernel.ts";
+import type { Machine } from "./machine.ts";
+import { OnceRule } from "./once-rule.ts";
 import { hasOwnData, ownDataBreach } from "./own-data.ts";
 import { Refusals } from "./refusals.ts";
 import { RollbackRule } from "./rollback-rule.ts";
@@ -96,6 +98,7 @@ export class Referee implements Ruling {
   readonly #takenAtMs = new Map<string, number>();
   readonly #refusals = new Refusals();
   readonly #zones = new ZoneRule();
+  readonly #once: OnceRule;
   readonly #rollbacks = new RollbackRule();
   /** Migrations that are known to have lost something. */
   readonly #lost = new Set<string>();
@@ -113,6 +116,7 @@ export class Referee implements Ruling {
   constructor(world: World, kernel: Kernel) {
     this.#world = world;
     this.#kernel = kernel;
+    this.#once = new OnceRule(kernel.machines);
   }
 
   get state(): State {
@@ -140,7 +144,8 @@ export class Referee implements Ruling {
       const rollback = this.#rollbacks.look(this.state, command, entry.atMs);
       sequels.push(rollback.taken);
       breaches.push(
-        this.#breach(command) ??
+        this.#once.breach(this.state, command) ??
+          this.#breach(command) ??
           this.#zones.breach(this.state, command) ??
           sleepBreach(this.state, command) ??
           (hasOwnData(this.#world.seed) ? ownDataBreach(this.state, command) : undefined) ??
@@ -425,6 +430,7 @@ export class Referee implements Ruling {
       this.#epochs.set(id, allocation.epoch);
       this.#given.add(given);
     }
+    this.#once.follow(state);
     const fault = stateFault(state) ?? this.#rollbacks.fault(state);
     if (fault !== undefined) this.#world.violated(`after entry ${state.lastSequence}: ${fault}`);
   }
@@ -455,6 +461,11 @@ export class Referee implements Ruling {
     if (container === undefined || container.removing || container.retiring) return true;
     if (this.#explained.has(containerId) || container.preemption !== undefined) return true;
     return container.desired === DesiredState.STOPPED || container.restartGeneration > restartGeneration;
+  }
+
+  sees(what: "begins" | "runs", machine: Machine, containerId: string): void {
+    const breach = this.#once[what](this.state, machine, containerId);
+    if (breach !== undefined) this.#world.violated(breach);
   }
 
   isKept(checkpointId: string, node: string): boolean {

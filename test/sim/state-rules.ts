@@ -90,6 +90,17 @@ const nameFault = (state: State): string | undefined => {
   return undefined;
 };
 
+/** Operators hand no port from one service to another here, so no port is ever named by two. */
+const portFault = (state: State): string | undefined => {
+  const owners = new Map<number, string>();
+  for (const { id, service, spec } of Object.values(state.containers))
+    for (const { hostPort } of spec?.ports ?? []) {
+      const owner = owners.getOrInsert(hostPort, service || id);
+      if (owner !== (service || id)) return `port ${hostPort} belongs to ${owner} and to ${service || id}`;
+    }
+  return undefined;
+};
+
 const drainFault = (state: State): string | undefined => {
   for (const [name, { drain, schedulable }] of Object.entries(state.nodes))
     if (drain?.outcome === "" && schedulable) return `${name} is being drained and takes containers`;
@@ -97,7 +108,12 @@ const drainFault = (state: State): string | undefined => {
 };
 
 export const stateFault = (state: State): string | undefined =>
-  capacityFault(state) ?? migrationFault(state) ?? nameFault(state) ?? drainFault(state) ?? powerFault(state);
+  capacityFault(state) ??
+  migrationFault(state) ??
+  nameFault(state) ??
+  portFault(state) ??
+  drainFault(state) ??
+  powerFault(state);
 
 /** Returns the rule that the command breaks if it makes the outdated copy on a move's source count again. */
 export const outdatedCopyBreach = (state: State, { command }: Command): string | undefined => {

@@ -130,6 +130,7 @@ export class ContainerCgroup {
   #io: { readonly rates: Rates; readonly disk: string } | undefined;
   /** While this is set, `thaw` does nothing, because this cgroup stands in for the host's closed fence. */
   isHeld = false;
+  #isKeptFrozen = false;
   /** A helper process of the agent that is accounted to this cgroup. `processes` leaves it out. */
   visitorPid: number | undefined;
 
@@ -289,7 +290,13 @@ export class ContainerCgroup {
   }
 
   thaw(): void {
-    if (!this.isHeld) this.#thaw();
+    if (!this.isHeld && !this.#isKeptFrozen) this.#thaw();
+  }
+
+  /** Until the result is disposed, `thaw` does nothing. */
+  keepFrozen(): Disposable {
+    this.#isKeptFrozen = true;
+    return { [Symbol.dispose]: () => void (this.#isKeptFrozen = false) };
   }
 
   #thaw(): void {

@@ -124,12 +124,6 @@ export class ContainerRuntime {
   }
 
   /** Starts the container from its image and writable layer. Resolves when it runs. */
-  async start(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
-    const init = await this.create(record, signal);
-    await this.begin(record, init, signal);
-    return init;
-  }
-
   /** Prepares the container up to its first instruction. It is not connected to the container network yet. */
   async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const { spec } = record;

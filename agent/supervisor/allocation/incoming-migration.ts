@@ -15,7 +15,7 @@ import type { RestoreOrder } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { restoreFromCheckpoint } from "../../checkpoints/restore.ts";
 import { PageFetcher } from "../../migration/postcopy/page-fetcher.ts";
 import { MigrationProgress } from "../../migration/progress.ts";
-import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
+import { MigrationMode, RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { mayHaveResumed } from "../../criu/resumption.ts";
 import { receiveStopped } from "../../migration/cold/cold-target.ts";
 import {
@@ -236,7 +236,10 @@ export class IncomingMigration {
       await this.#container.runtime.discardHalfRestored();
       await this.#container.runtime.tearDown();
       await dropImage(this.#container.runtime);
-      return this.#startsAnew(`restarted with its files, without its memory: ${OVERTAKEN}`);
+      if (this.#container.record?.spec.restart !== RestartPolicy.NEVER)
+        return this.#startsAnew(`restarted with its files, without its memory: ${OVERTAKEN}`);
+      const message = `ended without its memory: ${OVERTAKEN}`;
+      return this.#container.found({ kind: "stopped", exitCode: 127, failed: false, message, startAtMs: 0 });
     }
     try {
       const switched = (): Promise<void> => order.switched().then(() => group.mayResume(order.signal));

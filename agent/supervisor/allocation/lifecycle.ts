@@ -9,7 +9,7 @@ import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { STOPPED_FOR_SHUTDOWN } from "../../../proto/contract/leaving.ts";
 import { LATE_GRACE_MS, stopGraceMs } from "../../../proto/contract/stop-grace.ts";
 import type { ContainerRecord, InitProcess } from "../../model/record.ts";
-import { hasRecovered, isRestarted, restartDelayMs } from "../../model/restart-policy.ts";
+import { hasRecovered, isRestarted, restartDelayMs, wouldRepeat } from "../../model/restart-policy.ts";
 import type { RecordedContainer } from "./container.ts";
 import { exitCodeFrom } from "./exit-code.ts";
 import type { KillWatch } from "./memory-kills.ts";
@@ -77,6 +77,7 @@ export class Lifecycle {
   async start(desired: DesiredAllocation, sharers: Sharers, signal: AbortSignal): Promise<void> {
     const { runtime, logger } = this.#container;
     const previous = this.#container.record;
+    if (previous !== undefined && wouldRepeat(desired, previous)) return await this.#endInterrupted(previous);
     const again = previous?.status.kind === "stopped";
     // An earlier agent died while it was stopping the container.
     if (previous?.status.kind === "halted" && runtime.isRunning(previous.status.init))
@@ -94,24 +95,43 @@ export class Lifecycle {
       await sharers.admit(record, signal, (name) => {
         runtime.startStage = `waiting for ${name} to wake, which depends on files of a volume that they share`;
       });
-      const init = await runtime.start(record, signal);
-      this.#container.setStatus({ kind: "running", init, startedAtMs: Date.now() });
+      const init = await runtime.create(record, signal);
+      signal.throwIfAborted();
+      const runsOnce = record.spec.restart === RestartPolicy.NEVER;
+      if (runsOnce) this.#container.setStatus({ kind: "starting", init });
+      // Neither other orders nor a full disk may end a program that gets no second start.
+      await runtime.begin(record, init, runsOnce ? new AbortController().signal : signal);
+      const running = { kind: "running", init, startedAtMs: Date.now() } as const;
+      if (runsOnce) this.#container.found(running);
+      else this.#container.setStatus(running);
     } catch (error) {
       const failure = GodwitError.from(error);
       logger.warn({ err: failure }, "the container could not be started");
       const unfinished = await this.cleanUp();
       // The container is no longer wanted, or the agent stops. That is not a failure: the container starts
       // again if it is still wanted.
-      if (signal.aborted) return;
+      const { status } = this.#container;
+      const mayHaveRun = status?.kind === "starting" && status.init !== undefined;
+      if (signal.aborted && !mayHaveRun) return;
       this.#container.found({
         kind: "stopped",
         exitCode: 127,
-        failed: true,
+        failed: !mayHaveRun,
         message: failure.message,
         unfinished,
         startAtMs: this.#startAgainAtMs(),
       });
     }
+  }
+
+  /** Records the end of a container whose start or restore was cut short, and whose program may have run. */
+  async #endInterrupted({ status }: ContainerRecord): Promise<void> {
+    const init = "init" in status ? status.init : undefined;
+    const hasEnded = init !== undefined && !this.#container.runtime.isRunning(init);
+    const exitCode = (hasEnded ? await this.#exitCode(init.pid) : undefined) ?? -1;
+    const unfinished = await this.cleanUp();
+    const message = "ended: its start was interrupted, and its program may have run";
+    this.#container.found({ kind: "stopped", exitCode, failed: false, message, startAtMs: 0, unfinished });
   }
 
   /** The pause is recorded last, because the report then tells the user that nothing runs any more. */
@@ -146,13 +166,13 @@ export class Lifecycle {
     });
   }
 
-  /** Stops a container that cannot be saved. It starts again after the boot, unless it must never be restarted. */
+  /** Stops a container that cannot be saved. It starts again after the boot, unless it is paused or must never be restarted. */
   async stopForShutdown(why: string, signal: AbortSignal): Promise<void> {
     const { host, logger, record, runtime } = this.#container;
     if (record?.status.kind !== "running") return;
     logger.warn({ why }, "stopping the container, because it cannot be saved");
-    // Behind a closed fence it must not run, not even for its stop signal.
-    if (host.fence.isClosed) await runtime.cgroup.killAll();
+    // Behind a closed fence or in a pause it must not run, not even for its stop signal.
+    if (host.fence.isClosed || this.#container.isPaused) await runtime.cgroup.killAll();
     if (this.#container.isPaused) this.#container.setPaused(false);
     const exitCode = (await this.#end(record, record.status.init, signal)) ?? KILLED;
     const unfinished = await this.cleanUp();

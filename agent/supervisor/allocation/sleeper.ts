@@ -81,7 +81,7 @@ export class Sleeper {
       }
     }
     saved.keep();
-    // The orders pause it again after the wake.
+    // The orders keep it asleep for as long as it is paused.
     if (container.isPaused) container.setPaused(false);
     logger.info(
       { memoryBytes: sleep.memoryBytes, diskBytes: sleep.diskBytes, ...saved.figures },

@@ -110,6 +110,9 @@ export class Sleeping {
     if (desired?.role !== Role.OWNER || record?.epoch !== desired.epoch) return;
     const isBack = sleep?.cause === SleepCause.SHUTDOWN && !this.#isSaved && this.#toSleep === undefined;
     if (isBack) this.#toWake ??= wishOf(WakeCause.BOOT);
+    // It was paused as it fell asleep. Whoever unpauses it expects it to run.
+    if (sleep !== undefined && sleep.cause !== SleepCause.SHUTDOWN && desired.paused === true)
+      this.#toWake ??= wishOf(WakeCause.REQUEST);
     if (sleep?.isAwaited && Date.now() - sleep.sinceMs > AWAITED_SLEEP_MS)
       this.#toWake ??= wishOf(WakeCause.CLIENT);
     this.#takeRequest(desired);

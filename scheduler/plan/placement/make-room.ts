@@ -13,6 +13,7 @@ import { isResting, needsItsFiles } from "../../state/failover.ts";
 import { demandOf, hasLabel, NO_CONTAINERS, repels, type Demand } from "../../state/fit/demand.ts";
 import { filtersFor, firstBlocking, lastingFiltersFor, spotOf } from "../../state/fit/fit.ts";
 import { priorityOf } from "../../state/placement-index.ts";
+import { whyOnlyOnce } from "../../state/run-once.ts";
 import { isAsleep } from "../../state/sleep.ts";
 import { disruptionCheck, PlannedDisruptions } from "../disruption.ts";
 import { findTarget, stayCheck, usualMode } from "../movable.ts";
@@ -236,6 +237,10 @@ class Attempt {
   /** Stops a container that may be stopped, or moves it cold if possible: it then runs again sooner. */
   #stop(victim: Container): boolean {
     if (victim.spec?.preemption !== PreemptionPolicy.STOP || isAsleep(victim)) return false;
+    if (victim.allocation?.paused === true) return false;
+    // One that runs once is stopped for good. That takes its staying on the node: elsewhere it would start again.
+    if (whyOnlyOnce(this.#cluster, victim) !== undefined && !needsItsFiles(this.#cluster, victim))
+      return false;
     if (priorityOf(victim) >= priorityOf(this.#demand.container)) return false;
     for (const known of [this.#disruptions, this.#ownDisruptions])
       if (disruptionCheck(this.#cluster, known, victim) !== undefined) return false;

@@ -13,6 +13,7 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isOver } from "../../model/allocation-state.ts";
 import { nextEpoch, type Cluster } from "../../state/cluster.ts";
 import { isResting, needsItsFiles } from "../../state/failover.ts";
+import { isSpent } from "../../state/run-once.ts";
 import { command } from "../command.ts";
 import type { PlannedDisruptions } from "../disruption.ts";
 import { usualMode } from "../movable.ts";
@@ -121,7 +122,9 @@ export function carryOut(
         node,
         epoch: victim.allocation?.epoch ?? 0,
         forContainerId: container.id,
-        ...(isOver(victim.allocation?.state ?? AllocationState.PENDING) ? { hadEnded: true } : {}),
+        ...((isOver(victim.allocation?.state ?? AllocationState.PENDING) || isSpent(victim)) && {
+          hadEnded: true,
+        }),
       }),
     );
   }

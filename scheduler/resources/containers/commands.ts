@@ -47,6 +47,7 @@ import {
 } from "../../state/cluster.ts";
 import { touchContainer } from "../../state/touched.ts";
 import { targetCheck } from "../../state/move-check.ts";
+import { reexamine } from "../../state/port-claims.ts";
 import { portsCheck } from "../../state/port-owners.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
@@ -99,7 +100,7 @@ export const creationCheck = (cluster: Cluster, given: ContainerSpec, service: s
 /** Returns why `containerCreated` would be rejected; undefined means that it would take effect. */
 export const newContainerCheck = (
   cluster: Cluster,
-  { checksPorts, id, spec }: ContainerCreated,
+  { checksPorts, id, solePorts, spec }: ContainerCreated,
   service = "",
 ): Outcome => {
   if (!isId(id)) return reject("invalid", `${id} is not a valid container id`);
@@ -116,7 +117,7 @@ export const newContainerCheck = (
   return (
     creationCheck(cluster, spec, service) ??
     (service === "" ? routesCheck(cluster, { kind: "container", id, spec }) : undefined) ??
-    (checksPorts ? portsCheck(cluster, { kind: "container", id }, spec) : undefined)
+    (checksPorts ? portsCheck(cluster, { kind: "container", id }, spec, { solePorts }) : undefined)
   );
 };
 
@@ -372,6 +373,7 @@ export const allocationObserved = (
   observeConnections(cluster, container, seen, atMs);
   observeSleep(cluster, container, seen);
   observeState(allocation, seen);
+  if (container.spec?.ports[0] !== undefined) reexamine(cluster.index.ports);
   noteAttempt(cluster, container, atMs);
   if (hasRun(allocation)) noteVolumesMade(cluster, container);
   if (container.heldBack !== undefined && hasRun(allocation)) container.heldBack = undefined;

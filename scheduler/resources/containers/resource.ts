@@ -26,7 +26,7 @@ import {
   withSecretFiles,
 } from "../../state/log-version.ts";
 import { withoutVersions } from "../../state/secret-versions.ts";
-import { portNotices, portsCheck } from "../../state/port-owners.ts";
+import { CHECKS_PORTS, portNotices, portsCheck } from "../../state/port-owners.ts";
 import { isAsleep } from "../../state/sleep.ts";
 import { breaksRule, requestCheck, underRule } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
@@ -85,15 +85,12 @@ export class ContainerOperations extends Operations {
 
   /** Returns where `create` would place the container now, or throws what `create` would throw. */
   plan(given: ContainerSpec): PlacementView & { readonly notices: string[] } {
-    const { id, spec } = this.#creation(this.context.newId(), given);
-    const notices = [
-      ...portNotices(this.cluster, { kind: "container", id }, spec),
-      ...routeNotices(this.cluster, spec),
-    ];
+    const { spec } = this.#creation(this.context.newId(), given);
+    const notices = [...routeNotices(this.cluster, spec)];
     return { ...viewPlacement(this.cluster, this.seen, Container.fromPartial({ spec })), notices };
   }
 
-  /** Says who else publishes the container's ports, and why its routes are not served. */
+  /** Says which of its ports the container does not get, and why its routes are not served. */
   notices(id: string): string[] {
     const container = knownContainer(this.cluster, id);
     return [
@@ -124,7 +121,7 @@ export class ContainerOperations extends Operations {
     );
     const withFiles = withSecretFiles(withoutVersions(spec), this.cluster, this.logVersion);
     allow(requestCheck(this.cluster, withFiles));
-    const created = { id, spec: underRule(state, withLxcfs(withFiles, state.nodes)), checksPorts: true };
+    const created = { id, spec: underRule(state, withLxcfs(withFiles, state.nodes)), ...CHECKS_PORTS };
     allow(newContainerCheck(this.cluster, created));
     return created;
   }
@@ -231,7 +228,7 @@ export class ContainerOperations extends Operations {
         before: unseen ? { ...onItsDisk(before), routing } : onItsDisk(before),
         after: { ...onItsDisk(joinsRule ? underRule(state, after) : after), failoverSaid, routing },
         restart,
-        checksPorts: true,
+        ...CHECKS_PORTS,
       }),
     );
   }

@@ -89,7 +89,7 @@ const checkpointsCheck = (cluster: Cluster, id: string, after: ContainerSpec, wh
 
 export const containerUpdated = (
   cluster: Cluster,
-  { after, before, checksPorts, id, restart }: ContainerUpdated,
+  { after, before, checksPorts, id, restart, solePorts }: ContainerUpdated,
   context: ApplyContext,
 ): Outcome => {
   const container = cluster.state.containers[id];
@@ -106,7 +106,7 @@ export const containerUpdated = (
     isolationCheck(cluster, after) ??
     quotaCheck(cluster, after, before) ??
     routesCheck(cluster, { ...publisherOf(container), spec: after }) ??
-    (checksPorts ? portsCheck(cluster, publisherOf(container), after) : undefined) ??
+    (checksPorts ? portsCheck(cluster, publisherOf(container), after, { solePorts }) : undefined) ??
     (hasOtherNetworks
       ? (checkpointsCheck(cluster, id, after, "networks") ?? addressesCheck(cluster, after, id))
       : undefined) ??

@@ -5,7 +5,7 @@ import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
 import { SINCE } from "../../state/log-version.ts";
-import { portsCheck } from "../../state/port-owners.ts";
+import { CHECKS_PORTS, portsCheck } from "../../state/port-owners.ts";
 import { type DeclaredRoute, declaredRoutesOf } from "../../state/routes.ts";
 import { allow, Operations } from "../operations.ts";
 import { ingressSet } from "./commands.ts";
@@ -30,10 +30,10 @@ export class IngressOperations extends Operations {
   /** Throws if something is in the way of a new proxy. */
   checkFree(spec: ContainerSpec): void {
     this.requires(this.since);
-    const advice = "the proxy needs it, so replace that port with a route";
-    allow(portsCheck(this.cluster, { kind: "container", id: "" }, spec, [], advice));
     if (this.cluster.index.idByName.has(spec.name))
       allow({ code: "exists", message: `the container ${spec.name} is not the proxy: remove it first` });
+    const advice = "the proxy needs it, so replace that port with a route";
+    allow(portsCheck(this.cluster, { kind: "container", id: "" }, spec, { ...CHECKS_PORTS, advice }));
   }
 
   /** Without settings, this turns the ingress off and removes the proxy. */

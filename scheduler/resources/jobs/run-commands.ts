@@ -32,6 +32,7 @@ import {
   specOfRun,
 } from "../../state/jobs.ts";
 import { unmetOf } from "../../state/order.ts";
+import { CHECKS_PORTS } from "../../state/port-owners.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 import { containerCreated, containerDesiredSet, containerRemoveRequested } from "../containers/commands.ts";
 
@@ -146,7 +147,7 @@ const waitingRun = (job: Job | undefined, number: number): JobRun | undefined =>
 
 export const jobAttemptCreated = (
   cluster: Cluster,
-  { containerId, name, run: number }: JobAttemptCreated,
+  { containerId, name, run: number, solePorts }: JobAttemptCreated,
   context: ApplyContext,
 ): Outcome => {
   const job = cluster.state.jobs[name];
@@ -157,7 +158,7 @@ export const jobAttemptCreated = (
   if (job.spec !== undefined && unmetOf(cluster, job.spec, 0) !== undefined) return overtaken(name);
   const refused = containerCreated(
     cluster,
-    { id: containerId, spec: specOfRun(job, run), checksPorts: true },
+    { id: containerId, spec: specOfRun(job, run), checksPorts: true, ...(solePorts && CHECKS_PORTS) },
     context,
   );
   const container = cluster.state.containers[containerId];

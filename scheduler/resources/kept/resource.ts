@@ -7,7 +7,7 @@ import { checkSpec } from "../../model/spec-check.ts";
 import { command } from "../../plan/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { imageOf } from "../../state/image-of.ts";
-import { portsCheck } from "../../state/port-owners.ts";
+import { CHECKS_PORTS, portsCheck } from "../../state/port-owners.ts";
 import { withoutVersions } from "../../state/secret-versions.ts";
 import { Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
@@ -44,16 +44,16 @@ export class KeptOperations extends Operations {
     if (lost !== undefined)
       throw new GodwitError(
         "refused",
-        `port ${portText(lost)} belongs to another project: --name restores the container without it`,
+        `port ${portText(lost)} belongs to another container or service: --name restores the container without it`,
       );
     const refusal = this.isRequestDone ? undefined : this.routesRefusal(spec);
     if (refusal !== undefined)
       throw new GodwitError("refused", `${refusal}; --name restores the container without routes`);
-    await this.propose(command("containerCreated", { id, spec, keptCopy: copy, checksPorts: true }));
+    await this.propose(command("containerCreated", { id, spec, keptCopy: copy, ...CHECKS_PORTS }));
     return id;
   }
 
-  /** Returns those ports of a kept container that another project has taken since. */
+  /** Returns those ports of a kept container that another container or service has. */
   lostPorts(spec: ContainerSpec): PublishedPort[] {
     const isLost = (port: PublishedPort): boolean =>
       portsCheck(this.cluster, { kind: "container", id: "" }, { ...spec, ports: [port] }) !== undefined;

@@ -6,7 +6,7 @@ import { MigrationMode, MigrationPolicy, type MigrationForecast } from "../../..
 import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import { checkedForecast } from "../../model/forecast-check.ts";
 import { command } from "../../plan/command.ts";
-import { chooseStoppedTarget, chooseTarget, stayCheck, targetRefusals } from "../../plan/movable.ts";
+import { chooseStoppedTarget, chooseTarget, askedStayCheck, targetRefusals } from "../../plan/movable.ts";
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { companionsCheck } from "../../state/group-move.ts";
@@ -79,7 +79,7 @@ export class MigrationOperations extends Operations {
         "refused",
         "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold",
       );
-    allow(stayCheck(this.cluster, seen, container, false, mode, request.isTried));
+    allow(askedStayCheck(this.cluster, seen, container, false, mode, request.isTried));
     const to = this.#target(seen, container, mode, request.to);
     const { bandwidthBytesPerSecond = 0 } = request;
     if (isAsleep(container)) {

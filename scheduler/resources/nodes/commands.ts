@@ -2,6 +2,7 @@
 
 import { STREAM_KEY_BYTES } from "../../../proto/contract/stream-key.ts";
 import {
+  DesiredState,
   NodeState,
   type Node,
   type NodeJoined,
@@ -16,12 +17,13 @@ import { nodeInfoFault } from "../../model/report-check.ts";
 import { keyCheck, sameKey } from "../../state/node-key.ts";
 import { endDrain, stopEmptying } from "../maintenance/commands.ts";
 import { endMovesOf } from "../failover/commands.ts";
-import { indexFeatures, reindexNode, type Cluster } from "../../state/cluster.ts";
+import { indexFeatures, reindex, reindexNode, type Cluster } from "../../state/cluster.ts";
 import { touchNode, touchPeers } from "../../state/touched.ts";
 import { forgetEvacuees } from "../../state/evacuation.ts";
 import { isFenced } from "../../state/failover.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { isDown, stoppingCheck } from "../../state/power.ts";
+import { isSpent } from "../../state/run-once.ts";
 import { severAllOn } from "../../state/severed.ts";
 
 const NO_KEY = new Uint8Array();
@@ -196,7 +198,7 @@ export const nodeSchedulableSet = (
  */
 export const nodeRemoved = (
   cluster: Cluster,
-  { node: name }: NodeRemoved,
+  { node: name, stopsOneShots }: NodeRemoved,
   context: ApplyContext,
 ): Outcome => {
   const { state, index } = cluster;
@@ -220,6 +222,9 @@ export const nodeRemoved = (
     );
   endMovesOf(cluster, name, { reason: `node ${name} was removed`, atMs: context.atMs, isForGood: true });
   severAllOn(cluster, name, context.atMs);
+  const left = [...(index.onNode.get(name) ?? [])].flatMap((id) => state.containers[id] ?? []);
+  for (const container of stopsOneShots ? left.filter(isSpent) : [])
+    reindex(cluster, container, () => (container.desired = DesiredState.STOPPED));
   forgetEvacuees(cluster, name);
   if (node.zone !== undefined) state.formerZones[name] = node.zone;
   for (const id of index.onNode.get(name) ?? []) {

@@ -89,7 +89,7 @@ export class NodeOperations extends Operations {
     // The certificate is revoked first, so that it never counts as an operator's, not even for a moment.
     if (this.logVersion >= SINCE.v0_2)
       await this.record(command("hostBarred", { node: name, putOut: false }));
-    await this.propose(command("nodeRemoved", { node: name }));
+    await this.propose(command("nodeRemoved", { node: name, stopsOneShots: true }));
     return removal;
   }
 }

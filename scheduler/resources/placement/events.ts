@@ -4,7 +4,7 @@ import type { Project } from "../../../proto/gen/godwit/v1/log.ts";
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { portText } from "../../../proto/settings/check/placement.ts";
 import { formatBytes } from "../../model/quantity.ts";
-import { portsToWithhold } from "../../state/port-owners.ts";
+import { ownerName, withheldAfter } from "../../state/port-owners.ts";
 import { containerName, event, type Events } from "../event.ts";
 import { sameValue } from "../../../shared/same-value.ts";
 
@@ -27,16 +27,16 @@ export const events: Events = {
     return event("project.set", name, isolated ? rule : lifted(state.projects[name]));
   },
   projectRemoved: ({ name }, { state }) => event("project.removed", name, lifted(state.projects[name])),
-  portsSettled: (_, cluster) =>
-    portsToWithhold(cluster)
+  portsSettled: (settled, cluster) =>
+    withheldAfter(cluster, settled)
       .filter((one) => !cluster.state.withheldPorts?.list.some((known) => sameValue(known, one)))
-      .map(({ owner, port, project }) => ({
+      .map((one) => ({
         ...event(
           "project.port-withheld",
-          project,
-          `port ${port && portText(port)} belongs to the project ${owner}`,
+          one.project,
+          `port ${one.port && portText(one.port)} belongs to ${ownerName(cluster, one)}`,
         ),
-        project,
+        project: one.project,
       })),
   placementDefaultSet: ({ strategy }) =>
     event("placement.default", strategy === PlacementStrategy.PACK ? "pack" : "spread"),

@@ -163,7 +163,7 @@ export const claimantOf = ({ name, template }: ServiceSpec): Claimant => ({
 /** Returns why `servicesApplied` would be rejected; undefined means that it would take effect. */
 export const servicesCheck = (
   cluster: Cluster,
-  { checksPorts, services, volumes }: ServicesApplied,
+  { checksPorts, services, solePorts, volumes }: ServicesApplied,
 ): Outcome => {
   if (services.length === 0) return reject("invalid", "no service given");
   const names = new Set<string>();
@@ -174,7 +174,7 @@ export const servicesCheck = (
     const refused =
       applicationCheck(cluster, one) ??
       restoredCheck(cluster, one) ??
-      (checksPorts ? portsCheck(cluster, publisher, template, claims) : undefined);
+      (checksPorts ? portsCheck(cluster, publisher, template, { solePorts, alongside: claims }) : undefined);
     if (refused !== undefined) return refused;
     if (names.has(name)) return reject("invalid", `the service ${name} is given twice`);
     names.add(name);
@@ -251,7 +251,7 @@ const goBack = (service: Service, revision: number, template: ContainerSpec, nex
 
 export const serviceRolledBack = (
   cluster: Cluster,
-  { checksPorts, name, revision }: ServiceRolledBack,
+  { checksPorts, name, revision, solePorts }: ServiceRolledBack,
   { atMs }: ApplyContext,
 ): Outcome => {
   const service = cluster.state.services[name];
@@ -274,7 +274,7 @@ export const serviceRolledBack = (
     versionsCheck(cluster, template) ??
     isolationCheck(cluster, template) ??
     routesCheck(cluster, { kind: "service", id: name, spec: template }) ??
-    (checksPorts ? portsCheck(cluster, { kind: "service", id: name }, template) : undefined);
+    (checksPorts ? portsCheck(cluster, { kind: "service", id: name }, template, { solePorts }) : undefined);
   if (refused !== undefined) return refused;
   change(cluster, service, () => goBack(service, revision, template, rollout(RolloutState.RUNNING, atMs)));
   return undefined;

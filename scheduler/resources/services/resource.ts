@@ -36,7 +36,7 @@ import {
 } from "../../state/log-version.ts";
 import { ownDataOf } from "../../state/own-data.ts";
 import { claimsOf } from "../../state/port-claims.ts";
-import { portNotices, portsCheck } from "../../state/port-owners.ts";
+import { CHECKS_PORTS, portNotices, portsCheck } from "../../state/port-owners.ts";
 import { presentVersion, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
 import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
@@ -242,12 +242,26 @@ export class ServiceOperations extends Operations {
         : [{ spec: after, expectedVersion, ...again, ...(replicas.length > 0 && { restored }) }];
     });
     const list = joinedChanges(plans.flatMap(({ volumes }) => volumes));
-    const applied = { services, ...(list.length > 0 && { volumes: { list } }), checksPorts: true };
+    const yielding = [...new Set(applications.flatMap(({ siblings = [] }) => siblings))];
+    // A port may pass from one of these services to another, so what counts among them is who names it afterwards.
+    const publishing = new Set(this.cluster.index.ports.claims.values().map(({ publisher }) => publisher.id));
+    const solePorts = {
+      yielding: [...new Set([...yielding, ...plans.map(({ name }) => name)])].filter((name) =>
+        publishing.has(name),
+      ),
+    };
+    const applied = { services, ...(list.length > 0 && { volumes: { list } }), checksPorts: true, solePorts };
     // Skip the check on a retry, which would conflict with the versions that its first attempt raised.
     if (services.length > 0 && !this.isRequestDone) {
       checkCommandSize(encoded(Command, command("servicesApplied", applied)));
       allow(servicesCheck(this.cluster, applied));
-      const yielding = [...new Set(applications.flatMap(({ siblings = [] }) => siblings))];
+      const alongside = plans.flatMap(({ after, name }) =>
+        claimsOf({ kind: "service", id: name }, after.template),
+      );
+      for (const { after, name } of plans)
+        allow(
+          portsCheck(this.cluster, { kind: "service", id: name }, after.template, { solePorts, alongside }),
+        );
       allow(
         pathsCheck(
           this.cluster,
@@ -256,13 +270,10 @@ export class ServiceOperations extends Operations {
         ),
       );
     }
-    const claims = plans.flatMap(({ after, name }) =>
-      claimsOf({ kind: "service", id: name }, after.template),
-    );
     for (const [at, plan] of plans.entries()) {
       const { after, name, notices } = plan;
       const said = [
-        ...portNotices(this.cluster, { kind: "service", id: name }, after.template, claims),
+        ...portNotices(this.cluster, { kind: "service", id: name }, after.template),
         ...routeNotices(this.cluster, applications[at]?.spec.template),
         ...this.#holdUp(plan),
       ];
@@ -324,7 +335,7 @@ export class ServiceOperations extends Operations {
     const present = service.spec?.template;
     if (template && present && templateChange(present, template) === "rolling")
       this.#checkMountsData(`revision ${to} of ${name}`, template);
-    await this.propose(command("serviceRolledBack", { name, revision: to, checksPorts: true }));
+    await this.propose(command("serviceRolledBack", { name, revision: to, ...CHECKS_PORTS }));
   }
 
   /** Refuses to replace containers by those of a template from before version 0.5, which would begin without their data. */

@@ -138,7 +138,8 @@ export class KeptService {
       ...(refusal && { routing: undefined }),
     };
     const notices = [
-      lost[0] && `${name} does not publish ${lost.map(portText).join(", ")}, which another project has`,
+      lost[0] &&
+        `${name} does not publish ${lost.map(portText).join(", ")}, which another container or service has`,
       refusal && `${name} has no routes, because ${refusal}`,
     ];
     const notice = notices.filter(Boolean).join("; ") || undefined;

@@ -58,6 +58,7 @@ export function containerState(container: StateContainer, nodeLost: boolean): Co
     case AllocationState.FROZEN:
       return allocation.paused === true ? "paused" : "frozen";
     case AllocationState.ASLEEP:
+      if (allocation.paused === true) return "paused";
       return stop ? "stopping" : "asleep";
     case AllocationState.EXITED:
       return stop ? "stopped" : "exited";

@@ -77,6 +77,7 @@ export function stateWord(info: ContainerInfo): string {
   const state = info.state === "exited" && info.exitCode >= 0 ? `exited (${info.exitCode})` : info.state;
   if (info.restartInMs > 0) return `${state}${kill}, restarting in ${Math.ceil(info.restartInMs / 1_000)}s`;
   if (info.waitsFor !== undefined) return `${info.state}, waits for ${info.waitsFor}`;
+  if (info.state === "paused" && info.sleep?.asleep) return "paused, asleep";
   if (info.state === "asleep" && info.sleep?.asleep?.lacks) return "asleep, waits for room";
   return `${isUp && info.health !== "" ? `${state} (${info.health})` : state}${kill}`;
 }

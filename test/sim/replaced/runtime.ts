@@ -113,12 +113,6 @@ export class ContainerRuntime {
     this.#machine.writes();
   }
 
-  async start(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
-    const init = await this.create(record, signal);
-    await this.begin(record, init, signal);
-    return init;
-  }
-
   async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const { conditions, kernel, random } = context();
     await sleep(random.between(1, 60), signal);

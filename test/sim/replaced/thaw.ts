@@ -15,7 +15,7 @@ export async function thaw(
   const tookMs = context().random.between(0, 20);
   await sleep(tookMs);
   if (!isWanted()) return undefined;
-  runtime.cgroup.thaw();
+  if (record.paused !== true) runtime.cgroup.thaw();
   return {
     kind: "running",
     init,

@@ -363,6 +363,8 @@ export interface JobAttemptCreated {
   name: string;
   run: number;
   containerId: string;
+  /** see SolePorts */
+  solePorts?: boolean | undefined;
 }
 
 export interface JobAttemptTimedOut {
@@ -2077,7 +2079,7 @@ export const JobDue: MessageFns<JobDue> = {
 };
 
 function createBaseJobAttemptCreated(): JobAttemptCreated {
-  return { name: "", run: 0, containerId: "" };
+  return { name: "", run: 0, containerId: "", solePorts: undefined };
 }
 
 export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
@@ -2090,6 +2092,9 @@ export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
     }
     if (message.containerId !== "") {
       writer.uint32(26).string(message.containerId);
+    }
+    if (message.solePorts !== undefined) {
+      writer.uint32(32).bool(message.solePorts);
     }
     return writer;
   },
@@ -2131,6 +2136,14 @@ export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
             message.containerId = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.solePorts = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2152,6 +2165,11 @@ export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
         : isSet(object.container_id)
         ? globalThis.String(object.container_id)
         : "",
+      solePorts: isSet(object.solePorts)
+        ? globalThis.Boolean(object.solePorts)
+        : isSet(object.sole_ports)
+        ? globalThis.Boolean(object.sole_ports)
+        : undefined,
     };
   },
 
@@ -2166,6 +2184,9 @@ export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
     if (message.containerId !== "") {
       obj.containerId = message.containerId;
     }
+    if (message.solePorts !== undefined) {
+      obj.solePorts = message.solePorts;
+    }
     return obj;
   },
 
@@ -2177,6 +2198,7 @@ export const JobAttemptCreated: MessageFns<JobAttemptCreated> = {
     message.name = object.name ?? "";
     message.run = object.run ?? 0;
     message.containerId = object.containerId ?? "";
+    message.solePorts = object.solePorts ?? undefined;
     return message;
   },
 };

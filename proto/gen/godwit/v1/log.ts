@@ -743,6 +743,8 @@ export interface NodeSchedulableSet {
 
 export interface NodeRemoved {
   node: string;
+  /** Containers that have run there and must not be restarted are stopped. Earlier versions started them elsewhere. */
+  stopsOneShots?: boolean | undefined;
 }
 
 /**
@@ -856,13 +858,19 @@ export interface NodeZoneSet {
 
 /**
  * Replaces the project's limits.
- * Earlier versions let two projects publish the same port. It leads only to the one that had it first.
+ * Earlier versions let two projects, or two publishers of one, name the same port. So does a service that takes a port
+ * over, until the other has let go of it. The port leads only to the one that had it first.
  */
 export interface WithheldPort {
   project: string;
   /** The part of the project's port or range that it does not get. `container_port` is 0. */
-  port: PublishedPort | undefined;
+  port:
+    | PublishedPort
+    | undefined;
+  /** The project that has the port. */
   owner: string;
+  /** "container ID" or "service NAME": only this one does not get the port, because another of its project has it. */
+  publisher?: string | undefined;
 }
 
 export interface WithheldPorts {
@@ -871,6 +879,14 @@ export interface WithheldPorts {
 
 /** Brings State.withheld_ports up to date. */
 export interface PortsSettled {
+  /** Also decides between the publishers of one project. */
+  withinProjects?: boolean | undefined;
+}
+
+/** A command with this also refuses ports that another container or service of the same project has. */
+export interface SolePorts {
+  /** Services whose ports may be taken over, because the same change takes those from them. */
+  yielding: string[];
 }
 
 export interface ProjectSet {
@@ -984,8 +1000,9 @@ export interface ContainerCreated {
     | string
     | undefined;
   /** Refuses ports that belong to another project. Earlier versions did not. */
-  checksPorts?:
-    | boolean
+  checksPorts?: boolean | undefined;
+  solePorts?:
+    | SolePorts
     | undefined;
   /** The container becomes the cluster's proxy, with these settings. */
   ingress?: IngressSettings | undefined;
@@ -1042,7 +1059,7 @@ export interface ContainerPreempted {
   node: string;
   epoch: number;
   forContainerId: string;
-  /** The container's program had already ended, and must not be started again when there is room. */
+  /** The container must not be started again when there is room: its program had ended already, or runs only once. */
   hadEnded?: boolean | undefined;
 }
 
@@ -1201,6 +1218,7 @@ export interface ServicesApplied {
     | undefined;
   /** see ContainerCreated */
   checksPorts?: boolean | undefined;
+  solePorts?: SolePorts | undefined;
 }
 
 export interface VolumeChanges {
@@ -1268,6 +1286,7 @@ export interface ServiceRolledBack {
   revision: number;
   /** see ContainerCreated */
   checksPorts?: boolean | undefined;
+  solePorts?: SolePorts | undefined;
 }
 
 /**
@@ -1470,7 +1489,7 @@ export interface State {
   definitions?:
     | DefinitionsRecord
     | undefined;
-  /** Absent: no two projects publish the same port. */
+  /** Absent: no port is contested. */
   withheldPorts?:
     | WithheldPorts
     | undefined;
@@ -2074,6 +2093,7 @@ export interface ContainerUpdated {
   restart: boolean;
   /** see ContainerCreated */
   checksPorts?: boolean | undefined;
+  solePorts?: SolePorts | undefined;
 }
 
 function createBaseLogEntry(): LogEntry {
@@ -6317,13 +6337,16 @@ export const NodeSchedulableSet: MessageFns<NodeSchedulableSet> = {
 };
 
 function createBaseNodeRemoved(): NodeRemoved {
-  return { node: "" };
+  return { node: "", stopsOneShots: undefined };
 }
 
 export const NodeRemoved: MessageFns<NodeRemoved> = {
   encode(message: NodeRemoved, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.node !== "") {
       writer.uint32(10).string(message.node);
+    }
+    if (message.stopsOneShots !== undefined) {
+      writer.uint32(16).bool(message.stopsOneShots);
     }
     return writer;
   },
@@ -6349,6 +6372,14 @@ export const NodeRemoved: MessageFns<NodeRemoved> = {
             message.node = reader.string();
             continue;
           }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.stopsOneShots = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6362,13 +6393,23 @@ export const NodeRemoved: MessageFns<NodeRemoved> = {
   },
 
   fromJSON(object: any): NodeRemoved {
-    return { node: isSet(object.node) ? globalThis.String(object.node) : "" };
+    return {
+      node: isSet(object.node) ? globalThis.String(object.node) : "",
+      stopsOneShots: isSet(object.stopsOneShots)
+        ? globalThis.Boolean(object.stopsOneShots)
+        : isSet(object.stops_one_shots)
+        ? globalThis.Boolean(object.stops_one_shots)
+        : undefined,
+    };
   },
 
   toJSON(message: NodeRemoved): unknown {
     const obj: any = {};
     if (message.node !== "") {
       obj.node = message.node;
+    }
+    if (message.stopsOneShots !== undefined) {
+      obj.stopsOneShots = message.stopsOneShots;
     }
     return obj;
   },
@@ -6379,6 +6420,7 @@ export const NodeRemoved: MessageFns<NodeRemoved> = {
   fromPartial(object: DeepPartial<NodeRemoved>): NodeRemoved {
     const message = createBaseNodeRemoved();
     message.node = object.node ?? "";
+    message.stopsOneShots = object.stopsOneShots ?? undefined;
     return message;
   },
 };
@@ -7767,7 +7809,7 @@ export const NodeZoneSet: MessageFns<NodeZoneSet> = {
 };
 
 function createBaseWithheldPort(): WithheldPort {
-  return { project: "", port: undefined, owner: "" };
+  return { project: "", port: undefined, owner: "", publisher: undefined };
 }
 
 export const WithheldPort: MessageFns<WithheldPort> = {
@@ -7780,6 +7822,9 @@ export const WithheldPort: MessageFns<WithheldPort> = {
     }
     if (message.owner !== "") {
       writer.uint32(26).string(message.owner);
+    }
+    if (message.publisher !== undefined) {
+      writer.uint32(34).string(message.publisher);
     }
     return writer;
   },
@@ -7821,6 +7866,14 @@ export const WithheldPort: MessageFns<WithheldPort> = {
             message.owner = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.publisher = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7838,6 +7891,7 @@ export const WithheldPort: MessageFns<WithheldPort> = {
       project: isSet(object.project) ? globalThis.String(object.project) : "",
       port: isSet(object.port) ? PublishedPort.fromJSON(object.port) : undefined,
       owner: isSet(object.owner) ? globalThis.String(object.owner) : "",
+      publisher: isSet(object.publisher) ? globalThis.String(object.publisher) : undefined,
     };
   },
 
@@ -7852,6 +7906,9 @@ export const WithheldPort: MessageFns<WithheldPort> = {
     if (message.owner !== "") {
       obj.owner = message.owner;
     }
+    if (message.publisher !== undefined) {
+      obj.publisher = message.publisher;
+    }
     return obj;
   },
 
@@ -7865,6 +7922,7 @@ export const WithheldPort: MessageFns<WithheldPort> = {
       ? PublishedPort.fromPartial(object.port)
       : undefined;
     message.owner = object.owner ?? "";
+    message.publisher = object.publisher ?? undefined;
     return message;
   },
 };
@@ -7939,11 +7997,14 @@ export const WithheldPorts: MessageFns<WithheldPorts> = {
 };
 
 function createBasePortsSettled(): PortsSettled {
-  return {};
+  return { withinProjects: undefined };
 }
 
 export const PortsSettled: MessageFns<PortsSettled> = {
-  encode(_: PortsSettled, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: PortsSettled, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.withinProjects !== undefined) {
+      writer.uint32(8).bool(message.withinProjects);
+    }
     return writer;
   },
 
@@ -7960,6 +8021,14 @@ export const PortsSettled: MessageFns<PortsSettled> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.withinProjects = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -7972,20 +8041,99 @@ export const PortsSettled: MessageFns<PortsSettled> = {
     }
   },
 
-  fromJSON(_: any): PortsSettled {
-    return {};
+  fromJSON(object: any): PortsSettled {
+    return {
+      withinProjects: isSet(object.withinProjects)
+        ? globalThis.Boolean(object.withinProjects)
+        : isSet(object.within_projects)
+        ? globalThis.Boolean(object.within_projects)
+        : undefined,
+    };
   },
 
-  toJSON(_: PortsSettled): unknown {
+  toJSON(message: PortsSettled): unknown {
     const obj: any = {};
+    if (message.withinProjects !== undefined) {
+      obj.withinProjects = message.withinProjects;
+    }
     return obj;
   },
 
   create(base?: DeepPartial<PortsSettled>): PortsSettled {
     return PortsSettled.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<PortsSettled>): PortsSettled {
+  fromPartial(object: DeepPartial<PortsSettled>): PortsSettled {
     const message = createBasePortsSettled();
+    message.withinProjects = object.withinProjects ?? undefined;
+    return message;
+  },
+};
+
+function createBaseSolePorts(): SolePorts {
+  return { yielding: [] };
+}
+
+export const SolePorts: MessageFns<SolePorts> = {
+  encode(message: SolePorts, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.yielding) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SolePorts {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSolePorts();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.yielding.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): SolePorts {
+    return {
+      yielding: globalThis.Array.isArray(object?.yielding) ? object.yielding.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: SolePorts): unknown {
+    const obj: any = {};
+    if (message.yielding?.length) {
+      obj.yielding = message.yielding;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<SolePorts>): SolePorts {
+    return SolePorts.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SolePorts>): SolePorts {
+    const message = createBaseSolePorts();
+    message.yielding = object.yielding?.map((e) => e) || [];
     return message;
   },
 };
@@ -9404,7 +9552,14 @@ export const KeptCopyRestored: MessageFns<KeptCopyRestored> = {
 };
 
 function createBaseContainerCreated(): ContainerCreated {
-  return { id: "", spec: undefined, keptCopy: undefined, checksPorts: undefined, ingress: undefined };
+  return {
+    id: "",
+    spec: undefined,
+    keptCopy: undefined,
+    checksPorts: undefined,
+    solePorts: undefined,
+    ingress: undefined,
+  };
 }
 
 export const ContainerCreated: MessageFns<ContainerCreated> = {
@@ -9420,6 +9575,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
     }
     if (message.checksPorts !== undefined) {
       writer.uint32(8800).bool(message.checksPorts);
+    }
+    if (message.solePorts !== undefined) {
+      SolePorts.encode(message.solePorts, writer.uint32(8810).fork()).join();
     }
     if (message.ingress !== undefined) {
       IngressSettings.encode(message.ingress, writer.uint32(30642).fork()).join();
@@ -9472,6 +9630,14 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
             message.checksPorts = reader.bool();
             continue;
           }
+          case 1101: {
+            if (tag !== 8810) {
+              break;
+            }
+
+            message.solePorts = SolePorts.decode(reader, reader.uint32());
+            continue;
+          }
           case 3830: {
             if (tag !== 30642) {
               break;
@@ -9506,6 +9672,11 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
         : isSet(object.checks_ports)
         ? globalThis.Boolean(object.checks_ports)
         : undefined,
+      solePorts: isSet(object.solePorts)
+        ? SolePorts.fromJSON(object.solePorts)
+        : isSet(object.sole_ports)
+        ? SolePorts.fromJSON(object.sole_ports)
+        : undefined,
       ingress: isSet(object.ingress) ? IngressSettings.fromJSON(object.ingress) : undefined,
     };
   },
@@ -9524,6 +9695,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
     if (message.checksPorts !== undefined) {
       obj.checksPorts = message.checksPorts;
     }
+    if (message.solePorts !== undefined) {
+      obj.solePorts = SolePorts.toJSON(message.solePorts);
+    }
     if (message.ingress !== undefined) {
       obj.ingress = IngressSettings.toJSON(message.ingress);
     }
@@ -9541,6 +9715,9 @@ export const ContainerCreated: MessageFns<ContainerCreated> = {
       : undefined;
     message.keptCopy = object.keptCopy ?? undefined;
     message.checksPorts = object.checksPorts ?? undefined;
+    message.solePorts = (object.solePorts !== undefined && object.solePorts !== null)
+      ? SolePorts.fromPartial(object.solePorts)
+      : undefined;
     message.ingress = (object.ingress !== undefined && object.ingress !== null)
       ? IngressSettings.fromPartial(object.ingress)
       : undefined;
@@ -11968,7 +12145,7 @@ export const MigrationLost: MessageFns<MigrationLost> = {
 };
 
 function createBaseServicesApplied(): ServicesApplied {
-  return { services: [], volumes: undefined, checksPorts: undefined };
+  return { services: [], volumes: undefined, checksPorts: undefined, solePorts: undefined };
 }
 
 export const ServicesApplied: MessageFns<ServicesApplied> = {
@@ -11981,6 +12158,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     }
     if (message.checksPorts !== undefined) {
       writer.uint32(8800).bool(message.checksPorts);
+    }
+    if (message.solePorts !== undefined) {
+      SolePorts.encode(message.solePorts, writer.uint32(8810).fork()).join();
     }
     return writer;
   },
@@ -12022,6 +12202,14 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
             message.checksPorts = reader.bool();
             continue;
           }
+          case 1101: {
+            if (tag !== 8810) {
+              break;
+            }
+
+            message.solePorts = SolePorts.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12045,6 +12233,11 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
         : isSet(object.checks_ports)
         ? globalThis.Boolean(object.checks_ports)
         : undefined,
+      solePorts: isSet(object.solePorts)
+        ? SolePorts.fromJSON(object.solePorts)
+        : isSet(object.sole_ports)
+        ? SolePorts.fromJSON(object.sole_ports)
+        : undefined,
     };
   },
 
@@ -12059,6 +12252,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
     if (message.checksPorts !== undefined) {
       obj.checksPorts = message.checksPorts;
     }
+    if (message.solePorts !== undefined) {
+      obj.solePorts = SolePorts.toJSON(message.solePorts);
+    }
     return obj;
   },
 
@@ -12072,6 +12268,9 @@ export const ServicesApplied: MessageFns<ServicesApplied> = {
       ? VolumeChanges.fromPartial(object.volumes)
       : undefined;
     message.checksPorts = object.checksPorts ?? undefined;
+    message.solePorts = (object.solePorts !== undefined && object.solePorts !== null)
+      ? SolePorts.fromPartial(object.solePorts)
+      : undefined;
     return message;
   },
 };
@@ -12812,7 +13011,7 @@ export const ServiceScaled: MessageFns<ServiceScaled> = {
 };
 
 function createBaseServiceRolledBack(): ServiceRolledBack {
-  return { name: "", revision: 0, checksPorts: undefined };
+  return { name: "", revision: 0, checksPorts: undefined, solePorts: undefined };
 }
 
 export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
@@ -12825,6 +13024,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     }
     if (message.checksPorts !== undefined) {
       writer.uint32(8800).bool(message.checksPorts);
+    }
+    if (message.solePorts !== undefined) {
+      SolePorts.encode(message.solePorts, writer.uint32(8810).fork()).join();
     }
     return writer;
   },
@@ -12866,6 +13068,14 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
             message.checksPorts = reader.bool();
             continue;
           }
+          case 1101: {
+            if (tag !== 8810) {
+              break;
+            }
+
+            message.solePorts = SolePorts.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -12887,6 +13097,11 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
         : isSet(object.checks_ports)
         ? globalThis.Boolean(object.checks_ports)
         : undefined,
+      solePorts: isSet(object.solePorts)
+        ? SolePorts.fromJSON(object.solePorts)
+        : isSet(object.sole_ports)
+        ? SolePorts.fromJSON(object.sole_ports)
+        : undefined,
     };
   },
 
@@ -12901,6 +13116,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     if (message.checksPorts !== undefined) {
       obj.checksPorts = message.checksPorts;
     }
+    if (message.solePorts !== undefined) {
+      obj.solePorts = SolePorts.toJSON(message.solePorts);
+    }
     return obj;
   },
 
@@ -12912,6 +13130,9 @@ export const ServiceRolledBack: MessageFns<ServiceRolledBack> = {
     message.name = object.name ?? "";
     message.revision = object.revision ?? 0;
     message.checksPorts = object.checksPorts ?? undefined;
+    message.solePorts = (object.solePorts !== undefined && object.solePorts !== null)
+      ? SolePorts.fromPartial(object.solePorts)
+      : undefined;
     return message;
   },
 };
@@ -23000,7 +23221,7 @@ export const Migration: MessageFns<Migration> = {
 };
 
 function createBaseContainerUpdated(): ContainerUpdated {
-  return { id: "", before: undefined, after: undefined, restart: false, checksPorts: undefined };
+  return { id: "", before: undefined, after: undefined, restart: false, checksPorts: undefined, solePorts: undefined };
 }
 
 export const ContainerUpdated: MessageFns<ContainerUpdated> = {
@@ -23019,6 +23240,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
     }
     if (message.checksPorts !== undefined) {
       writer.uint32(8800).bool(message.checksPorts);
+    }
+    if (message.solePorts !== undefined) {
+      SolePorts.encode(message.solePorts, writer.uint32(8810).fork()).join();
     }
     return writer;
   },
@@ -23076,6 +23300,14 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
             message.checksPorts = reader.bool();
             continue;
           }
+          case 1101: {
+            if (tag !== 8810) {
+              break;
+            }
+
+            message.solePorts = SolePorts.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -23099,6 +23331,11 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
         : isSet(object.checks_ports)
         ? globalThis.Boolean(object.checks_ports)
         : undefined,
+      solePorts: isSet(object.solePorts)
+        ? SolePorts.fromJSON(object.solePorts)
+        : isSet(object.sole_ports)
+        ? SolePorts.fromJSON(object.sole_ports)
+        : undefined,
     };
   },
 
@@ -23119,6 +23356,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
     if (message.checksPorts !== undefined) {
       obj.checksPorts = message.checksPorts;
     }
+    if (message.solePorts !== undefined) {
+      obj.solePorts = SolePorts.toJSON(message.solePorts);
+    }
     return obj;
   },
 
@@ -23136,6 +23376,9 @@ export const ContainerUpdated: MessageFns<ContainerUpdated> = {
       : undefined;
     message.restart = object.restart ?? false;
     message.checksPorts = object.checksPorts ?? undefined;
+    message.solePorts = (object.solePorts !== undefined && object.solePorts !== null)
+      ? SolePorts.fromPartial(object.solePorts)
+      : undefined;
     return message;
   },
 };
