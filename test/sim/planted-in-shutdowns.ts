@@ -22,6 +22,13 @@ export const PLANTED_IN_SHUTDOWNS: readonly Planted[] = [
     ],
   },
   {
+    name: "paused-wakes",
+    what: "A paused container that was saved for a shutdown wakes when its host is back",
+    rewrites: [
+      { file: "agent/model/sleep-step.ts", line: "isCalled && desired.paused !== true", instead: "isCalled" },
+    ],
+  },
+  {
     name: "reboot-fails-over",
     what: "A host that has said that it reboots is failed over like any lost host",
     rewrites: [

@@ -5,7 +5,7 @@ import type { AgentContext } from "../../agent/supervisor/agent-context.ts";
 import { GoingDown } from "../../agent/supervisor/node/going-down.ts";
 import type { Node } from "../../agent/supervisor/node/node.ts";
 import { ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
-import type { State } from "../../proto/gen/godwit/v1/log.ts";
+import { AllocationState, type State } from "../../proto/gen/godwit/v1/log.ts";
 import type { SimCluster } from "./cluster.ts";
 import type { Machine } from "./machine.ts";
 import type { Operator } from "./operator.ts";
@@ -113,8 +113,15 @@ export function scheduleShutdowns(cluster: SimCluster, operator: Operator, until
     else world.after(inMs, undefined, () => (random.chance(0.3) ? shutDown(machine) : cycle(machine, boots)));
   };
 
+  const pauseAll = (): void => {
+    for (const { allocation, id } of Object.values(cluster.referee.state.containers))
+      if (allocation?.state === AllocationState.RUNNING)
+        operator.ask("pause", () => silent(({ containers }) => containers.setPaused(id, true)));
+  };
+
   const happen = (): void => {
     if (world.nowMs > untilMs) return;
+    if (world.seed % 10 === 9) pauseAll();
     const seconds = random.pick([10, 30]);
     operator.ask("shutdown deadline", () => silent(({ leaving }) => leaving.setShutdownDrain(true, seconds)));
     const all = cluster.machines.filter(({ isOld, isUp }) => isUp && !isOld);

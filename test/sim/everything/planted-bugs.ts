@@ -29,13 +29,6 @@ export const PLANTED_IN_EVERYTHING: readonly Planted[] = [
     ],
   },
   {
-    name: "paused-wakes",
-    what: "A paused container that was saved for a shutdown wakes when its host is back",
-    rewrites: [
-      { file: "agent/model/sleep-step.ts", line: "isCalled && desired.paused !== true", instead: "isCalled" },
-    ],
-  },
-  {
     name: "starts-beside-sleeper",
     what: "A container starts while a sleeper depends on files of their volume",
     rewrites: [
