@@ -37,6 +37,8 @@ export interface AgentConfig {
   readonly memoryBytes?: number;
   /** Whether cgroups hold all containers together to `cpuMillis` and `memoryBytes`, and only their load is reported. Default: false. */
   readonly enforceCapacity?: boolean;
+  /** Whether the host lets its cluster turn on encryption by itself. `dev up` says false. Default: true. */
+  readonly autoEncrypt?: boolean;
   /** Disk space that the node offers. Default: what the host has. */
   readonly diskBytes?: number;
   /** Labels that `run --constraint` can ask for. Those set by `godwit node label` are added and take precedence. */
@@ -182,6 +184,7 @@ export function parseAgentConfig(
     cpuMillis: optionalCount("cpuMillis"),
     memoryBytes: optionalCount("memoryBytes"),
     enforceCapacity: optionalSwitch("enforceCapacity"),
+    autoEncrypt: optionalSwitch("autoEncrypt"),
     diskBytes: optionalCount("diskBytes"),
     labels: labels("labels"),
     storage,

@@ -124,7 +124,7 @@ need ss iproute2 "finds the ports that programs of the host use"
 need openssl openssl "makes the certificates of 'godwit init' and 'godwit join'"
 need age age "encrypts the file of 'godwit cluster backup'"
 need ping iputils-ping "finds the MTU of the paths between hosts"
-need wg wireguard-tools "encrypts the containers' network, where the operator asks for that"
+need wg wireguard-tools "encrypts the containers' network"
 if [ ! -d /sys/module/wireguard ] && ! modprobe --dry-run wireguard 2>/dev/null; then
   need wireguard-go wireguard-go "this kernel has no WireGuard"
 fi

@@ -13,8 +13,7 @@ import {
 import type { Settings } from "../runtime/network/firewalld/settings.ts";
 import { HOW_TO_LOAD, isZoneInForce } from "../runtime/network/firewalld/zone.ts";
 import { type Chain, forwardChains, isClosed, isOfFirewalld } from "../runtime/network/forward-chains.ts";
-import { BRIDGE, WIREGUARD } from "../runtime/network/names.ts";
-import { HOST_TABLE } from "../runtime/network/rules/host-table.ts";
+import { BRIDGE, HOST_TABLE, WIREGUARD } from "../runtime/network/names.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
 import { messageOf } from "../../shared/error.ts";
 import { mustRun } from "../../shared/programs/command.ts";

@@ -3,16 +3,17 @@
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { removeZone, removeZoneOffline } from "../runtime/network/firewalld/zone.ts";
 import { forwardChains, isOfFirewalld } from "../runtime/network/forward-chains.ts";
-import { BRIDGE, HAIRPIN_OUT, TUNNEL, WIREGUARD } from "../runtime/network/names.ts";
+import { HostForwarding } from "../runtime/network/forwarding/forwarding.ts";
+import { BRIDGE, HAIRPIN_OUT, HOST_TABLE, TUNNEL, WIREGUARD } from "../runtime/network/names.ts";
 import { HAIRPIN_TABLE } from "../runtime/network/overlay.ts";
 import { RESET_TABLE } from "../runtime/network/resets.ts";
-import { HOST_TABLE } from "../runtime/network/rules/host-table.ts";
 import { LINK_TABLE } from "../runtime/network/rules/link-table.ts";
 import { SHARE_TABLE } from "../runtime/network/rules/share-tables.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
 
 /** Deleting a table, rule or link fails if it does not exist; such failures are ignored. */
-export async function removeNetwork(): Promise<void> {
+export async function removeNetwork(stateDir: string): Promise<void> {
+  await new HostForwarding(stateDir).release();
   for (const table of [
     `netdev ${LINK_TABLE}`,
     `ip ${HOST_TABLE}`,

@@ -12,6 +12,13 @@ import { checkpointFault } from "../migration/self-test/fitness.ts";
 import { parseCgroupMounts } from "../runtime/container/cgroup-layout.ts";
 import { Runc } from "../runtime/container/runc.ts";
 import { findPathMtu, pinging } from "../runtime/network/path-mtu.ts";
+import { hasWireGuard } from "../runtime/network/wireguard.ts";
+
+/** Returns why this machine cannot encrypt its tunnel; undefined if it can. */
+export const encryptionFault = async (): Promise<string | undefined> =>
+  (await hasWireGuard())
+    ? undefined
+    : "install wireguard-tools, and wireguard-go if the kernel has no WireGuard";
 
 /** Tests the kernel features in a temporary network namespace. */
 export async function kernel(): Promise<Verdict> {

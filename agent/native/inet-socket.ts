@@ -34,6 +34,9 @@ const sendto = libc.func(
 );
 
 const IPPROTO_RAW = 255;
+const SOCK_DGRAM = 2;
+/** The type and the protocol of each kind of socket. */
+const KINDS = { tcp: [SOCK_STREAM, 0], udp: [SOCK_DGRAM, 0], raw: [SOCK_RAW, IPPROTO_RAW] } as const;
 const MSG_NOSIGNAL = 0x4000;
 const [F_GETFL, F_SETFL] = [3, 4];
 const [SHUT_WR, SHUT_RDWR] = [1, 2];
@@ -56,9 +59,9 @@ export class InetSocket implements Disposable {
   }
 
   /** Opens a socket of the address's family in the current network namespace. */
-  static open(address: Buffer, kind: "tcp" | "raw", mark = 0): InetSocket {
+  static open(address: Buffer, kind: keyof typeof KINDS, mark = 0): InetSocket {
     const family = address.byteLength === 4 ? AF_INET : AF_INET6;
-    const [type, protocol] = kind === "tcp" ? [SOCK_STREAM, 0] : [SOCK_RAW, IPPROTO_RAW];
+    const [type, protocol] = KINDS[kind];
     using opened = new DisposableStack();
     const made = opened.use(new InetSocket(must("socket", socket(family, type | SOCK_CLOEXEC, protocol))));
     if (mark !== 0) made.set(MARK, mark);
@@ -122,8 +125,8 @@ export class InetSocket implements Disposable {
       rest = rest.subarray(must("send", sendto(this.descriptor, rest, rest.byteLength, FLAGS, null, 0)));
   }
 
-  sendTo(address: Buffer, packet: Buffer): void {
-    const to = nameOf(address, 0, scopeOf(address));
+  sendTo(address: Buffer, packet: Buffer, port = 0): void {
+    const to = nameOf(address, port, scopeOf(address));
     must("sendto", sendto(this.descriptor, packet, packet.byteLength, FLAGS, to, to.byteLength));
   }
 

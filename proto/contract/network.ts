@@ -1,6 +1,6 @@
 /** Addresses and names that schedulers and agents share for networks. Pure. */
 
-import type { Addresses, Connectivity } from "../gen/godwit/v1/network.ts";
+import { type Addresses, type Connectivity, EncryptionStage } from "../gen/godwit/v1/network.ts";
 import type { ContainerSpec, Networking, PublishedPort } from "../gen/godwit/v1/spec.ts";
 import { numberOf } from "../../shared/net/ipv4.ts";
 import { Feature } from "./sandbox.ts";
@@ -57,6 +57,10 @@ export const featuresOfAddresses = (addresses: Partial<Addresses> | undefined): 
 
 export const featuresOfConnectivity = (connectivity: Connectivity | undefined): string[] =>
   connectivity?.encryption === true ? [Feature.encryption] : [];
+
+/** Whether hosts have WireGuard set up, for the tunnel or on trial. */
+export const usesWireGuard = ({ encryption, stage }: Connectivity): boolean =>
+  encryption === true || stage === EncryptionStage.TRYING || stage === EncryptionStage.SENDING;
 
 export const lastHostPortOf = ({ hostPort, lastHostPort }: PublishedPort): number => lastHostPort ?? hostPort;
 

@@ -8,6 +8,7 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Committer } from "../log/committer.ts";
+import type { EventStore } from "../log/event-log.ts";
 import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
@@ -39,6 +40,7 @@ export interface LeaderOptions {
   readonly power?: PowerSwitch | undefined;
   /** Returns the names and addresses of the machines that run a scheduler or a nats-server. */
   readonly controlHosts: () => ReadonlySet<string>;
+  readonly history: EventStore["history"];
   /** Called after reports and after each round. */
   readonly onChange: () => void;
 }
@@ -264,6 +266,7 @@ export class Leader implements AsyncDisposable {
         newId: () => idFrom(machine),
         waiting: this.#waiting,
         ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
+        ...(this.#options.logVersion() >= SINCE.v0_5 ? { history: this.#options.history } : {}),
         planPower: () => this.#planPower(),
         rewritesSchedules: this.#options.logVersion() >= SINCE.v0_5,
         settlesPorts: portSettlement(this.#options.logVersion()),

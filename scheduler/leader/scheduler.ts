@@ -33,6 +33,7 @@ import type {
 } from "../public.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isRepeated } from "../state/requests.ts";
+import { encryptionWarnings } from "../plan/encryption.ts";
 import { entryWarnings } from "../plan/entry.ts";
 import { forgetTouched } from "../state/touched.ts";
 import { UNSEEN, whyOf, type WhyView } from "../plan/movable.ts";
@@ -207,6 +208,7 @@ export class RunningScheduler implements Scheduler {
       logVersion: () => this.#membership.logVersion,
       power: this.#options.power,
       controlHosts: () => controlHostsOf(this.schedulers(), this.#options.controlHosts),
+      history: () => opened.events.history(),
       onChange: () => this.#changes.notify(),
     });
     this.#membership.setLeading(true);
@@ -400,6 +402,7 @@ export class RunningScheduler implements Scheduler {
     warnings.push(
       ...limitsWarning(this.#cluster, this.#membership.logVersion),
       ...entryWarnings(this.#cluster),
+      ...encryptionWarnings(this.#cluster, this.#seen),
     );
     return warnings;
   }

@@ -56,6 +56,8 @@ export interface EventStore extends AsyncDisposable {
   start(mayBatch: () => boolean): void;
   stop(): void;
   backlog(): EventBacklog;
+  /** Returns all events that are kept; undefined until the stored ones are loaded. */
+  history(): readonly Event[] | undefined;
   events(query: EventQuery): AsyncIterable<readonly Event[]>;
 }
 
@@ -121,6 +123,10 @@ export class EventLog implements EventStore {
   stop(): void {
     this.#term = undefined;
     this.#news.emit("stored");
+  }
+
+  history(): readonly Event[] | undefined {
+    return this.#loadBefore === undefined ? this.#history.events : undefined;
   }
 
   backlog(): EventBacklog {

@@ -37,6 +37,10 @@ export function boundReport(report: Report): void {
     report.translated.examples = report.translated.examples
       .slice(0, MAX_EXAMPLES)
       .map((one) => shorten(one, MAX_TEXT));
+  if (report.encryptionTrial !== undefined)
+    report.encryptionTrial.unheard = report.encryptionTrial.unheard
+      .slice(0, MAX_EXAMPLES)
+      .map((one) => shorten(one, MAX_TEXT));
   for (const checkpoint of report.checkpoints) {
     checkpoint.error = shorten(checkpoint.error, LONGEST_WORDS);
     checkpoint.blackoutMs = amount(checkpoint.blackoutMs);

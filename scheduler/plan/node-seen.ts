@@ -13,6 +13,7 @@ export interface NodeSeen {
     Pick<Report, "certificateExpiresAtMs" | "entryId" | "hasJustBooted" | "leaving" | "translated"> & {
       /** The host is up, but its agent has not reported for longer than a lease and follows no orders. */
       readonly isMuted?: true;
+      readonly encryptionTrial?: Report["encryptionTrial"];
       readonly replicas?: Report["replicas"];
       readonly volumeMoves?: Report["volumeMoves"];
       readonly volumeFaults?: Report["volumeFaults"];
@@ -128,6 +129,7 @@ export class NodePicture implements NodeSeen {
         ? {}
         : { certificateExpiresAtMs: report.certificateExpiresAtMs }),
       ...(report.entryId === undefined ? {} : { entryId: report.entryId }),
+      ...(report.encryptionTrial && { encryptionTrial: report.encryptionTrial }),
       ...(report.leaving === undefined ? {} : { leaving: report.leaving }),
       ...(report.hasJustBooted === true && { hasJustBooted: true }),
       ...(report.translated === undefined ? {} : { translated: report.translated }),

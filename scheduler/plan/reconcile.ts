@@ -4,11 +4,13 @@
  */
 
 import type { Command, PortsSettled } from "../../proto/gen/godwit/v1/log.ts";
+import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { arePortsSettled } from "../state/port-owners.ts";
 import { command } from "./command.ts";
 import { planDrains } from "./drain.ts";
 import { planCheckpoints } from "./checkpoints.ts";
+import { planEncryption } from "./encryption.ts";
 import { planEntry } from "./entry.ts";
 import { planFences, planStandstills } from "./failover.ts";
 import { planJobs, planScheduleRewrites } from "./jobs.ts";
@@ -48,6 +50,8 @@ export interface ReconcileOptions {
   readonly waiting?: WaitingRoom;
   /** Absent while some scheduler is too old to read log entries about voters and frozen containers. */
   readonly voters?: VoterPlanner;
+  /** Returns the events, once they are loaded. Absent while some scheduler is too old for the stages of encryption. */
+  readonly history?: () => readonly Event[] | undefined;
   /** Plans the steps of saving power. */
   readonly planPower?: () => Command[];
   /** False while some scheduler is too old to read schedules by cron's rule. */
@@ -125,6 +129,7 @@ export const reconcile = (
     ...(options.settlesPorts && !arePortsSettled(cluster, options.settlesPorts)
       ? [command("portsSettled", options.settlesPorts)]
       : []),
+    ...(isTick && options.history ? planEncryption(cluster, observed, options.history) : []),
     ...planJobs(
       cluster,
       { nowMs: options.timeOfDayMs ?? nowMs, leaderSinceMs: observed.leaderSinceMs },

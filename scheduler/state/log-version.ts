@@ -140,6 +140,7 @@ const NEWER_FIELDS: {
   readonly [C in Case as C["$case"]]?: { readonly [Field in keyof C["value"]]?: number };
 } = {
   callBegun: { archives: SINCE.v0_3 },
+  connectivitySet: { declines: SINCE.v0_5 },
   callEnded: { withdrawn: SINCE.v0_3 },
   migrationFinished: { trace: SINCE.v0_2 },
   allocationObserved: { restorePending: SINCE.v0_2 },

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { IngressSettings } from "../../proto/gen/godwit/v1/ingress.ts";
-import { Network } from "../../proto/gen/godwit/v1/network.ts";
+import { EncryptionStage, Network } from "../../proto/gen/godwit/v1/network.ts";
 import { Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
 import { idOf } from "./drive.ts";
@@ -27,7 +27,12 @@ export const networkCommands = fc.oneof(
   fc
     .oneof(onLan, fc.constant({ network: "", address: "" }))
     .map((entry) => command("connectivitySet", { entry })),
-  fc.boolean().map((encryption) => command("connectivitySet", { encryption, entry: undefined })),
+  fc
+    .record({ encryption: fc.boolean(), declines: fc.constantFrom(undefined, true) })
+    .map((change) => command("connectivitySet", { ...change, entry: undefined })),
+  fc
+    .constantFrom(EncryptionStage.TRYING, EncryptionStage.SENDING, EncryptionStage.ON)
+    .map((stage) => command("encryptionStaged", { stage })),
   fc
     .constantFrom(undefined, IngressSettings.create({ email: "a@example.org" }))
     .map((settings) => command("ingressSet", { settings })),

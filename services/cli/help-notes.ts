@@ -84,7 +84,7 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "A container with an address of an --external LAN runs only on hosts that had an IPv4 address on that interface when their agent started.",
   ],
   "network set": [
-    "With encryption, a host replaces its key weekly, which may cost a few packets. The key is tied to the node's pinned key, and stops working when the node is removed.",
+    "With encryption, UDP port 4224 of the nodes is WireGuard's, even if a container publishes it. A host replaces its key weekly, which may cost a few packets. The key is tied to the node's pinned key, and stops working when the node is removed.",
     "When the entry address has left a lost node, connections continue with the client's next packet, except those to a service whose replicas have changed.",
   ],
   "network share": [

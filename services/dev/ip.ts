@@ -16,6 +16,7 @@ import {
   UNDERLAY_PREFIX_LENGTH,
   WIRE_MTU,
 } from "./plan.ts";
+import { readText } from "../../shared/linux/proc.ts";
 import { mustRun } from "../../shared/programs/command.ts";
 
 export async function listNetns(key: string, signal?: AbortSignal): Promise<string[]> {
@@ -54,8 +55,12 @@ export async function createNetwork(
     ],
     signal,
   );
-  for (const { netns, underlayAddress } of plan.nodes)
+  // A new namespace inherits this setting from the machine, but a new host forwards nothing.
+  const isInherited = readText("/proc/sys/net/ipv4/ip_forward").trim() === "1";
+  for (const { netns, underlayAddress } of plan.nodes) {
     await configure(netns, underlayAddress, CONTROL_ADDRESS, signal);
+    if (isInherited) await setForwarding(netns, 0);
+  }
   if (clientDistance !== undefined) await createClient(plan, signal);
 }
 
@@ -71,7 +76,7 @@ async function createClient(plan: ClusterPlan, signal: AbortSignal): Promise<voi
     signal,
   );
   await configure(plan.clientNetns, CLIENT_ADDRESS, CLIENT_GATEWAY, signal);
-  await forward(plan);
+  await setForwarding(plan.controlNetns, 1);
 }
 
 const veth = (name: string, netns: string, mtu: number): string =>
@@ -102,8 +107,8 @@ const configure = (netns: string, address: string, gateway: string, signal: Abor
     signal,
   );
 
-async function forward({ controlNetns }: ClusterPlan): Promise<void> {
-  await mustRun("ip", ["netns", "exec", controlNetns, "sysctl", "-q", "-w", "net.ipv4.ip_forward=1"]);
+async function setForwarding(netns: string, value: 0 | 1): Promise<void> {
+  await mustRun("ip", ["netns", "exec", netns, "sysctl", "-q", "-w", `net.ipv4.ip_forward=${value}`]);
 }
 
 /** Makes the control namespace route the hosts' traffic out through tap0, and forward inbound traffic to the entry address. */
@@ -115,7 +120,7 @@ export async function routeOutwards(plan: ClusterPlan): Promise<void> {
       chain leaving { type nat hook postrouting priority srcnat; oifname "tap0" masquerade; }
     }\n`;
   await mustRun("ip", ["netns", "exec", plan.controlNetns, "nft", "-f", "-"], { input: rules });
-  await forward(plan);
+  await setForwarding(plan.controlNetns, 1);
 }
 
 /** Takes a host off the bridge, or puts it back. Its link stays up, so its packets vanish without an error. */

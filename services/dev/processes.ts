@@ -97,6 +97,8 @@ export function writeConfigs(plan: ClusterPlan, settings: StartSettings): void {
       nameServers: [settings.uplink === true ? UPLINK_NAME_SERVER : CONTROL_ADDRESS],
       memoryBytes: settings.memoryBytes ?? shareBytes,
       cpuMillis: settings.cpuMillis ?? availableParallelism() * 1000,
+      // The tunnel never leaves this machine.
+      autoEncrypt: false,
       logLevel,
       ...(settings.rehearsals === undefined ? {} : { rehearsals: settings.rehearsals }),
       ...settings.agentSettings,

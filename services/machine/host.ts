@@ -151,12 +151,13 @@ export async function leave(isAlone: boolean): Promise<{ node: string; container
       async () => (await hasLeft()) || undefined,
     );
   await systemctl("disable", "godwit-containers");
-  const containers = existsSync(FILES.agent) ? countContainers(readAgentConfig(FILES.agent)) : 0;
+  const config = existsSync(FILES.agent) ? readAgentConfig(FILES.agent) : undefined;
+  const containers = config === undefined ? 0 : countContainers(config);
   // Remaining containers may be running elsewhere too, so the fence has to stay and keep them frozen.
   if (containers === 0) {
     await systemctl("stop", "godwit-containers");
     await runCommand("systemctl", ["kill", "--signal=KILL", "godwit-agent"]);
-    await removeNetwork();
+    await removeNetwork(config?.stateDir ?? STATE_DIR);
   }
   for (const path of [
     FILES.agent,

@@ -7,11 +7,13 @@ import { resolve } from "node:path";
 import { parse } from "yaml";
 
 import { parseAgentConfig, readAgentConfig } from "../../agent/config.ts";
+import { encryptionFault } from "../../agent/machine/requirements.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { isName } from "../../proto/contract/ids.ts";
 import { parseToken } from "../../proto/contract/join-token.ts";
 import { grantsText } from "../../proto/contract/rights.ts";
 import type { Grant } from "../../proto/gen/godwit/v1/access.ts";
+import { EncryptionStage } from "../../proto/gen/godwit/v1/network.ts";
 import { parseConfig } from "../api/config.ts";
 import { newKey, selfSigned } from "../api/membership/authority.ts";
 import { EXIT, ExitWith } from "../cli/failure.ts";
@@ -117,6 +119,14 @@ async function joinOwn(settings: host.HostSettings): Promise<void> {
   await host.join(token, (await meet(token)).authority, settings);
 }
 
+/** A repeated `init` leaves an operator's choice alone. */
+const encrypt = (): Promise<void> =>
+  askApi(async (api) => {
+    const { connectivity } = await api.call("listNetworks", {});
+    if (connectivity?.encryption !== true && connectivity?.stage !== EncryptionStage.DECLINED)
+      await api.call("setConnectivity", { encryption: true, entry: undefined });
+  });
+
 export async function init(flags: SetUpFlags): Promise<void> {
   checkInstalled();
   const unfinished = [FILES.change, FILES.restore].find(existsSync);
@@ -126,6 +136,12 @@ export async function init(flags: SetUpFlags): Promise<void> {
     throw new GodwitError("refused", `this machine is part of a cluster already: ${found} exists`);
   const settings = await ownSettings(flags);
   await checkFirst(flags, settings);
+  const unable = await encryptionFault();
+  if (unable !== undefined && flags.checks && !isControlMachine())
+    throw new GodwitError(
+      "refused",
+      `this machine cannot encrypt the containers' network, and nothing was changed: ${unable}; --no-checks goes on without`,
+    );
   using _ = await takeLock();
   const authority = pairOf("ca");
   await storeOnce(authority.keyFile, newKey);
@@ -136,6 +152,7 @@ export async function init(flags: SetUpFlags): Promise<void> {
   await startApi();
   await awaitControlPlane();
   await joinOwn({ ...settings, ...own });
+  if (unable === undefined) await encrypt();
   say(`${own.name} is ready at ${own.address}, and controls the cluster`);
   say(
     `The web UI is at https://${own.address}:${PORTS.webUi}, and 'godwit token create' makes a token for it.`,

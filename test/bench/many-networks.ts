@@ -91,6 +91,8 @@ for (let number = 1; number <= CONTAINERS; number += 1) {
     allocations: [],
     links,
     hosts: [],
+    peers: [],
+    guards: {},
     listening: [],
     vni: 1,
   };

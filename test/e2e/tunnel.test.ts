@@ -1,8 +1,8 @@
-/** Checks that the tunnel is encrypted on request, and that its packets fit their path. */
+/** Checks that the tunnel is encrypted and fits its path, and that hosts let nothing else in or through. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
@@ -23,7 +23,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   await cluster.reset();
-  await cluster.must("network", "set", "--encryption", "off");
+  if (await isEncrypted()) await cluster.must("network", "set", "--encryption", "off");
   [client, server] = await Promise.all([runPeer(cluster, "client", "n1"), runPeer(cluster, "server", "n2")]);
 });
 afterAll(async () => {
@@ -32,6 +32,14 @@ afterAll(async () => {
 
 const on = async (node: string, ...words: string[]): Promise<string> =>
   (await cluster.dev.run(node, words)).stdout.trim();
+
+const isEncrypted = async (): Promise<boolean> =>
+  (await cluster.json<{ encryption: boolean }>("network", "show")).encryption;
+
+async function script(node: string, text: string): Promise<void> {
+  const { code, stderr } = await cluster.dev.run(node, ["sh", "-ec", text]);
+  if (code !== 0) throw new Error(stderr);
+}
 
 /** Whether somebody who listens on n1's cable can read a download of the client. */
 async function isReadable(): Promise<boolean> {
@@ -54,6 +62,68 @@ async function encrypt(): Promise<void> {
       (await on(node, "wg", "show", "gwwg0", "peers")).includes("\n"),
     );
 }
+
+// This test comes first, because an operator's choice cannot be taken back.
+test("a cluster turns encryption on by itself, but not while a firewall would cut a host off", async () => {
+  const answer = await client.open("kept", "server");
+  await script(
+    "n2",
+    `nft 'add table ip wall; add chain ip wall in { type filter hook input priority 20; }; add rule ip wall in iifname gwwg0 drop'`,
+  );
+  await Promise.all(
+    ["n1", "n2", "n3"].map((node) => {
+      const { configPath } = cluster.dev.node(node);
+      const config = JSON.parse(readFileSync(configPath, "utf8")) as object;
+      writeFileSync(configPath, JSON.stringify({ ...config, autoEncrypt: undefined }));
+      return cluster.restartAgent(node);
+    }),
+  );
+  const warnings = async (): Promise<string> =>
+    (await cluster.json<{ warnings: string[] }>("status")).warnings.join();
+  await expect.poll(warnings, { timeout: 60_000, interval: 1_000 }).toContain("WireGuard from n1 to n2;");
+  expect(await isEncrypted()).toBe(false);
+  expect(await client.again("kept")).toBe(answer);
+
+  await script("n2", "nft delete table ip wall");
+  await until("encryption", async () => {
+    expect(await client.again("kept")).toBe(answer);
+    return await isEncrypted();
+  });
+  expect(await isReadable()).toBe(false);
+  expect(await client.again("kept")).toBe(answer);
+  await expect.poll(warnings).not.toContain("encrypt");
+});
+
+test("a host that forwards for Godwit routes nothing else, unless another firewall asks for that", async () => {
+  // n2 stands for a machine on a private network of n1, and n3 for a neighbour that looks for a way there.
+  const { netns } = cluster.dev.node("n2");
+  const pid = await cluster.dev.node("n2").agentPid();
+  onTestFinished(async () => void (await mustRun("ip", ["-n", netns, "link", "del", "private"])));
+  await script(
+    "n1",
+    `ip link add private up type veth peer name private netns ${pid}; ip address add 192.0.2.1/24 dev private`,
+  );
+  await script("n2", "ip address add 192.0.2.2/24 dev private; ip link set private up");
+  await script("n3", "ip route add 192.0.2.0/24 via 10.77.0.11");
+  const isRouted = async (): Promise<boolean> =>
+    (await cluster.dev.run("n3", ["ping", "-c", "1", "-W", "1", "192.0.2.2"])).code === 0;
+  expect(await isRouted()).toBe(false);
+
+  await script(
+    "n1",
+    `nft 'add table ip own; add chain ip own on { type filter hook forward priority 0; }; add rule ip own on oifname private accept'`,
+  );
+  await until("the passage to open", isRouted);
+  await script("n1", "nft delete table ip own");
+  await until("the passage to close", async () => !(await isRouted()));
+
+  // An agent of 0.4 leaves neither a record nor the chain.
+  rmSync(`${cluster.dev.node("n1").stateDir}/forwarding.json`);
+  await script("n1", "nft flush chain ip godwit-publish foreign");
+  await cluster.restartAgent("n1");
+  await until("the next agent to close it", async () => !(await isRouted()));
+  expect(await client.call("server")).toMatch(/^server /);
+});
 
 test("encryption is turned on and off, and a key replaced, under a connection that moves", async () => {
   const answer = await client.open("kept", "server");

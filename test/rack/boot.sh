@@ -16,6 +16,8 @@ grep ' /sys/fs/cgroup[^ ]* cgroup' /proc/self/mounts | while read -r _ path type
 done
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
 for device in null zero full random urandom tty fuse userfaultfd loop-control btrfs-control; do [ ! -e "/dev/$device" ] || cp -a "/dev/$device" "$root/dev/"; done
+mkdir "$root/dev/net"
+cp -a /dev/net/tun "$root/dev/net/"
 # Volumes are mounted through loop devices, and no udev makes their nodes here.
 for number in $(seq 0 63); do mknod "$root/dev/loop$number" b 7 "$number"; done
 cp -a /dev/null "$root/dev/console"

@@ -4,7 +4,8 @@
 set -euo pipefail
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 rack=${GODWIT_PREFIX:-/opt/godwit}/rack
-needed=systemd-sysv,$(sed -n 's/^Depends: //p' "$repo/deploy/package/debian/control" | sed 's/ ([^)]*)//g; s/ //g')
+# The machines share this kernel, which may have no WireGuard.
+needed=systemd-sysv,wireguard-go,$(sed -n 's/^Depends: //p' "$repo/deploy/package/debian/control" | sed 's/ ([^)]*)//g; s/ //g')
 
 make_root() { # NAME SUITE PACKAGES
   local name=$1 suite=$2 packages=$3 uri

@@ -31,6 +31,7 @@ class NoEvents implements EventStore {
   start(): void {}
   stop(): void {}
   readonly backlog = () => ({ events: 0, lagMs: 0 });
+  readonly history = (): Event[] => [];
   async *events(): AsyncGenerator<Event[]> {}
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.resolve();

@@ -286,7 +286,13 @@ await parts.restartHost("n3", REPOSITORY);
 await allReady();
 await check();
 
-for (const state of ["on", "off"]) {
+say("the cluster turns encryption on by itself");
+const isEncrypted = async (): Promise<boolean> =>
+  (JSON.parse(await released("network", "show", "-o", "json")) as { encryption: boolean }).encryption;
+await until("encryption", isEncrypted, PATIENCE_MS);
+await check();
+
+for (const state of ["off", "on", "off"]) {
   say(`encryption is turned ${state}`);
   await user.must("network", "set", "--encryption", state);
   await move("cache", state === "on" ? "n1" : "n2");

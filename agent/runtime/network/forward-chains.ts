@@ -39,7 +39,7 @@ export function forwardChains(json: string, own: string): Chain[] {
 }
 
 /** firewalld lets nobody else change its tables. It has the second one while it reloads. */
-export const isOfFirewalld = ({ table }: Chain): boolean =>
+export const isOfFirewalld = ({ table }: Pick<Chain, "table">): boolean =>
   ["firewalld", "firewalld_policy_drop"].includes(table);
 
 const FINAL = /^\s*(?:counter packets \d+ bytes \d+ )?(?:drop|reject(?: with .*)?) # handle (\d+)$/;

@@ -12,9 +12,8 @@ import { joinNetlinkGroups, openNetlink, takeNotifications } from "../../native/
 import { runTool } from "../../native/run-tool.ts";
 import { ensureZone } from "./firewalld/zone.ts";
 import { type Chain, forwardChains, isOfFirewalld, openingOf } from "./forward-chains.ts";
-import { BRIDGE } from "./names.ts";
+import { BRIDGE, HOST_TABLE } from "./names.ts";
 import { runNft } from "./packet-filter.ts";
-import { HOST_TABLE } from "./rules/host-table.ts";
 import { LINK_TABLE } from "./rules/link-table.ts";
 import { SHARE_TABLE } from "./rules/share-tables.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
@@ -58,15 +57,18 @@ export class HostFirewalls implements Disposable {
   readonly #logger: Logger;
   /** Called when Godwit's own rules are gone, for example after somebody's `nft flush ruleset`. */
   readonly #onOwnRulesLost: () => void;
+  /** Called when other rules may have changed. */
+  readonly #onLook: () => void;
   readonly #descriptor = openNetlink(NETLINK_NETFILTER);
   readonly #buffer = Buffer.alloc(DATAGRAM_BYTES);
   readonly #timer: NodeJS.Timeout;
   #looking = false;
   #lookedAtMs = -Infinity;
 
-  constructor(logger: Logger, onOwnRulesLost: () => void) {
+  constructor(logger: Logger, onOwnRulesLost: () => void, onLook: () => void) {
     this.#logger = logger;
     this.#onOwnRulesLost = onOwnRulesLost;
+    this.#onLook = onLook;
     joinNetlinkGroups(this.#descriptor, [NFNLGRP_NFTABLES]);
     this.#timer = setInterval(() => {
       // Leave notifications queued during a check, because it may have listed the rules before they changed.
@@ -83,6 +85,7 @@ export class HostFirewalls implements Disposable {
 
   async #look(): Promise<void> {
     this.#looking = true;
+    this.#onLook();
     try {
       const stdout = await runTool("nft", ["-j", "list", "chains"]);
       if (![HOST_TABLE, LINK_TABLE].every((name) => stdout.includes(`"${name}"`))) this.#onOwnRulesLost();

@@ -34,15 +34,18 @@ import {
   prepareAttachment,
   removeAttachment,
 } from "./attachment.ts";
+import { hostIndexOf } from "./container-links.ts";
 import { DirectoryFile } from "./directory-file.ts";
 import { DirectoryReader } from "../../../proto/contract/directory-reader.ts";
 import { EntryGateway } from "./entry-gateway.ts";
 import { type Fact, settingFact } from "./facts.ts";
+import { HostForwarding } from "./forwarding/forwarding.ts";
 import { trackGateways } from "./gateways.ts";
 import { HostFirewalls } from "./host-firewalls.ts";
 import { checkHostPorts, listeners } from "./host-ports.ts";
+import { HAS_IPV6 } from "./ipv6.ts";
 import { type LanRoute, LanRoutes } from "./lan-routes.ts";
-import { BRIDGE } from "./names.ts";
+import { BRIDGE, TUNNEL } from "./names.ts";
 import { NEWCOMERS_RULES } from "./newcomers.ts";
 import { OverlayNetwork } from "./overlay.ts";
 import { PacketFilter, runNft } from "./packet-filter.ts";
@@ -54,16 +57,15 @@ import { lan6Table } from "./rules/lan6-table.ts";
 import { linkTable } from "./rules/link-table.ts";
 import { clusterForwards, ownForwards } from "./rules/ports.ts";
 import { connectionShares } from "./rules/share-tables.ts";
+import { creationOf } from "./rules/table.ts";
+import { closedTunnel } from "./rules/tunnel-rules.ts";
 import { SeveredConnections } from "./severed.ts";
 import { TranslationCounter } from "./translated.ts";
-import { base64Of } from "./tunnel-keys.ts";
-import { type Paths, TunnelPaths } from "./tunnel-paths.ts";
+import { Tunnel } from "./tunnel.ts";
 import { Upkeep } from "./upkeep.ts";
-import { WireGuard } from "./wireguard.ts";
 import type { StreamHost } from "../../stream/stream-host.ts";
 
 const LOOPBACK_ROUTING = settingFact(`net/ipv4/conf/${BRIDGE}/route_localnet`, "1");
-const FORWARDING = settingFact("net/ipv4/ip_forward", "1");
 const TICK_MS = 1_000;
 /** The host's own listeners and the addresses of nats-servers are looked up again after this many ticks. */
 const TICKS_PER_LOOK = 10;
@@ -101,8 +103,8 @@ export class HostNetwork implements Disposable {
   readonly #file: DirectoryFile;
   readonly #filter = new PacketFilter();
   readonly #routes = new LanRoutes();
-  readonly #wireGuard: WireGuard;
-  readonly #paths: TunnelPaths;
+  readonly #tunnel: Tunnel;
+  readonly #forwarding: HostForwarding;
   readonly #entry: EntryGateway;
   readonly #resolver: Resolver;
   readonly #firewalls: HostFirewalls;
@@ -110,7 +112,19 @@ export class HostNetwork implements Disposable {
   readonly #severed: SeveredConnections;
   readonly #translations = new TranslationCounter();
   readonly #upkeep: Readonly<
-    Record<"overlay" | "paths" | "probe" | "lookAround" | "resolver" | "rules" | "routes" | "entry", Upkeep>
+    Record<
+      | "overlay"
+      | "paths"
+      | "probe"
+      | "trial"
+      | "forwarding"
+      | "lookAround"
+      | "resolver"
+      | "rules"
+      | "routes"
+      | "entry",
+      Upkeep
+    >
   >;
   /** The host's end of each container's link, by the container's id. */
   readonly #links = new Map<string, string>();
@@ -123,7 +137,7 @@ export class HostNetwork implements Disposable {
   #expectsDirectory = true;
   #listening: string[] = [];
   #natsAddresses: string[] = [];
-  #forwarding: Fact[] = [];
+  #settings: Fact[] = [];
   #ticks = 0;
   #wasFenced = false;
   #hasSeenIsolated = false;
@@ -131,8 +145,13 @@ export class HostNetwork implements Disposable {
   constructor(means: Means) {
     const { changed, config, connection, identity, logger, streams } = (this.#means = means);
     this.#overlay = new OverlayNetwork(config.underlayAddress);
-    this.#wireGuard = new WireGuard({ node: config.node, stateDir: config.stateDir, identity, logger });
-    this.#paths = new TunnelPaths(config.underlayAddress, logger);
+    this.#tunnel = new Tunnel({
+      ...means,
+      overlay: this.#overlay,
+      peers: () => this.peers,
+      connectivity: () => (this.#isInformed ? this.#reader.directory.connectivity : undefined),
+    });
+    this.#forwarding = new HostForwarding(config.stateDir);
     this.#file = this.#owned.use(new DirectoryFile(config.stateDir, logger));
     this.#reader = new DirectoryReader(this.#file.read());
     const upstream = new Upstream(config.nameServers);
@@ -141,13 +160,19 @@ export class HostNetwork implements Disposable {
     this.#entry = this.#owned.use(
       new EntryGateway({ node: config.node, identity, streams, logger, changed: onEntry }),
     );
-    this.#firewalls = this.#owned.use(new HostFirewalls(logger, () => this.#restoreRules()));
+    this.#firewalls = this.#owned.use(
+      new HostFirewalls(
+        logger,
+        () => this.#restoreRules(),
+        () => void this.#upkeep.forwarding.run(),
+      ),
+    );
     this.#repair = this.#owned.use(
       new NetworkRepair({
         ...means,
         links: this.#links,
         facts: () =>
-          [this.#overlay, this.#wireGuard, this.#paths, this.#routes, { facts: this.#forwarding }].flatMap(
+          [this.#overlay, this.#tunnel, this.#routes, this.#forwarding, { facts: this.#settings }].flatMap(
             ({ facts }) => facts,
           ),
         entryLink: () => this.#entry.link,
@@ -166,8 +191,10 @@ export class HostNetwork implements Disposable {
     );
     this.#upkeep = {
       overlay: new Upkeep("set up the container network", logger, () => this.#configureOverlay()),
-      paths: new Upkeep("route or encrypt the tunnel", logger, () => this.#setPaths()),
+      paths: new Upkeep("route or encrypt the tunnel", logger, () => this.#tunnel.apply()),
       probe: new Upkeep("probe the paths to other hosts", logger, () => this.#probePath()),
+      trial: new Upkeep("try encryption", logger, () => this.#tryEncryption()),
+      forwarding: new Upkeep("find out what else the host forwards", logger, () => this.#lookAtForwarding()),
       lookAround: new Upkeep("list the host's own ports", logger, () => this.#lookAround()),
       resolver: new Upkeep("start the resolver", logger, () => this.#startResolver()),
       rules: new Upkeep("set the rules of the container network", logger, () => this.#setRules()),
@@ -232,14 +259,19 @@ export class HostNetwork implements Disposable {
   }
 
   get tunnelKey(): Buffer | undefined {
-    return this.#wireGuard.offeredKey;
+    return this.#tunnel.offeredKey;
   }
 
   /** @param isHurried uses cached values for whatever takes milliseconds to recompute */
-  report(isHurried = false): Pick<Report, "directory" | "entryId" | "translated"> {
+  report(isHurried = false): Pick<Report, "directory" | "encryptionTrial" | "entryId" | "translated"> {
     const { directory, position } = this.#reader;
     const translated = this.#isInformed ? this.#translations.count(directory, isHurried) : undefined;
-    return { directory: position, entryId: this.#entry.heldId, translated };
+    return {
+      directory: position,
+      encryptionTrial: this.#tunnel.trial,
+      entryId: this.#entry.heldId,
+      translated,
+    };
   }
 
   /**
@@ -304,7 +336,7 @@ export class HostNetwork implements Disposable {
     this.#overlay.forget();
     await this.#upkeep.overlay.run();
     // The kernel removes routes and chains together with their links.
-    for (const part of [this.#wireGuard, this.#paths, this.#routes, this.#filter]) part.forget();
+    for (const part of [this.#tunnel, this.#routes, this.#filter]) part.forget();
     await this.#update();
     return this.#upkeep.rules.fault === "";
   }
@@ -356,9 +388,11 @@ export class HostNetwork implements Disposable {
     for (const upkeep of Object.values(others)) upkeep.retry();
     if (isFenced !== this.#wasFenced || this.#routes.isDue) void this.#upkeep.routes.run();
     this.#wasFenced = isFenced;
-    if (this.#wireGuard.isDue) void this.#upkeep.paths.run();
+    if (this.#tunnel.isDue) void this.#upkeep.paths.run();
     if (this.#means.shouldChoresWait()) return;
     void this.#upkeep.probe.run();
+    if (this.#tunnel.isTrialDue) void this.#upkeep.trial.run();
+    if (this.#forwarding.lookAtBridges()) void this.#upkeep.rules.run();
     if (this.#isInformed) this.#repair.lookIfDue();
     this.#ticks += 1;
     if (this.#ticks % TICKS_PER_LOOK === 0) void this.#upkeep.lookAround.run();
@@ -382,31 +416,36 @@ export class HostNetwork implements Disposable {
   async #configureOverlay(): Promise<void> {
     const { network, peers = [] } = this.#orders ?? {};
     if (network === undefined) return;
+    await this.#forwarding.recall();
+    // The rules wait for the directory, and until then a new tunnel would take anybody's packets.
+    if (hostIndexOf(TUNNEL) === 0) {
+      await runNft(creationOf(closedTunnel(network.vni)));
+      this.#filter.forget();
+    }
     await this.#overlay.configure(network, peers);
     this.#nodeAddress = withoutPrefix(network.nodeAddress);
     void this.#upkeep.resolver.run();
   }
 
-  get #wantedPaths(): Paths {
-    const hosts = new Set(this.peers.map((peer) => peer.underlayAddress));
-    hosts.delete(this.#means.config.underlayAddress);
-    const isEncrypted = this.#reader.directory.connectivity.encryption === true;
-    return { hosts: [...hosts], isEncrypted, underlayMtu: this.#overlay.underlayMtu };
-  }
-
-  async #setPaths(): Promise<void> {
-    if (!this.#isInformed) return;
-    const paths = this.#wantedPaths;
-    const key = base64Of(this.tunnelKey);
-    if (!paths.isEncrypted) await this.#wireGuard.remove();
-    else if (await this.#wireGuard.apply(this.peers, paths.underlayMtu)) this.#paths.forget();
-    await this.#paths.apply(paths);
-    await this.#overlay.fitInto(this.#paths.smallestMtu(paths));
-    if (base64Of(this.tunnelKey) !== key) this.#means.changed();
+  get #vni(): number {
+    return this.#orders?.network?.vni ?? 0;
   }
 
   async #probePath(): Promise<void> {
-    if (await this.#paths.probe(this.#wantedPaths)) await this.#upkeep.paths.run();
+    if (await this.#tunnel.probe()) await this.#upkeep.paths.run();
+  }
+
+  async #tryEncryption(): Promise<void> {
+    // The first look needs the rules that note who is heard.
+    if (!this.#tunnel.hasTried) await this.#upkeep.rules.run();
+    await this.#tunnel.tryEncryption(this.#vni);
+  }
+
+  async #lookAtForwarding(): Promise<void> {
+    const before = this.#forwarding.guards;
+    await this.#forwarding.look().finally(() => {
+      if (!isDeepStrictEqual(this.#forwarding.guards, before)) void this.#upkeep.rules.run();
+    });
   }
 
   /** An agent that starts while no leader answers finds the node's address on the bridge. */
@@ -438,7 +477,16 @@ export class HostNetwork implements Disposable {
     if (nodeAddress === undefined || !this.#isInformed) return;
     const { directory } = this.#reader;
     const allocations = this.#notable;
-    const hosts = [...this.peers.map((peer) => peer.underlayAddress), ...this.#natsAddresses];
+    const [own, all] = [ownForwards(allocations, directory), clusterForwards(directory)];
+    const forwards =
+      own.length > 0 ||
+      directory.connectivity.entry ||
+      directory.containers.values().some(({ networking }) => networking);
+    const forwards6 =
+      HAS_IPV6 && directory.notable.values().some(({ addresses }) => addresses?.lan?.address6);
+    const families = [...(forwards ? ["ip" as const] : []), ...(forwards6 ? ["ip6" as const] : [])];
+    await this.#forwarding.claim(families);
+    const peers = this.peers.map((peer) => peer.underlayAddress);
     const present = hostInterfaces();
     const links = new Map(this.#links.entries().filter(([, name]) => present.has(name)));
     const view = {
@@ -446,11 +494,12 @@ export class HostNetwork implements Disposable {
       directory,
       allocations,
       links,
-      hosts,
+      peers,
+      hosts: [...peers, ...this.#natsAddresses],
+      guards: this.#forwarding.guards,
       listening: this.#listening,
-      vni: this.#orders?.network?.vni ?? 0,
+      vni: this.#vni,
     };
-    const [own, all] = [ownForwards(allocations, directory), clusterForwards(directory)];
     const isolated = directory.isolatedAddresses;
     await this.#filter.apply([
       hostTable(view, own, all),
@@ -463,17 +512,11 @@ export class HostNetwork implements Disposable {
     const [halfClosed, seconds] = [`/proc/sys/${HALF_CLOSED[0]}`, HALF_CLOSED[1]];
     if (Number(await readFile(halfClosed, "utf8")) < seconds) await writeFile(halfClosed, String(seconds));
     this.#filter.redirectDatagrams([...own, ...all], addressesOn);
-    const forwards =
-      own.length > 0 ||
-      directory.connectivity.entry ||
-      directory.containers.values().some(({ networking }) => networking);
     // These sysctls are safe only once the rules are in force.
-    const settings = [
-      ...(forwards ? [FORWARDING] : []),
-      ...([...own, ...all].some(isLoopback) ? [LOOPBACK_ROUTING] : []),
-    ];
+    this.#forwarding.turnOn(families);
+    const settings = [...own, ...all].some(isLoopback) ? [LOOPBACK_ROUTING] : [];
     for (const setting of settings) await writeFile(...setting);
-    this.#forwarding = settings;
+    this.#settings = settings;
   }
 
   #enlargeTables(): void {

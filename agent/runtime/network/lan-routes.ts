@@ -7,7 +7,6 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { networkInterfaces } from "node:os";
 
 import { macOfAddress, SERVICE_CIDR } from "../../../proto/contract/network.ts";
 import type { LanAddress } from "../../../proto/gen/godwit/v1/network.ts";
@@ -35,20 +34,10 @@ async function listed(...words: string[]): Promise<Record<string, string>[]> {
   return JSON.parse(stdout || "[]") as Record<string, string>[];
 }
 
-const SETTINGS6 = "/proc/sys/net/ipv6";
-
-function forwardIpv6(): void {
-  const read = (path: string): string => readFileSync(`${SETTINGS6}/conf/${path}`, "utf8").trim();
-  const write = (path: string, value: number): void => writeFileSync(`${SETTINGS6}/conf/${path}`, `${value}`);
-  write(`${BRIDGE}/disable_ipv6`, 0);
-  write("all/proxy_ndp", 1);
-  if (read("all/forwarding") === "1") return;
-  // With forwarding on, a host ignores router advertisements and loses its default route, unless accept_ra is 2.
-  for (const [name, addresses = []] of Object.entries(networkInterfaces()))
-    if (name !== BRIDGE && addresses.some(({ family }) => family === "IPv6"))
-      if (read(`${name}/accept_ra`) === "1" && read(`${name}/forwarding`) === "0")
-        write(`${name}/accept_ra`, 2);
-  write("all/forwarding", 1);
+/** forwarding/forwarding.ts turns on the forwarding itself. */
+function allowIpv6(): void {
+  writeFileSync(`/proc/sys/net/ipv6/conf/${BRIDGE}/disable_ipv6`, "0");
+  writeFileSync("/proc/sys/net/ipv6/conf/all/proxy_ndp", "1");
 }
 
 export class LanRoutes {
@@ -91,7 +80,7 @@ export class LanRoutes {
     // By default, the kernel delays proxy ARP and NDP replies by up to 0.8 s.
     for (const { address, external } of answered)
       writeFileSync(`/proc/sys/net/ipv${isIP(address)}/neigh/${external}/proxy_delay`, "0");
-    if (neighbours.size > 0) forwardIpv6();
+    if (neighbours.size > 0) allowIpv6();
     const [oldRoutes, oldProxies] = await Promise.all([
       // With all tables, ip lists both IPv4 and IPv6.
       listed("route", "show", "table", "all", "dev", BRIDGE),

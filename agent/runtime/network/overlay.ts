@@ -25,7 +25,7 @@ import { floodedHosts } from "./survey.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 
 /** Size of the outer Ethernet, IPv4, UDP and VXLAN headers. */
-const VXLAN_OVERHEAD_BYTES = 50;
+export const VXLAN_OVERHEAD_BYTES = 50;
 /** Number of a routing table, and the priority of its rule. */
 export const HAIRPIN_TABLE = 4788;
 /** The kernel disables IPv6 on an interface with a smaller MTU. */

@@ -5,13 +5,15 @@ import { isName } from "../../../proto/contract/ids.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import type {
-  ConnectivitySet,
-  Entry,
-  EntryMoved,
-  NetworkCreated,
-  NetworkRemoved,
-  NetworkShared,
+import {
+  type ConnectivitySet,
+  EncryptionStage,
+  type EncryptionStaged,
+  type Entry,
+  type EntryMoved,
+  type NetworkCreated,
+  type NetworkRemoved,
+  type NetworkShared,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import type { ContainerSpec, Membership } from "../../../proto/gen/godwit/v1/spec.ts";
 import { checkMembership, checkNetwork, isLan } from "../../../proto/settings/check/networks.ts";
@@ -121,7 +123,7 @@ const changedEntry = (cluster: Cluster, wish: Membership): Entry | undefined => 
 };
 
 /** A node that cannot encrypt would be cut off from the others. */
-const encryptionCheck = ({ state }: Cluster): Outcome => {
+export const encryptionCheck = ({ state }: Cluster): Outcome => {
   const unable = Object.keys(state.nodes)
     .filter((name) => state.nodes[name]?.info?.features.includes(Feature.encryption) !== true)
     .sort();
@@ -142,11 +144,24 @@ export const connectivitySet = (cluster: Cluster, change: ConnectivitySet): Outc
   // Containers may have waited for a node that can encrypt.
   if (change.encryption === false)
     for (const name of Object.keys(cluster.state.nodes)) cluster.news.freed.add(name);
+  const chosen = change.encryption === false && change.declines ? EncryptionStage.DECLINED : undefined;
+  const stage = change.encryption === undefined ? before?.stage : chosen;
   cluster.state.connectivity = {
     ...(encryption === true && { encryption }),
+    ...(stage !== undefined && { stage }),
     isolation: isolation ?? before?.isolation ?? false,
     entry: entry === undefined ? before?.entry : changedEntry(cluster, entry),
   };
+  cluster.relisted.connectivity = true;
+  return undefined;
+};
+
+export const encryptionStaged = (cluster: Cluster, { stage }: EncryptionStaged): Outcome => {
+  const before = cluster.state.connectivity;
+  if (before?.encryption === true || before?.stage === EncryptionStage.DECLINED)
+    return reject("refused", "encryption has been turned on or off meanwhile");
+  if (stage === EncryptionStage.ON) return connectivitySet(cluster, { encryption: true, entry: undefined });
+  cluster.state.connectivity = { isolation: before?.isolation ?? false, entry: before?.entry, stage };
   cluster.relisted.connectivity = true;
   return undefined;
 };

@@ -1,6 +1,10 @@
 /** The events of networks and the entry address. */
 
-import { event, type Events } from "../event.ts";
+import { EncryptionStage } from "../../../proto/gen/godwit/v1/network.ts";
+import { event, type EventDraft, type Events } from "../event.ts";
+
+export const saysEncryptionOff = ({ kind, message }: EventDraft): boolean =>
+  kind === "network.changed" && message.includes("encryption off");
 
 export const events: Events = {
   networkCreated: ({ network }) => event("network.created", network?.name ?? "", network?.range),
@@ -19,6 +23,10 @@ export const events: Events = {
     ];
     return event("network.changed", "cluster", changes.filter(Boolean).join(", "));
   },
+  encryptionStaged: ({ stage }) =>
+    stage === EncryptionStage.ON
+      ? event("network.changed", "cluster", "encryption on, because it works between all hosts")
+      : [],
   entryMoved: ({ node }, { state }) =>
     event("entry.moved", state.connectivity?.entry?.lan?.address ?? "", `to ${node}`),
 };

@@ -14,7 +14,14 @@ import { command } from "../../plan/command.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
-import { connectivitySet, entryMoved, networkCreated, networkRemoved, networkShared } from "./commands.ts";
+import {
+  connectivitySet,
+  encryptionStaged,
+  entryMoved,
+  networkCreated,
+  networkRemoved,
+  networkShared,
+} from "./commands.ts";
 import { events } from "./events.ts";
 
 /** A private network that specifies no range gets one of these. */
@@ -51,7 +58,9 @@ export class NetworkOperations extends Operations {
 
   async set(change: ConnectivitySet): Promise<void> {
     if (change.entry?.network) checkMembership(change.entry);
-    await this.propose(command("connectivitySet", change));
+    await this.propose(
+      command("connectivitySet", { ...change, declines: change.encryption === false || undefined }),
+    );
   }
 
   /** Lists the containers with an address in the network, in the order of their addresses. */
@@ -70,7 +79,7 @@ export class NetworkOperations extends Operations {
 }
 
 export const networks = {
-  commands: { connectivitySet, entryMoved, networkCreated, networkRemoved, networkShared },
+  commands: { connectivitySet, encryptionStaged, entryMoved, networkCreated, networkRemoved, networkShared },
   events,
   Operations: NetworkOperations,
 };

@@ -14,6 +14,8 @@ const VIEW = {
   allocations: [],
   links: new Map(),
   hosts: [],
+  peers: [],
+  guards: {},
   listening: [],
   vni: 1,
 };
@@ -57,4 +59,17 @@ test("a port at 127.0.0.1 leads the host's programs to the container, and opens 
   await wire.send(wire.host, "10.80.0.2", "to another address");
   await expect.poll(() => host.heard).toEqual(["without rules", "to another address"]);
   await expect.poll(() => container.heard).toEqual(["to the port"]);
+});
+
+test("the tunnel port takes packets only from the cluster's hosts", async () => {
+  await using wire = await TestWire.make();
+  await wire.ip(wire.host, ["link set lo up", "link set inner master br0", "addr add 10.80.0.2/24 dev br0"]);
+  await using host = await wire.listen(wire.host);
+  // The fifth to seventh byte are the VNI.
+  const view = { ...VIEW, peers: ["10.80.0.1"], hosts: ["10.80.0.1", ADDRESS], vni: 0x564e49 };
+  const input = creationOf(hostTable(view, [], [])).replaceAll(`${PORTS.vxlan}`, "5000");
+  await mustRun("ip", ["netns", "exec", wire.host, "nft", "-f", "-"], { input });
+  await wire.send(wire.inside, "10.80.0.2", "....VNI of a stranger", "of another tunnel");
+  await wire.send(wire.far, "10.80.0.2", "....VNI of a host");
+  await expect.poll(() => host.heard).toEqual(["of another tunnel", "....VNI of a host"]);
 });

@@ -10,15 +10,16 @@ import {
   NODE_CIDR,
   RESOLVER_ADDRESS,
   SERVICE_CIDR,
+  usesWireGuard,
 } from "../../../../proto/contract/network.ts";
-import { BRIDGE, HAIRPIN_OUT, WIREGUARD } from "../names.ts";
+import { BRIDGE, HAIRPIN_OUT, HOST_TABLE } from "../names.ts";
 import { QUESTIONS_PER_SECOND } from "../resolver/rations.ts";
+import { forwardGuard } from "./forward-guard.ts";
 import { type Forward, forwardRules, portsOf, servingOf } from "./ports.ts";
 import { type Chain, chosenBy, oneOf, setOf, type Table } from "./table.ts";
+import { trialParts, tunnelFilter, untrackedTunnel } from "./tunnel-rules.ts";
 import type { HostView } from "./view.ts";
 import { PORTS } from "../../../../proto/contract/ports.ts";
-
-export const HOST_TABLE = "godwit-publish";
 
 const FROM = `iifname "${BRIDGE}"`;
 const TO = `oifname "${BRIDGE}"`;
@@ -34,10 +35,6 @@ const HOSTS_OWN = [
 ].join(", ");
 const FIRST_EPHEMERAL_PORT = 32_768;
 
-const isTunnel = (vni: number): string => `udp dport ${PORTS.vxlan} @th,96,24 ${vni}`;
-/** VXLAN uses another source port for each inner connection, so conntrack would count every connection twice. */
-const untrackedTunnel = ({ vni }: HostView): string => `${isTunnel(vni)} notrack accept`;
-
 /** Every packet passes these rules. Address matches come first, because nftables evaluates them inline. */
 const early = ({ nodeAddress }: HostView): string[] => [
   // For ports at 127.0.0.1, the bridge has route_localnet. It must not open the host's loopback to containers.
@@ -52,12 +49,8 @@ const early = ({ nodeAddress }: HostView): string[] => [
   `ip saddr @lan ip daddr != ${RESOLVER_ADDRESS} fib daddr type != local notrack`,
 ];
 
-/** These rules hold even when WireGuard does not work, so that a fault never lets a packet out in the clear. */
-const unencrypted = ({ directory, vni }: HostView, side: "iifname" | "oifname"): string[] =>
-  directory.connectivity.encryption ? [`${isTunnel(vni)} ${side} != "${WIREGUARD}" drop`] : [];
-
 const arriving = ({ directory, nodeAddress }: HostView): string[] => [
-  ...(directory.connectivity.encryption ? [`udp dport ${PORTS.wireGuard} accept`] : []),
+  ...(usesWireGuard(directory.connectivity) ? [`udp dport ${PORTS.wireGuard} accept`] : []),
   `${FROM} ip daddr ${RESOLVER_ADDRESS} ${TCP_OR_UDP} th dport 53 dnat to ${nodeAddress}:${PORTS.resolver}`,
   `${LOCAL} jump own_ports`,
   `${LOCAL} ${TCP_OR_UDP} ${HAS_LISTENER} accept`,
@@ -99,7 +92,7 @@ const OPENING =
   "ipv4_addr . inet_service . ipv4_addr . inet_service; flags dynamic, timeout; timeout 70s; size 65536";
 
 const OUTWARDS = [
-  // The VXLAN port accepts packets from any sender, and the inner packets may have spoofed addresses.
+  // The packet would arrive with this host's address, and its inner packet may have any.
   `udp dport ${PORTS.vxlan} drop`,
   // Cloud metadata services, which hand out the host's credentials, are in this range.
   "ip daddr 169.254.0.0/16 reject",
@@ -164,7 +157,7 @@ function serviceChains({ directory }: HostView): (readonly [name: string, Chain,
   });
 }
 
-function addressSets({ allocations, directory, hosts, links }: HostView) {
+function addressSets({ allocations, directory, hosts, links, peers }: HostView) {
   const all = [...directory.notable.values()];
   const lan = [...all.map(({ addresses }) => addresses?.lan), directory.connectivity.entry?.lan];
   const here = [...links.keys()].flatMap((id) => directory.containers.get(id) ?? []);
@@ -176,6 +169,7 @@ function addressSets({ allocations, directory, hosts, links }: HostView) {
   ];
   return {
     hosts,
+    peers,
     lan: lan.flatMap((one) => one?.address ?? []),
     outbound: outbound.flatMap(({ address, addresses }) => [address, addresses?.lan?.address ?? []].flat()),
     without_gateway: withoutGateway.map(({ address }) => withoutPrefix(address)),
@@ -186,10 +180,12 @@ export const isLoopback = ({ port }: Forward): boolean => isLoopbackPort(port);
 
 export function hostTable(view: HostView, own: readonly Forward[], all: readonly Forward[]): Table {
   const services = serviceChains(view);
+  const trial = trialParts(view);
   return {
     name: `ip ${HOST_TABLE}`,
     sets: new Map([
       ...Object.entries(addressSets(view)).map(([name, one]) => [name, setOf("ipv4_addr", one)] as const),
+      ...trial.sets,
       ["askers", setOf("ipv4_addr; flags dynamic, timeout; timeout 10s; size 8192", [])],
       ["opening", setOf(OPENING, [])],
       ["listening", setOf("inet_proto . inet_service", view.listening)],
@@ -213,9 +209,11 @@ export function hostTable(view: HostView, own: readonly Forward[], all: readonly
       ["through", { hook: "filter hook forward priority filter", rules: THROUGH }],
       [
         "entering",
-        { hook: "filter hook input priority filter", rules: [...unencrypted(view, "iifname"), ...ENTERING] },
+        { hook: "filter hook input priority filter", rules: [...tunnelFilter(view, "in"), ...ENTERING] },
       ],
-      ["sending", { hook: "filter hook output priority filter", rules: unencrypted(view, "oifname") }],
+      ["sending", { hook: "filter hook output priority filter", rules: tunnelFilter(view, "out") }],
+      ...trial.chains,
+      ...forwardGuard(view.guards.ip),
       ["outwards", { rules: OUTWARDS }],
       ["to_hosts", { rules: toHosts(view) }],
       ["own_ports", { rules: forwardRules(own.filter((one) => !isLoopback(one))) }],

@@ -2,8 +2,8 @@
 
 import { macOfAddress } from "../../../../proto/contract/network.ts";
 import { hexOf6, solicitedNodeOf } from "../../../model/addresses.ts";
-import { BRIDGE } from "../names.ts";
-import { HOST_TABLE } from "./host-table.ts";
+import { BRIDGE, HOST_TABLE } from "../names.ts";
+import { forwardGuard } from "./forward-guard.ts";
 import { portsOf } from "./ports.ts";
 import { type Chain, setOf, type Table } from "./table.ts";
 import type { HostView } from "./view.ts";
@@ -35,14 +35,14 @@ const THROUGH = [
   `iifname "${BRIDGE}" tcp flags & (syn | ack) == syn ip6 saddr != @outbound reject`,
 ];
 
-/** The table is empty while no container has such an address, because the host may lack IPv6. */
-export function lan6Table({ directory, links, nodeAddress }: HostView): Table {
+/** The table is empty until a container has such an address, because the host may lack IPv6. Forwarding stays on after the last one. */
+export function lan6Table({ directory, guards, links, nodeAddress }: HostView): Table {
   const name = `ip6 ${HOST_TABLE}`;
   const all = [...directory.notable.values()].flatMap((container) => {
     const address = container.addresses?.lan?.address6;
     return address === undefined ? [] : { address, container };
   });
-  if (all.length === 0) return { name, sets: new Map(), chains: new Map() };
+  if (all.length === 0) return { name, sets: new Map(), chains: new Map(forwardGuard(guards.ip6)) };
   const here = all.filter(({ container }) => links.has(container.id));
   const addressSet = (some: typeof all) =>
     setOf(
@@ -72,6 +72,7 @@ export function lan6Table({ directory, links, nodeAddress }: HostView): Table {
         "solicited",
         { rules: [`ip6 daddr @lan ${WITHOUT_BRIDGE}`, ...here.flatMap(({ address }) => solicited(address))] },
       ],
+      ...forwardGuard(guards.ip6),
       ["early", { hook: "filter hook prerouting priority raw", rules: early(nodeAddress) }],
       ["through", { hook: "filter hook forward priority filter", rules: THROUGH }],
       [

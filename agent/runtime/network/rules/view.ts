@@ -2,6 +2,7 @@
 
 import type { DesiredAllocation } from "../../../../proto/gen/godwit/v1/agent.ts";
 import type { Directory } from "../../../../proto/contract/directory-reader.ts";
+import type { Guards } from "../forwarding/forwarding.ts";
 
 export interface HostView {
   /** This node's address on the container network, without prefix length. */
@@ -12,6 +13,9 @@ export interface HostView {
   readonly links: ReadonlyMap<string, string>;
   /** Addresses of all nodes and nats-servers on the hosts' own network. */
   readonly hosts: readonly string[];
+  /** Addresses of all nodes, which alone may use the tunnel. */
+  readonly peers: readonly string[];
+  readonly guards: Guards;
   /** Ports on which programs of this host listen, such as "tcp . 22". */
   readonly listening: readonly string[];
   /** The tunnel's VNI, which distinguishes its packets from those of other VXLANs. */

@@ -20,7 +20,7 @@ import {
   NodeInfo,
   Standstill,
 } from "./log.ts";
-import { Addresses, DirectoryPosition, TranslatedConnections } from "./network.ts";
+import { Addresses, DirectoryPosition, EncryptionTrial, TranslatedConnections } from "./network.ts";
 import { SleepOrder, SleepReport } from "./sleep.ts";
 import {
   BlackoutStep,
@@ -395,6 +395,10 @@ export interface Report {
   /** Absent: none. */
   translated?:
     | TranslatedConnections
+    | undefined;
+  /** Absent: encryption is on or declined, or this agent takes no part in turning it on. */
+  encryptionTrial?:
+    | EncryptionTrial
     | undefined;
   /** When the host's certificate expires, or its copy of the authority's if that is earlier. Absent: it has none. */
   certificateExpiresAtMs?:
@@ -1074,6 +1078,7 @@ function createBaseReport(): Report {
     directory: undefined,
     entryId: undefined,
     translated: undefined,
+    encryptionTrial: undefined,
     certificateExpiresAtMs: undefined,
     leaving: undefined,
     hasJustBooted: undefined,
@@ -1186,6 +1191,9 @@ export const Report: MessageFns<Report> = {
     }
     if (message.translated !== undefined) {
       TranslatedConnections.encode(message.translated, writer.uint32(3218).fork()).join();
+    }
+    if (message.encryptionTrial !== undefined) {
+      EncryptionTrial.encode(message.encryptionTrial, writer.uint32(3226).fork()).join();
     }
     if (message.certificateExpiresAtMs !== undefined) {
       writer.uint32(12800).uint64(message.certificateExpiresAtMs);
@@ -1492,6 +1500,14 @@ export const Report: MessageFns<Report> = {
             message.translated = TranslatedConnections.decode(reader, reader.uint32());
             continue;
           }
+          case 403: {
+            if (tag !== 3226) {
+              break;
+            }
+
+            message.encryptionTrial = EncryptionTrial.decode(reader, reader.uint32());
+            continue;
+          }
           case 1600: {
             if (tag !== 12800) {
               break;
@@ -1655,6 +1671,11 @@ export const Report: MessageFns<Report> = {
         ? globalThis.String(object.entry_id)
         : undefined,
       translated: isSet(object.translated) ? TranslatedConnections.fromJSON(object.translated) : undefined,
+      encryptionTrial: isSet(object.encryptionTrial)
+        ? EncryptionTrial.fromJSON(object.encryptionTrial)
+        : isSet(object.encryption_trial)
+        ? EncryptionTrial.fromJSON(object.encryption_trial)
+        : undefined,
       certificateExpiresAtMs: isSet(object.certificateExpiresAtMs)
         ? globalThis.Number(object.certificateExpiresAtMs)
         : isSet(object.certificate_expires_at_ms)
@@ -1780,6 +1801,9 @@ export const Report: MessageFns<Report> = {
     if (message.translated !== undefined) {
       obj.translated = TranslatedConnections.toJSON(message.translated);
     }
+    if (message.encryptionTrial !== undefined) {
+      obj.encryptionTrial = EncryptionTrial.toJSON(message.encryptionTrial);
+    }
     if (message.certificateExpiresAtMs !== undefined) {
       obj.certificateExpiresAtMs = Math.round(message.certificateExpiresAtMs);
     }
@@ -1841,6 +1865,9 @@ export const Report: MessageFns<Report> = {
     message.entryId = object.entryId ?? undefined;
     message.translated = (object.translated !== undefined && object.translated !== null)
       ? TranslatedConnections.fromPartial(object.translated)
+      : undefined;
+    message.encryptionTrial = (object.encryptionTrial !== undefined && object.encryptionTrial !== null)
+      ? EncryptionTrial.fromPartial(object.encryptionTrial)
       : undefined;
     message.certificateExpiresAtMs = object.certificateExpiresAtMs ?? undefined;
     message.leaving = (object.leaving !== undefined && object.leaving !== null)

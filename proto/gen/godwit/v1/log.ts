@@ -59,6 +59,7 @@ import {
   Addresses,
   Connectivity,
   ConnectivitySet,
+  EncryptionStaged,
   EntryMoved,
   Network,
   NetworkCreated,
@@ -625,6 +626,7 @@ export interface Command {
     | { $case: "networkShared"; value: NetworkShared }
     | { $case: "connectivitySet"; value: ConnectivitySet }
     | { $case: "entryMoved"; value: EntryMoved }
+    | { $case: "encryptionStaged"; value: EncryptionStaged }
     | { $case: "hostInvited"; value: HostInvited }
     | { $case: "hostAdmitted"; value: HostAdmitted }
     | { $case: "bindingSet"; value: BindingSet }
@@ -2562,6 +2564,9 @@ export const Command: MessageFns<Command> = {
       case "entryMoved":
         EntryMoved.encode(message.command.value, writer.uint32(3226).fork()).join();
         break;
+      case "encryptionStaged":
+        EncryptionStaged.encode(message.command.value, writer.uint32(3234).fork()).join();
+        break;
       case "hostInvited":
         HostInvited.encode(message.command.value, writer.uint32(3362).fork()).join();
         break;
@@ -3547,6 +3552,14 @@ export const Command: MessageFns<Command> = {
             message.command = { $case: "entryMoved", value: EntryMoved.decode(reader, reader.uint32()) };
             continue;
           }
+          case 404: {
+            if (tag !== 3234) {
+              break;
+            }
+
+            message.command = { $case: "encryptionStaged", value: EncryptionStaged.decode(reader, reader.uint32()) };
+            continue;
+          }
           case 420: {
             if (tag !== 3362) {
               break;
@@ -4177,6 +4190,10 @@ export const Command: MessageFns<Command> = {
         ? { $case: "entryMoved", value: EntryMoved.fromJSON(object.entryMoved) }
         : isSet(object.entry_moved)
         ? { $case: "entryMoved", value: EntryMoved.fromJSON(object.entry_moved) }
+        : isSet(object.encryptionStaged)
+        ? { $case: "encryptionStaged", value: EncryptionStaged.fromJSON(object.encryptionStaged) }
+        : isSet(object.encryption_staged)
+        ? { $case: "encryptionStaged", value: EncryptionStaged.fromJSON(object.encryption_staged) }
         : isSet(object.hostInvited)
         ? { $case: "hostInvited", value: HostInvited.fromJSON(object.hostInvited) }
         : isSet(object.host_invited)
@@ -4477,6 +4494,8 @@ export const Command: MessageFns<Command> = {
       obj.connectivitySet = ConnectivitySet.toJSON(message.command.value);
     } else if (message.command?.$case === "entryMoved") {
       obj.entryMoved = EntryMoved.toJSON(message.command.value);
+    } else if (message.command?.$case === "encryptionStaged") {
+      obj.encryptionStaged = EncryptionStaged.toJSON(message.command.value);
     } else if (message.command?.$case === "hostInvited") {
       obj.hostInvited = HostInvited.toJSON(message.command.value);
     } else if (message.command?.$case === "hostAdmitted") {
@@ -5221,6 +5240,12 @@ export const Command: MessageFns<Command> = {
       case "entryMoved": {
         if (object.command?.value !== undefined && object.command?.value !== null) {
           message.command = { $case: "entryMoved", value: EntryMoved.fromPartial(object.command.value) };
+        }
+        break;
+      }
+      case "encryptionStaged": {
+        if (object.command?.value !== undefined && object.command?.value !== null) {
+          message.command = { $case: "encryptionStaged", value: EncryptionStaged.fromPartial(object.command.value) };
         }
         break;
       }

@@ -12,6 +12,84 @@ export const protobufPackage = "godwit.v1";
 
 export const protobufFileName = "godwit/v1/network.proto";
 
+export const EncryptionStage = {
+  UNSPECIFIED: "ENCRYPTION_STAGE_UNSPECIFIED",
+  /** TRYING - hosts send probes through WireGuard, and the tunnel in the clear */
+  TRYING: "ENCRYPTION_STAGE_TRYING",
+  /** SENDING - they send the tunnel through WireGuard, and still accept it in the clear */
+  SENDING: "ENCRYPTION_STAGE_SENDING",
+  /** ON - only in commands; it sets Connectivity.encryption */
+  ON: "ENCRYPTION_STAGE_ON",
+  /** DECLINED - an operator has turned encryption off */
+  DECLINED: "ENCRYPTION_STAGE_DECLINED",
+} as const;
+
+export type EncryptionStage = typeof EncryptionStage[keyof typeof EncryptionStage];
+
+export namespace EncryptionStage {
+  export type UNSPECIFIED = typeof EncryptionStage.UNSPECIFIED;
+  export type TRYING = typeof EncryptionStage.TRYING;
+  export type SENDING = typeof EncryptionStage.SENDING;
+  export type ON = typeof EncryptionStage.ON;
+  export type DECLINED = typeof EncryptionStage.DECLINED;
+}
+
+export function encryptionStageFromJSON(object: any): EncryptionStage {
+  switch (object) {
+    case 0:
+    case "ENCRYPTION_STAGE_UNSPECIFIED":
+      return EncryptionStage.UNSPECIFIED;
+    case 1:
+    case "ENCRYPTION_STAGE_TRYING":
+      return EncryptionStage.TRYING;
+    case 2:
+    case "ENCRYPTION_STAGE_SENDING":
+      return EncryptionStage.SENDING;
+    case 3:
+    case "ENCRYPTION_STAGE_ON":
+      return EncryptionStage.ON;
+    case 4:
+    case "ENCRYPTION_STAGE_DECLINED":
+      return EncryptionStage.DECLINED;
+    default:
+      throw new globalThis.Error("Unrecognized enum value " + object + " for enum EncryptionStage");
+  }
+}
+
+export function encryptionStageToJSON(object: EncryptionStage): string {
+  switch (object) {
+    case EncryptionStage.UNSPECIFIED:
+      return "ENCRYPTION_STAGE_UNSPECIFIED";
+    case EncryptionStage.TRYING:
+      return "ENCRYPTION_STAGE_TRYING";
+    case EncryptionStage.SENDING:
+      return "ENCRYPTION_STAGE_SENDING";
+    case EncryptionStage.ON:
+      return "ENCRYPTION_STAGE_ON";
+    case EncryptionStage.DECLINED:
+      return "ENCRYPTION_STAGE_DECLINED";
+    default:
+      throw new globalThis.Error("Unrecognized enum value " + object + " for enum EncryptionStage");
+  }
+}
+
+export function encryptionStageToNumber(object: EncryptionStage): number {
+  switch (object) {
+    case EncryptionStage.UNSPECIFIED:
+      return 0;
+    case EncryptionStage.TRYING:
+      return 1;
+    case EncryptionStage.SENDING:
+      return 2;
+    case EncryptionStage.ON:
+      return 3;
+    case EncryptionStage.DECLINED:
+      return 4;
+    default:
+      throw new globalThis.Error("Unrecognized enum value " + object + " for enum EncryptionStage");
+  }
+}
+
 /** A private network between containers, or addresses of the hosts' own LAN. */
 export interface Network {
   name: string;
@@ -89,7 +167,20 @@ export interface Connectivity {
     | Entry
     | undefined;
   /** The tunnel between hosts runs through WireGuard, and hosts neither send nor accept it in the clear. */
-  encryption?: boolean | undefined;
+  encryption?:
+    | boolean
+    | undefined;
+  /** Absent: encryption is on, or nobody has chosen and the cluster has not begun to turn it on by itself. */
+  stage?: EncryptionStage | undefined;
+}
+
+/** How far a host is in the stages before encryption. */
+export interface EncryptionTrial {
+  /** The stage that is in force on the host. */
+  stage: EncryptionStage;
+  /** The number of other nodes whose probes arrive, and the names of a few whose probes do not. */
+  heard: number;
+  unheard: string[];
 }
 
 /** ---- commands of the log ---- */
@@ -112,7 +203,16 @@ export interface NetworkShared {
 export interface ConnectivitySet {
   isolation?: boolean | undefined;
   entry: Membership | undefined;
-  encryption?: boolean | undefined;
+  encryption?:
+    | boolean
+    | undefined;
+  /** Set by the scheduler: the state remembers that encryption was turned off. */
+  declines?: boolean | undefined;
+}
+
+/** Refused once encryption is on or declined. */
+export interface EncryptionStaged {
+  stage: EncryptionStage;
 }
 
 export interface EntryMoved {
@@ -991,7 +1091,7 @@ export const Entry: MessageFns<Entry> = {
 };
 
 function createBaseConnectivity(): Connectivity {
-  return { isolation: false, entry: undefined, encryption: undefined };
+  return { isolation: false, entry: undefined, encryption: undefined, stage: undefined };
 }
 
 export const Connectivity: MessageFns<Connectivity> = {
@@ -1004,6 +1104,9 @@ export const Connectivity: MessageFns<Connectivity> = {
     }
     if (message.encryption !== undefined) {
       writer.uint32(24).bool(message.encryption);
+    }
+    if (message.stage !== undefined) {
+      writer.uint32(32).int32(encryptionStageToNumber(message.stage));
     }
     return writer;
   },
@@ -1045,6 +1148,14 @@ export const Connectivity: MessageFns<Connectivity> = {
             message.encryption = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.stage = encryptionStageFromJSON(reader.int32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1062,6 +1173,7 @@ export const Connectivity: MessageFns<Connectivity> = {
       isolation: isSet(object.isolation) ? globalThis.Boolean(object.isolation) : false,
       entry: isSet(object.entry) ? Entry.fromJSON(object.entry) : undefined,
       encryption: isSet(object.encryption) ? globalThis.Boolean(object.encryption) : undefined,
+      stage: isSet(object.stage) ? encryptionStageFromJSON(object.stage) : undefined,
     };
   },
 
@@ -1076,6 +1188,9 @@ export const Connectivity: MessageFns<Connectivity> = {
     if (message.encryption !== undefined) {
       obj.encryption = message.encryption;
     }
+    if (message.stage !== undefined) {
+      obj.stage = encryptionStageToJSON(message.stage);
+    }
     return obj;
   },
 
@@ -1087,6 +1202,108 @@ export const Connectivity: MessageFns<Connectivity> = {
     message.isolation = object.isolation ?? false;
     message.entry = (object.entry !== undefined && object.entry !== null) ? Entry.fromPartial(object.entry) : undefined;
     message.encryption = object.encryption ?? undefined;
+    message.stage = object.stage ?? undefined;
+    return message;
+  },
+};
+
+function createBaseEncryptionTrial(): EncryptionTrial {
+  return { stage: EncryptionStage.UNSPECIFIED, heard: 0, unheard: [] };
+}
+
+export const EncryptionTrial: MessageFns<EncryptionTrial> = {
+  encode(message: EncryptionTrial, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.stage !== EncryptionStage.UNSPECIFIED) {
+      writer.uint32(8).int32(encryptionStageToNumber(message.stage));
+    }
+    if (message.heard !== 0) {
+      writer.uint32(16).uint32(message.heard);
+    }
+    for (const v of message.unheard) {
+      writer.uint32(26).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EncryptionTrial {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEncryptionTrial();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.stage = encryptionStageFromJSON(reader.int32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.heard = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.unheard.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EncryptionTrial {
+    return {
+      stage: isSet(object.stage) ? encryptionStageFromJSON(object.stage) : EncryptionStage.UNSPECIFIED,
+      heard: isSet(object.heard) ? globalThis.Number(object.heard) : 0,
+      unheard: globalThis.Array.isArray(object?.unheard) ? object.unheard.map((e: any) => globalThis.String(e)) : [],
+    };
+  },
+
+  toJSON(message: EncryptionTrial): unknown {
+    const obj: any = {};
+    if (message.stage !== EncryptionStage.UNSPECIFIED) {
+      obj.stage = encryptionStageToJSON(message.stage);
+    }
+    if (message.heard !== 0) {
+      obj.heard = Math.round(message.heard);
+    }
+    if (message.unheard?.length) {
+      obj.unheard = message.unheard;
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EncryptionTrial>): EncryptionTrial {
+    return EncryptionTrial.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EncryptionTrial>): EncryptionTrial {
+    const message = createBaseEncryptionTrial();
+    message.stage = object.stage ?? EncryptionStage.UNSPECIFIED;
+    message.heard = object.heard ?? 0;
+    message.unheard = object.unheard?.map((e) => e) || [];
     return message;
   },
 };
@@ -1329,7 +1546,7 @@ export const NetworkShared: MessageFns<NetworkShared> = {
 };
 
 function createBaseConnectivitySet(): ConnectivitySet {
-  return { isolation: undefined, entry: undefined, encryption: undefined };
+  return { isolation: undefined, entry: undefined, encryption: undefined, declines: undefined };
 }
 
 export const ConnectivitySet: MessageFns<ConnectivitySet> = {
@@ -1342,6 +1559,9 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
     }
     if (message.encryption !== undefined) {
       writer.uint32(24).bool(message.encryption);
+    }
+    if (message.declines !== undefined) {
+      writer.uint32(32).bool(message.declines);
     }
     return writer;
   },
@@ -1383,6 +1603,14 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
             message.encryption = reader.bool();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.declines = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1400,6 +1628,7 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
       isolation: isSet(object.isolation) ? globalThis.Boolean(object.isolation) : undefined,
       entry: isSet(object.entry) ? Membership.fromJSON(object.entry) : undefined,
       encryption: isSet(object.encryption) ? globalThis.Boolean(object.encryption) : undefined,
+      declines: isSet(object.declines) ? globalThis.Boolean(object.declines) : undefined,
     };
   },
 
@@ -1414,6 +1643,9 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
     if (message.encryption !== undefined) {
       obj.encryption = message.encryption;
     }
+    if (message.declines !== undefined) {
+      obj.declines = message.declines;
+    }
     return obj;
   },
 
@@ -1427,6 +1659,74 @@ export const ConnectivitySet: MessageFns<ConnectivitySet> = {
       ? Membership.fromPartial(object.entry)
       : undefined;
     message.encryption = object.encryption ?? undefined;
+    message.declines = object.declines ?? undefined;
+    return message;
+  },
+};
+
+function createBaseEncryptionStaged(): EncryptionStaged {
+  return { stage: EncryptionStage.UNSPECIFIED };
+}
+
+export const EncryptionStaged: MessageFns<EncryptionStaged> = {
+  encode(message: EncryptionStaged, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.stage !== EncryptionStage.UNSPECIFIED) {
+      writer.uint32(8).int32(encryptionStageToNumber(message.stage));
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EncryptionStaged {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEncryptionStaged();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.stage = encryptionStageFromJSON(reader.int32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): EncryptionStaged {
+    return { stage: isSet(object.stage) ? encryptionStageFromJSON(object.stage) : EncryptionStage.UNSPECIFIED };
+  },
+
+  toJSON(message: EncryptionStaged): unknown {
+    const obj: any = {};
+    if (message.stage !== EncryptionStage.UNSPECIFIED) {
+      obj.stage = encryptionStageToJSON(message.stage);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<EncryptionStaged>): EncryptionStaged {
+    return EncryptionStaged.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<EncryptionStaged>): EncryptionStaged {
+    const message = createBaseEncryptionStaged();
+    message.stage = object.stage ?? EncryptionStage.UNSPECIFIED;
     return message;
   },
 };
