@@ -23,5 +23,11 @@ export function componentsWithout<T extends ApplicationPart>(
   return components.filter((one) => !keys.has(componentKey(one)));
 }
 
+/** Whether the application is known to have this component for a mounted file or folder. */
+export const isBind = (
+  { binds }: { readonly binds?: { readonly parts: readonly ApplicationPart[] } | undefined },
+  { kind, name }: ApplicationPart,
+): boolean => binds?.parts.some((one) => one.kind === kind && one.name === name) === true;
+
 export const isChange = ({ action, adopted, service }: PartChange): boolean =>
   action !== "none" || adopted || (service?.volumes.length ?? 0) > 0;

@@ -71,5 +71,14 @@ export const volumeOrdersOf = (cluster: Cluster, node: string): VolumeOrders | u
       ),
   ]);
   const sorted = [...volumes].toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  return { list: sorted.map((volume) => orderFor(cluster, volume, node)) };
+  const binds = new Set(
+    (sorted.length > 0 ? Object.values(state.applications) : [])
+      .flatMap((one) => one.binds?.parts ?? [])
+      .flatMap(({ kind, name }) => (kind === "volume" ? name : [])),
+  );
+  const list = sorted.map((volume) => ({
+    ...orderFor(cluster, volume, node),
+    ...(binds.has(volume.name) && { isBind: true }),
+  }));
+  return { list };
 };

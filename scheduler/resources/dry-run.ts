@@ -29,6 +29,7 @@ function copyOf(cluster: Cluster): Cluster {
     ...cluster,
     state,
     relisted: nothingRelisted(),
+    touched: new Map(),
     severed: new Map(),
     unsettled: new Set(),
     settledGlobals: new Set(),

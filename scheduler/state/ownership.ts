@@ -1,6 +1,6 @@
 /** Says which application owns what. Records are replaced and never changed, so that a dry run can share them. */
 
-import { applicationKey, componentsWithout } from "../../proto/contract/applications.ts";
+import { applicationKey, componentKey, componentsWithout } from "../../proto/contract/applications.ts";
 import { projectInName, shortName } from "../../proto/contract/full-names.ts";
 import type { ApplicationPart, ApplicationRecord } from "../../proto/gen/godwit/v1/application.ts";
 import type { Cluster } from "./cluster.ts";
@@ -26,10 +26,12 @@ export function isReplicaVolume(volume: string, service: string, mount: string):
   return /^[1-9][0-9]*-(.+)$/.exec(shortName(volume).slice(prefix.length))?.[1] === mount;
 }
 
-/** Stores the record, or deletes it if it has no components. */
+/** Stores the record without the binds that it no longer owns, or deletes it if it has no components. */
 export function storeApplication({ state }: Pick<Cluster, "state">, record: ApplicationRecord): void {
+  const bound = new Set(record.binds?.parts.map(componentKey));
+  const binds = record.binds && { parts: record.parts.filter((one) => bound.has(componentKey(one))) };
   if (record.parts.length === 0) delete state.applications[applicationKey(record)];
-  else state.applications[applicationKey(record)] = record;
+  else state.applications[applicationKey(record)] = { ...record, ...(binds && { binds }) };
 }
 
 /**

@@ -16,7 +16,13 @@ const application = {
 
 export const applicationCommands = fc.oneof(
   fc
-    .record({ ...application, expectedVersion: fc.nat(2), down: fc.boolean(), requestId: fc.constant("") })
+    .record({
+      ...application,
+      expectedVersion: fc.nat(2),
+      down: fc.boolean(),
+      requestId: fc.constant(""),
+      binds: fc.option(fc.record({ parts: application.parts }), { nil: undefined }),
+    })
     .map((set) => command("applicationSet", set)),
   fc.record(application).map((dropped) => command("applicationPartsDropped", dropped)),
 );

@@ -1,6 +1,6 @@
 /** Plans, applies, prunes and takes down applications, with a real API and simulated agents. */
 
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { volumeSubject } from "../../proto/contract/subjects.ts";
@@ -27,6 +27,7 @@ import { planDocument, planLines } from "./describe-plan.ts";
 import { findApplication, prune, takeDown } from "./down.ts";
 import { type Application, type DeclaredVolume, EMPTY_APPLICATION } from "./model.ts";
 import { changesAnything, planApplication, type PlanOptions, refusalText, requestOf } from "./plan.ts";
+import { readApplication } from "./read.ts";
 
 let cluster: ApiCluster;
 let secured: SecuredApi;
@@ -408,6 +409,100 @@ test("a restore of definitions brings back who owns what, without claiming a str
   const source = { stored: { id: "1" }, definitions } as Source;
   await Array.fromAsync(restoreDefinitions(restoring, [source], { ofCluster: undefined, ofRepository: "" }));
   expect(await componentsOf("saved")).toEqual(["network front.saved"]);
+});
+
+async function composed(name: string, text: string): Promise<Application> {
+  const folder = `${cluster.folder}/${name}`;
+  await mkdir(folder, { recursive: true });
+  await writeFile(`${folder}/tls.key`, "private");
+  await writeFile(`${folder}/compose.yaml`, text);
+  const { application, mistakes } = await readApplication([folder], {});
+  expect(mistakes).toEqual([]);
+  return application;
+}
+const mounting = (name: string, ...mounts: string[]) =>
+  composed(
+    name,
+    `services: {db: {image: redis, scale: 0, configs: [motd], volumes: ${JSON.stringify(["named:/named", ...mounts])}}}
+volumes: {named: {}}
+configs: {motd: {content: hello}}`,
+  );
+const MOUNTS = ["./data:/data", "./tls.key:/tls.key:ro"];
+const reads = (api: ApiClient, project: string, name: string, version?: number): Promise<boolean> =>
+  api.call("readConfig", { project, name, config: true, version }).then(
+    () => true,
+    (error: unknown) => {
+      if (/mounted file/.test(String(error))) return false;
+      throw error;
+    },
+  );
+const takeAllDown = async (application: Application) =>
+  await takeDown(root, await findApplication(root, application), { ...progress, volumes: true });
+
+test("nobody reads a mounted file back, and mounted folders outlast every down", async () => {
+  const viewer = await clientOf("guest", "viewer:binds");
+  const application = await mounting("binds", ...MOUNTS);
+  await apply(application);
+  const { applications } = definitionsOf(cluster.scheduler.state());
+  expect(applications.find(({ name }) => name === "binds")?.binds?.parts).toHaveLength(2);
+  for (const api of [viewer, root])
+    expect([await reads(api, "binds", "tls.key"), await reads(api, "binds", "motd")]).toEqual([false, true]);
+
+  const lean = await apply(await mounting("binds"));
+  expect(await reads(viewer, "binds", "tls.key")).toBe(false);
+  await prune(root, await apply(lean.application, { prune: true }), progress);
+  expect(await reads(viewer, "binds", "tls.key", 1)).toBe(false);
+
+  await takeDown(root, await findApplication(root, application), progress);
+  expect(await takeAllDown(application)).toMatchObject({ left: [] });
+  const { name, parts, project, version } = await findApplication(root, application);
+  const request = { name, project, parts, expectedVersion: version, down: true };
+  expect((await root.call("pruneApplication", request)).left).toMatchObject([{ state: "in-use" }]);
+  expect(await componentsOf("binds")).toEqual(["volume data.binds"]);
+});
+
+test("an application of an earlier version may have mounts anywhere, until an apply that changes nothing else", async () => {
+  const viewer = await clientOf("visitor", "viewer:earlier");
+  const old = requestOf(await mounting("earlier", ...MOUNTS, "./former:/former"), {});
+  await root.call("applyApplication", { application: { ...old, binds: undefined }, claimOnly: false });
+  const application = await mounting("earlier", ...MOUNTS);
+  const now = { ...requestOf(application, {}), binds: undefined };
+  await root.call("applyApplication", { application: now, claimOnly: false });
+  expect(await reads(viewer, "earlier", "tls.key")).toBe(false);
+  await expect(takeAllDown(application)).rejects.toThrow(/apply it again first/);
+  expect(await componentsOf("earlier")).toContain("service db.earlier");
+
+  expect(changesAnything(await apply(application))).toBe(false);
+  expect([await reads(viewer, "earlier", "tls.key"), await reads(viewer, "earlier", "motd")]).toEqual([
+    false,
+    true,
+  ]);
+  await takeAllDown(application);
+  expect(await componentsOf("earlier")).toEqual(["volume data.earlier", "volume former.earlier"]);
+});
+
+test("a missing folder behind a link becomes no volume, but one that has its volume is left alone", async () => {
+  await mounting("linked");
+  await symlink(`${cluster.folder}/absent`, `${cluster.folder}/linked/disk`);
+  const application = await mounting("linked", "./disk/db:/data");
+  expect(await refusalsOf(application)).toEqual([expect.stringMatching(/disk.db is outside .* --waive/)]);
+  await apply({
+    ...application,
+    volumes: application.volumes.map((one) => ({ ...one, refusal: undefined })),
+  });
+  expect(await refusalsOf(application)).toEqual([]);
+});
+
+test("a service does not lose its routes because the consent to Traefik's labels is missing", async () => {
+  const labelled = (more: string) =>
+    composed(
+      "labelled",
+      `services: {web: {image: redis, scale: 0, labels: ["traefik.http.routers.r.rule=Host(\`labelled.org\`)"], ${more}}}`,
+    );
+  await apply(await labelled("x-godwit: {routes: [labelled.org]}"));
+  expect(await refusalsOf(await labelled(""))).toEqual([expect.stringContaining("--traefik-labels")]);
+  await apply(await labelled("x-godwit: {routes: []}"));
+  expect(await refusalsOf(await labelled(""))).toEqual([]);
 });
 
 test("secrets and quotas need their own rights, also in a plan", async () => {

@@ -1,7 +1,7 @@
 /** Removes components of an application: those that have left its files, or all. */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { componentKey, componentsWithout } from "../../proto/contract/applications.ts";
+import { componentKey, componentsWithout, isBind } from "../../proto/contract/applications.ts";
 import { projectsWith } from "../../proto/contract/rights.ts";
 import type {
   ApplicationInfo,
@@ -75,13 +75,27 @@ export async function findApplication(
   return await api.call("inspectApplication", { name, project: (own.length === 1 && own[0]) || name });
 }
 
+/**
+ * Lists what `takeDown` removes, apart from the volumes of replicas. Mounted files and folders always stay.
+ * @throws If volumes are to go, and the cluster does not know which of them those are.
+ */
+export function doomedOf(application: ApplicationInfo, volumes: boolean): ApplicationPartInfo[] {
+  const { binds, name, parts } = application;
+  if (volumes && binds === undefined && parts.some(({ kind }) => kind === "volume"))
+    throw new GodwitError(
+      "refused",
+      `${name} was applied by an earlier version, so it is not known which volumes hold mounted folders: apply it again first, or leave out --volumes and use "godwit volume rm"`,
+    );
+  return parts.filter((one) => one.kind !== "volume" || (volumes && !isBind(application, one)));
+}
+
 /** Removes all that the application owns, whatever its files say now. The volumes stay unless `volumes` is set. */
 export async function takeDown(
   api: ApiClient,
   application: ApplicationInfo,
   options: RemovalOptions & { readonly volumes?: boolean },
 ): Promise<Removal> {
-  const others = application.parts.filter(({ kind }) => kind !== "volume");
+  const others = doomedOf(application, options.volumes === true).filter(({ kind }) => kind !== "volume");
   const first = await remove(api, application, others, { ...options, down: true });
   if (options.volumes !== true || first.left.length > 0) return first;
   // The volumes of replicas are listed only now that their services are gone.
@@ -92,5 +106,8 @@ export async function takeDown(
   if (rest === undefined) return first;
   if (rest.state !== "down")
     throw new GodwitError("refused", `somebody has just applied ${rest.name} again, so its volumes stay`);
-  return await remove(api, rest, rest.parts, { ...options, down: true });
+  return await remove(api, rest, componentsWithout(rest.parts, rest.binds?.parts ?? []), {
+    ...options,
+    down: true,
+  });
 }

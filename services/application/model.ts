@@ -48,6 +48,8 @@ export interface Declared<Spec> {
   readonly place: Place;
   readonly imagePlace: Place;
   readonly build?: Build | undefined;
+  /** Traefik's labels would give the service routes, and nobody has consented to that. */
+  readonly withholdsRoutes?: boolean | undefined;
 }
 
 export interface Build {
@@ -90,6 +92,10 @@ export interface DeclaredVolume {
   readonly fillFrom: string | undefined;
   /** If true, each apply also copies later changes of `fillFrom` into the volume. */
   readonly follows?: boolean | undefined;
+  /** It stands for a mounted file or folder, as each volume that follows does; see Binds in application.proto. */
+  readonly bind?: boolean | undefined;
+  /** Says why the volume must not be created. If it exists, it is used. */
+  readonly refusal?: string | undefined;
   readonly place: Place;
 }
 
@@ -108,6 +114,8 @@ export interface DeclaredValue {
   readonly name: string;
   /** "external" means that the config or secret must already exist in the project. */
   readonly value: Buffer | "external";
+  /** The config stands for a mounted file, so it cannot be read back. */
+  readonly bind?: boolean | undefined;
   readonly place: Place;
 }
 

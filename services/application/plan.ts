@@ -15,6 +15,7 @@ import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { planBuilds, type PlannedBuild } from "./build/plan-builds.ts";
 import { askForPlan } from "./calls.ts";
+import { CONSENT } from "./compose/options.ts";
 import { earlierServices } from "./converted/earlier-services.ts";
 import { placeText } from "./findings.ts";
 import type { Application, DeclaredValue, Place } from "./model.ts";
@@ -104,6 +105,12 @@ export function requestOf(
     ),
     volumes: volumes.map((one) => ({ ...one, filled: one.fillFrom !== undefined })),
     values: [...configs.map(valueOf(true)), ...secrets.map(valueOf(false))],
+    binds: {
+      parts: [
+        ...volumes.flatMap((one) => (one.bind || one.follows ? { kind: "volume", name: one.name } : [])),
+        ...configs.flatMap((one) => (one.bind ? { kind: "config", name: one.name } : [])),
+      ],
+    },
   });
 }
 
@@ -132,6 +139,20 @@ function missingImage(application: Application, name: string): Refusal {
     ? '"godwit apply" builds it, on a machine that has its files'
     : '"godwit image pull" or "godwit image import" adds it';
   return { place: users[0]?.imagePlace, message: `there is no image ${name}: ${remedy}`, byRule: false };
+}
+
+/** Refuses what the files leave open only if it would take effect: an empty volume for a folder, or the end of routes. */
+function unconfirmed({ services, volumes }: Application, changes: readonly PartChange[]): Refusal[] {
+  return changes.flatMap(({ action, kind, name, service }) => {
+    const volume = volumes.find((one) => kind === "volume" && one.name === shortName(name));
+    if (volume?.refusal !== undefined && action === "create")
+      return { place: volume.place, message: volume.refusal, byRule: true };
+    const declared = services.find(({ spec }) => spec.name === shortName(name));
+    const [route] = service?.before?.template?.routing?.routes ?? [];
+    if (declared?.withholdsRoutes !== true || route === undefined) return [];
+    const message = `${name} serves ${route.host}, and Traefik's labels count only with consent: give it with ${CONSENT}, or end the routes with the service's x-godwit: {routes: []}`;
+    return { place: declared.place, message, byRule: true };
+  });
 }
 
 /** Asks the API for its plan, and adds the builds and the edits of volumes to that. */
@@ -203,6 +224,7 @@ export async function planApplication(
       message: one.message,
       byRule: one.code === "refused" || one.code === "exhausted",
     })),
+    ...unconfirmed(application, changes),
     ...built.refusals,
     ...unpullable.map((image) => missingImage(application, image.name)),
   ];

@@ -8,6 +8,7 @@ export interface ComposeFlags {
   readonly envFile?: readonly string[];
   readonly projectName?: string;
   readonly waive?: readonly string[];
+  readonly traefikLabels?: boolean;
 }
 
 const repeated = (text: string, before: readonly string[] = []): string[] => [...before, text];
@@ -28,7 +29,8 @@ export function addComposeFlags(command: Command, { deploys = true } = {}): Comm
     .option(
       "-p, --project-name <name>",
       "compose: the application's name (default: the file's, or its folder's)",
-    );
+    )
+    .option("--traefik-labels", "compose: let Traefik's labels become routes, which everybody can reach");
   return deploys
     ? command.option(
         "--waive <keys>",
@@ -42,5 +44,6 @@ export const composeOptions = (flags: ComposeFlags, { deploys = true } = {}): Co
   profiles: flags.profile,
   envFiles: flags.envFile,
   projectName: flags.projectName,
+  traefikLabels: flags.traefikLabels,
   waived: deploys ? flags.waive : [WAIVE_ALL],
 });

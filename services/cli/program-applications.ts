@@ -94,7 +94,7 @@ export function addApplicationVerbs(program: Command): void {
     .command("down")
     .description("remove all of an application but its volumes")
     .argument("[file...]", "its files and folders, or its name")
-    .option("-v, --volumes", "also remove its volumes", false)
+    .option("-v, --volumes", "also remove its volumes, except those of mounted files and folders", false)
     .option("--dry-run", "only show what would be removed", false)
     .option(TIMEOUT[0], "how long to wait for its containers to stop (default 30m)", TIMEOUT[2], TIMEOUT[3])
     .addOption(detachOption());

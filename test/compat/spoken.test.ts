@@ -32,6 +32,8 @@ const REWORDED = /: output\.\d+\.error was ".+", is ".+"$/;
 const CORRECTED: { readonly [release: string]: readonly RegExp[] } = {
   // It told the API, without being asked to, to give up a container's files with its host.
   v1: [/^godwit run .*Run\.spec\.failover was "FAILOVER_POLICY_AUTO", is missing$/],
+  // It published a service by its Traefik labels, without being asked to.
+  v4: [/ routed\.yaml: PlanApplication\.services\.1\.template\.routing was an object, is missing$/],
 };
 
 /** Without `--copies` the cluster's default holds, which is 1 in every release until an admin changes it. */

@@ -43,17 +43,6 @@ export const DIFFERENCES: readonly Difference[] = [
     allows: (now) => now.step.here?.includes(">settings") === true && mentions(now, "./settings") && REPLACED,
   },
   {
-    docker: "An empty mounted folder hides the image's files.",
-    godwit: "It gets them, with their owners, like a new volume.",
-    allows: only("folder-over-image", 1, /^Docker: .* \/store d|^Godwit: .* \/store.* 7:7/),
-  },
-  {
-    docker: "`down --volumes` leaves mounted files and folders alone.",
-    godwit:
-      "It removes their volumes too. What containers wrote there becomes [kept files](../data.md#kept-files).",
-    allows: only("folder-after-down-volumes", 2, /^Docker: .*\/upload /),
-  },
-  {
     docker: "Anonymous volumes, and those of an image, begin anew after `down` or a rename.",
     godwit: "They keep their files.",
     allows: ({ steps }) =>

@@ -2,6 +2,7 @@
 
 import { text } from "node:stream/consumers";
 
+import type { ApplicationInfo } from "../../proto/gen/godwit/v1/application.ts";
 import type { TestCluster } from "../e2e/cluster.ts";
 import type { Engine } from "./script.ts";
 
@@ -20,6 +21,11 @@ export const godwitEngine = (
     return code === 0;
   },
   down: (application, _, volumes) => cluster.cli(["down", application, ...(volumes ? ["--volumes"] : [])]),
+  async removeBinds(application) {
+    const applications = await cluster.json<ApplicationInfo[]>("app", "ls");
+    for (const { name } of applications.find((one) => one.name === application)?.binds?.parts ?? [])
+      await cluster.must("volume", "rm", "--now", name);
+  },
   async running(application) {
     const all = await cluster.json<{ name: string; state: string }[]>("ps");
     const own = all.filter(({ name, state }) => name.endsWith(`.${application}`) && state === "running");

@@ -138,6 +138,7 @@ export async function play(
   const folder = `${parent}/${name}`;
   await mkdir(folder);
   await using stack = new AsyncDisposableStack();
+  stack.defer(() => engine.removeBinds?.(name));
   stack.defer(async () => void (await engine.down(name, folder, true)));
   const playing = new Play(engine, name, folder);
   const seen: Facts[] = [];

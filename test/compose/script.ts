@@ -35,6 +35,8 @@ export interface Engine {
   /** Returns whether the command has succeeded. */
   up(application: string, folder: string, prune: boolean): Promise<boolean>;
   down(application: string, folder: string, volumes: boolean): Promise<unknown>;
+  /** Frees what `down` leaves of mounted folders, if they take room outside the application's folder. */
+  removeBinds?(application: string): Promise<void>;
   /** Returns names such as "web-1", each with the engine's own name for that container. */
   running(application: string): Promise<Map<string, string>>;
   act(action: "restart" | "stop", container: string): Promise<unknown>;

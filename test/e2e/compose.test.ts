@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => stack.disposeAsync());
 
-test.concurrent.each(["rename", "one-shot", "order"])(
+test.concurrent.each(["rename", "one-shot", "order", "folder-over-image"])(
   "the script %s shows what it does in Docker",
   async (name) => {
     const steps = writtenScripts()[name] ?? [];

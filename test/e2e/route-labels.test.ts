@@ -9,6 +9,7 @@ import { TestCluster } from "./cluster.ts";
 import { imagePath } from "./image-path.ts";
 
 const COMPOSE = `name: app
+x-godwit: {traefikLabels: true}
 services:
   web:
     image: python

@@ -72,14 +72,17 @@ function isStillEmpty({ files, order }: LocalVolume): boolean {
   return folder.readSync() === null;
 }
 
-/** Copies the image's folder into a new volume, with its owner and mode. Docker does so, and images rely on it. */
+/**
+ * Copies the image's folder into a new volume, with its owner and mode. Docker does so, and images rely on it.
+ * A mounted folder hides the image's instead.
+ */
 async function fillFromImage(
   volume: LocalVolume,
   { path }: VolumeMount,
   target: string,
   { paths, spec }: Container,
 ): Promise<void> {
-  if (statEntry(Buffer.from(paths.rootfs + path))?.isDirectory() === true) {
+  if (!volume.order.isBind && statEntry(Buffer.from(paths.rootfs + path))?.isDirectory() === true) {
     const [from, to] = [reachablePath(spec, paths, paths.rootfs) + path, reachablePath(spec, paths, target)];
     const [words, limit] = [["-a", `${from}/.`, to], { timeoutMs: COPY_MS }];
     if (hasUserNamespace(spec))

@@ -12,6 +12,7 @@ import { quoted } from "../../../proto/settings/invalid.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { storeApplication } from "../../state/ownership.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
+import { touchVolume } from "../../state/touched.ts";
 
 /** Every scheduler keeps all records in memory. */
 const MAX_OF_PROJECT = 1_000;
@@ -19,7 +20,8 @@ const MAX_COMPONENTS = 2_000;
 /** The longest names are those of secrets. */
 const MAX_NAME_LENGTH = 127;
 
-export const applicationSet = ({ state }: Cluster, set: ApplicationSet, { atMs }: ApplyContext): Outcome => {
+export const applicationSet = (cluster: Cluster, set: ApplicationSet, { atMs }: ApplyContext): Outcome => {
+  const { state } = cluster;
   const { down, expectedVersion, name, project, requestId } = set;
   const invalid = [name, project].find((one) => !isName(one));
   if (invalid !== undefined)
@@ -42,13 +44,21 @@ export const applicationSet = ({ state }: Cluster, set: ApplicationSet, { atMs }
     return reject("exhausted", `an application can have at most ${MAX_COMPONENTS} parts`);
   const taken = others.flatMap((other) => other.parts.map(componentKey)).filter((key) => parts.has(key));
   if (taken.length > 0) return reject("refused", `the ${taken.sort()[0]} belongs to another application`);
+  const binds = (set.binds ?? known?.binds) && {
+    parts: [known, set].flatMap((one) => one?.binds?.parts ?? []),
+  };
   storeApplication(
     { state },
     {
+      ...(binds && { binds }),
       ...{ name, project, parts: [...parts.values()], version: expectedVersion + 1 },
       ...{ createdAtMs: known?.createdAtMs ?? atMs, changedAtMs: atMs, down, requestId },
     },
   );
+  for (const bind of set.binds?.parts ?? []) {
+    const volume = bind.kind === "volume" ? state.volumes[bind.name] : undefined;
+    if (volume !== undefined) touchVolume(cluster, volume);
+  }
   return undefined;
 };
 

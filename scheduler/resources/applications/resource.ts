@@ -18,6 +18,11 @@ export class ApplicationOperations extends Operations {
     return this.context.takeRequestId() ?? "";
   }
 
+  /** `set` leaves out the binds while a scheduler runs that would drop them. */
+  get recordsBinds(): boolean {
+    return this.logVersion >= SINCE.v0_5;
+  }
+
   async set(set: ApplicationSet): Promise<void> {
     await this.record(command("applicationSet", set));
   }

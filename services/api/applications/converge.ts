@@ -13,6 +13,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { demand, may } from "../access/scope.ts";
 import { unseal } from "../secrets/seal.ts";
 import { SecretService } from "../service/secrets.ts";
+import { newBinds } from "./binds.ts";
 import { checkReplicaVolumes, isAdopted, versionOf } from "./ownership.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import { convergeVolumes } from "./volumes.ts";
@@ -75,7 +76,8 @@ export async function claim(pass: Pass, requestId: string): Promise<void> {
     .map(({ kind, name }) => ({ kind, name }));
   const expectedVersion = target.state().applications[applicationKey(wanted)]?.version ?? 0;
   const { name, project } = wanted;
-  await target.applications.set({ name, project, parts, expectedVersion, down: false, requestId });
+  const binds = newBinds(target.state(), wanted);
+  await target.applications.set({ name, project, parts, binds, expectedVersion, down: false, requestId });
 }
 
 async function setQuota(pass: Pass): Promise<void> {

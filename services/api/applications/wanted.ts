@@ -47,6 +47,8 @@ export interface Wanted {
   /** The containers of these services are replaced in any case. */
   readonly restarts: readonly string[];
   readonly rebuiltImages: readonly string[];
+  /** Undefined means that the client does not say. */
+  readonly binds: readonly ApplicationPart[] | undefined;
   readonly quota: SetProjectRequest | undefined;
   readonly networks: readonly Component<ApplicationNetwork>[];
   readonly values: readonly Component<ApplicationValue>[];
@@ -186,6 +188,9 @@ export function wantedOf(names: Names, request: ApplicationRequest): Wanted {
   return {
     ...{ name: request.name, project, adopt: request.adopt, quota: request.quota },
     keepsLeftovers: request.keepsLeftovers,
+    binds: request.binds?.parts
+      .slice(0, MAX_OTHERS)
+      .map(({ kind, name }) => ({ kind, name: kind === "volume" ? own(kind, name) : name })),
     rebuiltImages: request.rebuiltImages.slice(0, 2 * MAX_SERVICES_APPLIED),
     restarts: request.restarts.slice(0, MAX_SERVICES_APPLIED).map((name) => own("service", name)),
     networks: request.networks.map((one) => component("network", ownNetwork(one.name), one)),

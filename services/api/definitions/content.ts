@@ -4,11 +4,15 @@ import { applicationKey, componentKey } from "../../../proto/contract/applicatio
 import { derivedName, shortName } from "../../../proto/contract/full-names.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
 import { isVolume, volumeNameOf } from "../../../proto/contract/volumes.ts";
+import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.ts";
 import { Definitions, type DefinitionsInfo } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { Job } from "../../../proto/gen/godwit/v1/job.ts";
 import type { Project, Service } from "../../../proto/gen/godwit/v1/log.ts";
 import { Network } from "../../../proto/gen/godwit/v1/network.ts";
 import { type DeepReadonlyState, imageOf, refsOf, versionKey } from "../../../scheduler/mod.ts";
+
+const byKey = (parts: readonly ApplicationPart[]): ApplicationPart[] =>
+  parts.toSorted((a, b) => (componentKey(a) < componentKey(b) ? -1 : 1));
 
 export const FORMAT_VERSION = 1;
 
@@ -53,9 +57,10 @@ export function definitionsOf(state: DeepReadonlyState): Definitions {
     projects: inOrder(state.projects) as Project[],
     ingress: state.ingress?.settings,
     protections: [...(state.protections?.list ?? [])],
-    applications: inOrder(state.applications).map(({ down, name, parts, project }) => ({
+    applications: inOrder(state.applications).map(({ binds, down, name, parts, project }) => ({
       ...{ name, project, down },
-      parts: parts.toSorted((a, b) => (componentKey(a) < componentKey(b) ? -1 : 1)),
+      parts: byKey(parts),
+      binds: binds && { parts: byKey(binds.parts) },
     })),
     networks: inOrder(state.networks).map(definedNetwork),
     secrets: inOrder(state.secrets).map((secret) => ({ ...secret, version: 0, setAtMs: 0 })),

@@ -1,7 +1,12 @@
 /** Creates the definitions that the cluster lacks, each before those that need it. It changes none that exists. */
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
-import { applicationKey, componentKey, componentsWithout } from "../../../proto/contract/applications.ts";
+import {
+  applicationKey,
+  componentKey,
+  componentsWithout,
+  isBind,
+} from "../../../proto/contract/applications.ts";
 import { INGRESS_NAME } from "../../../proto/contract/ingress.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import type { ApplicationPart, ApplicationRecord } from "../../../proto/gen/godwit/v1/application.ts";
@@ -19,6 +24,7 @@ import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { isLan, ownerOf, refsOf, sameValue, versionKey } from "../../../scheduler/mod.ts";
 import { demand } from "../access/scope.ts";
+import { mayBeBind } from "../applications/binds.ts";
 import { seal } from "../secrets/seal.ts";
 import { definedNetwork, merged } from "./content.ts";
 import { replicaBackups } from "./replicas.ts";
@@ -80,13 +86,22 @@ function ofNetwork({ scheduler }: Restoring, saved: Network): Step {
   };
 }
 
-function ofSecret({ scheduler }: Restoring, saved: Secret, keys: Keys): Step {
+function ofSecret(restoring: Restoring, saved: Secret, keys: Keys, { definitions }: Source): Step {
+  const { scheduler } = restoring;
   const present = scheduler.state().secrets[secretKey(saved)];
   const value = valueOf(keys.ofRepository, saved);
   return {
     isSame: present && value !== undefined && valueOf(keys.ofCluster, present)?.equals(value) === true,
     async create() {
-      await scheduler.secrets.set(forCluster(saved, keys));
+      const secret = forCluster(saved, keys);
+      // Viewers could read a mounted file until its application owns it, so that comes first.
+      const part = { kind: kindOf(saved), name: saved.name };
+      const owner = definitions.applications.find(
+        ({ parts, project }) => project === saved.project && componentsWithout([part], parts).length === 0,
+      );
+      if (saved.config && owner !== undefined && (owner.binds === undefined || isBind(owner, part)))
+        await ofApplication(restoring, { ...owner, parts: [part] }, new Set()).create();
+      await scheduler.secrets.set(secret);
     },
   };
 }
@@ -133,7 +148,10 @@ function ofApplication(
     async create() {
       demand(project, "run");
       const set = { name, project, parts, expectedVersion: present?.version ?? 0, requestId: "" };
-      await scheduler.applications.set({ ...set, down: present?.down ?? down });
+      // Neither record may vouch for components of the other whose kind is not known.
+      const doubtful = { parts: parts.filter(({ kind }) => mayBeBind(kind)) };
+      const binds = present === undefined ? saved.binds : present.binds && (saved.binds ?? doubtful);
+      await scheduler.applications.set({ ...set, binds, down: present?.down ?? down });
       return missing
         .filter((one) => !parts.includes(one))
         .map((one) => `another ${componentKey(one)} exists, and is not made its part`);
@@ -175,7 +193,7 @@ export async function* restoreDefinitions(
       kindOf(saved),
       `${saved.project}/${saved.name}`,
       source,
-      ofSecret(restoring, saved, keys),
+      ofSecret(restoring, saved, keys, source),
     );
   for (const { name, saved, source } of services) {
     const present = restoring.scheduler.state().services[name]?.spec as ServiceSpec | undefined;

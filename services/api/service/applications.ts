@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import {
   applicationKey,
+  isBind,
   isChange,
   COMPONENT_KINDS,
   componentKey,
@@ -28,6 +29,7 @@ import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import { demand, may } from "../access/scope.ts";
 import { withAnonymousVolumes } from "../applications/anonymous.ts";
+import { newBinds } from "../applications/binds.ts";
 import { claim, converge } from "../applications/converge.ts";
 import { leftoversOf } from "../applications/leftovers.ts";
 import { versionOf } from "../applications/ownership.ts";
@@ -143,7 +145,7 @@ export class ApplicationService {
         await claim(pass, requestId);
       } else if (undone !== undefined)
         throw new GodwitError("not-found", `the ${componentKey(undone)} has to be imported first`);
-      else if (plan.changes.some(isChange) || (record !== undefined && this.#isOutdated(record)))
+      else if (plan.changes.some(isChange) || (record !== undefined && this.#isOutdated(record, wanted)))
         await converge(pass, requestId);
       await this.#dropMissing(
         wanted,
@@ -160,7 +162,9 @@ export class ApplicationService {
   }
 
   /** An outdated record is rewritten even by an apply that changes no component. */
-  #isOutdated(record: ApplicationRecord): boolean {
+  #isOutdated(record: ApplicationRecord, wanted: Wanted): boolean {
+    const scheduler = this.#scheduler;
+    if (scheduler.applications.recordsBinds && newBinds(scheduler.state(), wanted) !== undefined) return true;
     return record.down || record.parts.some((one) => this.#hasRolledBack(record, one));
   }
 
@@ -193,7 +197,10 @@ export class ApplicationService {
         if (this.#scheduler.state().services[service]?.removing === false)
           await this.#services.remove({ name: service }, dependents);
       for (const component of componentsWithout(doomed, missing))
-        await this.#remove(project, component, answer);
+        if (component.kind === "volume" && isBind(record, component)) {
+          const message = `the volume ${component.name} stands for a mounted file or folder: "godwit volume rm" removes it`;
+          answer.left.push({ ...component, state: "in-use", message });
+        } else await this.#remove(project, component, answer);
       return answer;
     });
   }
@@ -251,7 +258,8 @@ export class ApplicationService {
     const telling = parts.filter(
       (one) => down || one.state !== "rolled-back" || this.#hasRolledBack(record, one),
     );
-    return { name, project, version, createdAtMs, changedAtMs, parts, ...stateOf(telling, down) };
+    const binds = record.binds && { parts: [...record.binds.parts] };
+    return { name, project, version, createdAtMs, changedAtMs, parts, binds, ...stateOf(telling, down) };
   }
 
   #visible(): ApplicationRecord[] {

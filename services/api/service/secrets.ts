@@ -14,6 +14,7 @@ import {
 } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type DeepReadonlyState, type Operable, secretOf } from "../../../scheduler/mod.ts";
 import { projectFor, sight } from "../access/scope.ts";
+import { checkReadable } from "../applications/binds.ts";
 import { valueOf } from "../definitions/seal.ts";
 import { seal, unseal } from "../secrets/seal.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
@@ -73,7 +74,9 @@ export class SecretService {
 
   async readConfig(given: SecretRef): Promise<ConfigContent> {
     const ref = { ...own({ ...given, config: true }), version: given.version };
-    return { value: unseal(this.#sealKey, ref, this.#find(ref).sealed) };
+    const { sealed } = this.#find(ref);
+    checkReadable(this.#scheduler.state(), ref);
+    return { value: unseal(this.#sealKey, ref, sealed) };
   }
 
   async remove(given: SecretRef): Promise<SecretRef> {

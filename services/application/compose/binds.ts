@@ -33,6 +33,8 @@ const OF_THE_HOST =
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
 /** Most mounted files are settings, but a database of SQLite must have room to grow. */
 const FILE_VOLUME_BYTES = 2 ** 30;
+/** This waiver is apart from "volumes", so that whoever lets a folder be copied does not accept an empty one too. */
+const MISSING_FOLDERS = "missing-folders";
 const TOO_LARGE = `is larger than the ${formatBytes(MAX_SECRET_BYTES)} of a config`;
 
 export class Binds {
@@ -90,7 +92,22 @@ export class Binds {
       return this.#volume({ ...bind, settings }, local, title, "small");
     }
     this.#folders.set(local, { value, isWritten: this.#written.has(local) });
-    return this.#volume(bind, local, title, found.kind);
+    const isLacking =
+      found.kind === "missing" && files !== NO_FILES && bind.creates && !this.#isOwn(local, value);
+    const refusal =
+      isLacking && !value.report.waives(MISSING_FOLDERS)
+        ? `${value.owner}: ${source} is outside the application's folder, and does not exist on this machine: apply from the one that has it; with --waive ${MISSING_FOLDERS}, it becomes an empty volume`
+        : undefined;
+    return this.#volume(bind, local, title, found.kind, refusal);
+  }
+
+  /** Whether the path lies in the application's folder, or in that of an included file, and no link leads out of it. */
+  #isOwn(local: string, value: Value): boolean {
+    const real = (path: string): string =>
+      value.attempt(() => this.#declarations.files.realPath(path)) ?? path;
+    return [this.#folder, value.origin.file.folder ?? "/"].some(
+      (folder) => folder !== "/" && isWithin(real(local), real(folder)),
+    );
   }
 
   #config(
@@ -108,6 +125,7 @@ export class Binds {
     declarations.configs.claim(name, title, value, () => ({
       name,
       ...declarations.fileContent(local, value),
+      bind: true,
       place: value.place,
     }));
     if (!readOnly) value.remark(`${source} becomes the config ${name}, which the container cannot change`);
@@ -131,6 +149,7 @@ export class Binds {
     local: string,
     title: string,
     kind: "small" | "file" | "folder" | "missing",
+    refusal?: string,
   ): Mounted {
     const name = title === "./" ? "folder" : nameOfPath(title.replaceAll("../", "up/").replace(/^~/, "home"));
     this.#declarations.volumes.claim(name, title.replace(/(?<=..)\/+$/, ""), value, () => {
@@ -140,13 +159,15 @@ export class Binds {
         folder: `becomes the volume ${name}, to which each apply brings its changes`,
         missing: `is not on this machine, and becomes the new volume ${name}`,
       };
-      value.remark(`${source} ${remarks[kind]}`);
+      if (refusal === undefined) value.remark(`${source} ${remarks[kind]}`);
       return {
         name,
         external: false,
         ...settings,
         fillFrom: kind === "missing" ? undefined : local,
         follows: kind !== "missing" || undefined,
+        bind: kind === "missing" || undefined,
+        refusal,
         place: value.place,
       };
     });

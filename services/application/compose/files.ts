@@ -1,7 +1,7 @@
 /** The compose reader accesses local files only through this module. */
 
-import { readFileSync, statSync } from "node:fs";
-import { isAbsolute, join, relative, resolve } from "node:path";
+import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MAX_MANIFEST_BYTES } from "../../manifest/service.ts";
@@ -16,12 +16,14 @@ export type Found =
   | { readonly kind: "file"; readonly bytes: number; readonly access: Access }
   | { readonly kind: "folder" | "special" | "missing" };
 
-/** Paths are absolute. Both methods throw a GodwitError if the file cannot be read. */
+/** Paths are absolute. The methods throw a GodwitError if the file cannot be read. */
 export interface Files {
   /** "~" stands for this folder. */
   readonly home: string | undefined;
   look(path: string): Found;
   read(path: string): Buffer;
+  /** Follows the symbolic links in a path, which need not exist. */
+  realPath(path: string): string;
 }
 
 function attempt<T>(path: string, work: () => T): T {
@@ -32,6 +34,22 @@ function attempt<T>(path: string, work: () => T): T {
       cause,
     });
   }
+}
+
+/** As in Linux, a path has at most this many links. */
+const MAX_LINKS = 40;
+
+function realPath(given: string): string {
+  let links = 0;
+  const follow = (path: string): string => {
+    if (path === "/") return path;
+    const folder = follow(dirname(path));
+    const own = join(folder, basename(path));
+    if (lstatSync(own, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return own;
+    if ((links += 1) > MAX_LINKS) throw Object.assign(new Error("too many links"), { code: "ELOOP" });
+    return follow(resolve(folder, readlinkSync(own)));
+  };
+  return attempt(given, () => follow(given));
 }
 
 export const localFiles = (home: string | undefined): Files => ({
@@ -47,12 +65,14 @@ export const localFiles = (home: string | undefined): Files => ({
     return { kind: stats === undefined ? "missing" : stats.isDirectory() ? "folder" : "special" };
   },
   read: (path) => attempt(path, () => readFileSync(path)),
+  realPath,
 });
 
 /** Used for texts that somebody else has sent, which must not read local files. */
 export const NO_FILES: Files = {
   home: undefined,
   look: () => ({ kind: "missing" }),
+  realPath: (path) => path,
   read(path) {
     throw new GodwitError("invalid", `cannot read ${path}`);
   },

@@ -9,7 +9,12 @@ export interface ComposeOptions {
   readonly projectName?: string | undefined;
   /** If Godwit cannot support one of these keys, it ignores the key with a remark instead of failing. */
   readonly waived?: readonly string[] | undefined;
+  /** Traefik's labels become routes, even if the file does not ask for that. */
+  readonly traefikLabels?: boolean | undefined;
 }
+
+/** The two ways to let Traefik's labels become routes. No waiver does that. */
+export const CONSENT = "--traefik-labels, or x-godwit: {traefikLabels: true} at the top of the file";
 
 /** Waives every key. Commands that start nothing, such as `down`, use it. */
 export const WAIVE_ALL = "all";

@@ -65,6 +65,8 @@ function applicationOf(
     profiles,
     declarations,
     binds,
+    servesLabels:
+      top.within("x-godwit").get("traefikLabels").flag() === true || options.traefikLabels === true,
   });
   if (services.length + jobs.length === 0)
     top.get("services").mistake("no service is in an active profile; choose one with --profile");

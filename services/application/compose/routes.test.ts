@@ -1,8 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { routeText } from "../../../proto/settings/declared/routes.ts";
-import { type Project, project, web } from "./testing/project.ts";
+import { type Beside, type Project, project as unasked } from "./testing/project.ts";
 import { applicationText } from "./write.ts";
+
+const project = (text: string, beside?: Beside): Project => unasked(text, { ...beside, traefikLabels: true });
+const web = (keys: string): Project => project(`services: {web: {image: a, ${keys}}}`);
 
 const RULE = "http.routers.r.rule=Host(`a.org`)";
 const labels = (...all: string[]): string =>
@@ -21,6 +24,18 @@ test.each([
     [],
     true,
   ]);
+});
+
+test("labels need the consent of the file or the command, which no waiver or included file gives", () => {
+  const [text, consent] = [`services: {a: {image: a, ${labels(RULE)}}}\n`, "x-godwit: {traefikLabels: true}"];
+  expect(routesIn(unasked(text + consent))).toEqual(["a.org"]);
+  for (const read of [
+    unasked(text, { waived: ["all"] }),
+    unasked(`${text}include: [other.yaml]`, { files: { "other.yaml": consent } }),
+  ]) {
+    expect([routesIn(read), read.mistakes, read.services[0]?.withholdsRoutes]).toEqual([[], [], true]);
+    expect(read.said).toEqual([expect.stringMatching(/would serve a.org .* --traefik-labels/)]);
+  }
 });
 
 test("a router for HTTP and its twin are one route, which convert writes", () => {

@@ -1,9 +1,10 @@
 /** Completes the routes of a compose file's services with what the rest of the file says. */
 
 import { programOf } from "../../../proto/contract/image-name.ts";
-import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
+import type { ContainerSpec, Route } from "../../../proto/gen/godwit/v1/spec.ts";
 import { routePort } from "../../../proto/contract/routes.ts";
 import type { Declarations } from "./declarations.ts";
+import { CONSENT } from "./options.ts";
 import { givenLabels } from "./process.ts";
 import type { Section } from "./section.ts";
 import { traefikRoutes } from "./traefik.ts";
@@ -24,22 +25,39 @@ function hasOwnRoutes({ section }: Routable): boolean {
 const exposedPortsOf = (section: Section): string[] =>
   itemsOf(section.get("expose").tree).flatMap((item) => (item.kind === "text" ? item.text : []));
 
-function addLabelRoutes(services: readonly Routable[], { files }: Declarations): void {
+function labelRoutes(services: readonly Routable[], { files }: Declarations): [Routable, Route[]][] {
   const traefik = services.find(({ template }) => programOf(template.image) === "traefik");
   if (traefik !== undefined)
-    return traefik.section.get("image").remark("the file has its own Traefik, so no labels become routes");
+    return (
+      traefik.section.get("image").remark("the file has its own Traefik, so no labels become routes") ?? []
+    );
   const all = services.map((one) => ({ ...one, labels: givenLabels(one.section, files) }));
   const open = all.filter((one) => !hasOwnRoutes(one));
   const found = traefikRoutes(
     open.map(({ labels }) => labels),
     all.map(({ labels }) => labels),
   );
-  for (const [at, { template }] of open.entries())
-    if (found[at]?.[0] !== undefined) template.routing = { routes: found[at], fromLabels: true };
+  return open.flatMap((one, at) => (found[at]?.[0] === undefined ? [] : [[one, found[at]]]));
 }
 
-export function completeRoutes(services: readonly Routable[], declarations: Declarations): void {
-  addLabelRoutes(services, declarations);
+/**
+ * Labels need consent, because Traefik's own configuration may have guarded the service, and the file does not show that.
+ * @returns The templates that get no routes for lack of it.
+ */
+export function completeRoutes(
+  services: readonly Routable[],
+  declarations: Declarations,
+  servesLabels: boolean,
+): ContainerSpec[] {
+  const withheld: ContainerSpec[] = [];
+  for (const [{ section, template }, routes] of labelRoutes(services, declarations))
+    if (servesLabels) template.routing = { routes, fromLabels: true };
+    else {
+      withheld.push(template);
+      section.value.remark(
+        `Traefik's labels would serve ${routes[0]?.host} without any login that Traefik's own configuration adds, so they need ${CONSENT}`,
+      );
+    }
   for (const {
     section,
     template: { routing },
@@ -49,4 +67,5 @@ export function completeRoutes(services: readonly Routable[], declarations: Decl
       route.port = own.attempt(() => routePort(route, exposedPortsOf(section), routing?.fromLabels)) ?? 0;
       route.certificateSecret &&= declarations.value("secret", route.certificateSecret, own);
     }
+  return withheld;
 }

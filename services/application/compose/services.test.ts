@@ -312,6 +312,23 @@ volumes: {v: {}}`,
     ]);
   });
 
+  test.each([
+    ["./db", false],
+    ["/srv/My_Shop/db", false],
+    ["../db", true],
+    ["/srv/db", true],
+    ["~/db", true],
+    ["${DIR}/db", true],
+  ])("a missing %s is refused as a new volume: %s", (source, isRefused) => {
+    const refuses = (...waived: string[]): boolean =>
+      web(`volumes: ["${source}:/d"]`, { waived }).volumes[0]?.refusal !== undefined;
+    expect([refuses(), refuses("volumes"), refuses("missing-folders")]).toEqual([
+      isRefused,
+      isRefused,
+      false,
+    ]);
+  });
+
   test("configs and secrets are where Compose puts them", () => {
     const read = project(
       `services: {a: {image: a, configs: [c], secrets: [f, e, {source: x, target: key, uid: "7", mode: 0440}]}}

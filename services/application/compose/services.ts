@@ -39,6 +39,8 @@ export interface Surroundings {
   readonly profiles: readonly string[];
   readonly declarations: Declarations;
   readonly binds: Binds;
+  /** The file or the command consents to routes from Traefik's labels. */
+  readonly servesLabels: boolean;
 }
 
 interface Wish {
@@ -342,8 +344,11 @@ class Services {
         if (spec.template !== undefined) routable.push({ section: service.section, template: spec.template });
       }
     }
-    completeRoutes(routable, this.#around.declarations);
-    return { services, jobs };
+    const withheld = completeRoutes(routable, this.#around.declarations, this.#around.servesLabels);
+    const marked = services.map((one) =>
+      withheld.some((template) => template === one.spec.template) ? { ...one, withholdsRoutes: true } : one,
+    );
+    return { services: marked, jobs };
   }
 }
 

@@ -27,6 +27,7 @@ function workloadFields(all: Fields, build: Build | undefined): Fields {
 }
 
 const volumeFields = ({
+  bind,
   copies,
   external,
   fileSystem,
@@ -42,14 +43,15 @@ const volumeFields = ({
         fs: fileSystem,
         from: fillFrom,
         follow: follows,
+        bind,
       };
 
 const networkFields = ({ external, range, range6 }: DeclaredNetwork): Fields =>
   external ? EXTERNAL : { range: unlessEmpty(range), range6: unlessEmpty(range6) };
 
-function valueFields({ from, value }: SourcedValue, isSecret: boolean): Fields {
+function valueFields({ bind, from, value }: SourcedValue, isSecret: boolean): Fields {
   if (value === "external") return EXTERNAL;
-  if (from !== undefined && "file" in from) return from;
+  if (from !== undefined && "file" in from) return { ...from, bind };
   return isSecret ? { env: from?.environment } : { text: value.toString() };
 }
 

@@ -71,7 +71,8 @@ function volumeOf(map: MapReader) {
     fileSystem: map.choice("fs", Object.fromEntries(FILE_SYSTEMS.map((name) => [name, name]))),
     from: map.text("from", "the path of a folder or a file"),
     follows: map.flag("follow"),
-    external: externalOf(map, "volume", ["size", "copies", "fs", "from", "follow"]),
+    bind: map.flag("bind"),
+    external: externalOf(map, "volume", ["size", "copies", "fs", "from", "follow", "bind"]),
   };
 }
 
@@ -88,6 +89,7 @@ function networkOf(map: MapReader) {
 export interface ValueSource {
   readonly key: "file" | "env" | "text" | "external";
   readonly text: string;
+  readonly bind?: boolean | undefined;
 }
 
 /** A secret has no `text`, because application files belong in version control. */
@@ -101,8 +103,10 @@ function sourceOf(map: MapReader, kind: "config" | "secret"): ValueSource | unde
   const keys = Object.keys(given) as ValueSource["key"][];
   const [key, second] = keys.filter((one) => given[one] !== undefined);
   if (second !== undefined) map.report(second, `give only one of ${listOf(keys, "and")}`);
-  if (key !== undefined) return { key, text: given[key] ?? "" };
-  if (map.keys().every((one) => one === "external" && !map.hasProblemAt([one])))
+  const bind = kind === "config" ? map.flag("bind") : undefined;
+  if (bind && key === "external") map.report("bind", "bind: an external config is used as it is");
+  if (key !== undefined) return { key, text: given[key] ?? "", bind };
+  if (map.keys().every((one) => ["external", "bind"].includes(one) && !map.hasProblemAt([one])))
     map.report("external", `the ${kind} needs one of ${listOf(keys, "and")}`);
   return undefined;
 }

@@ -41,7 +41,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "volumes.*.fs": "its file system",
   "volumes.*.from": "a folder whose files it gets when it is created, or a single file",
   "volumes.*.follow":
-    "each apply also brings the [later changes](../compose.md#mounted-files-and-folders) of `from`",
+    "each apply also brings the [later changes](../compose.md#mounted-files-and-folders) of `from`; it implies `bind`",
+  "volumes.*.bind": "like a mounted folder, it outlasts `down --volumes` and gets no files of an image",
   "volumes.*.external": "it exists already, and the application does not change it",
   networks: "its private [networks](../networks.md) by name",
   "networks.*.range": "its addresses (default: a free /24)",
@@ -51,6 +52,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   "configs.*.file": "the file that has its content",
   "configs.*.env": "the variable of the command's environment that has its content",
   "configs.*.text": "its content",
+  "configs.*.bind": "besides one of the others: like a mounted file, it cannot be read back",
   "configs.*.external": "`godwit config set` has made it",
   secrets: "its [secrets](../secrets.md) by name, each with one of these keys",
   "secrets.*.file": "the file that has its value",

@@ -138,7 +138,7 @@ async function declaredValues(
     const source = body?.value;
     if (body === undefined || source === undefined) continue;
     const value = await reporting(body.map, source.key, () => values.value(input, source, isSecret));
-    if (value !== undefined) declared.push({ name, value, place });
+    if (value !== undefined) declared.push({ name, value, bind: source.bind, place });
   }
   return declared;
 }

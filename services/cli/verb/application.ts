@@ -1,11 +1,11 @@
 /** `down`, `app ls` and `app inspect`. */
 
 import { existsSync } from "node:fs";
-import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentKey, isBind } from "../../../proto/contract/applications.ts";
 import { isFullName } from "../../../proto/contract/full-names.ts";
 import type { ApplicationInfo, ApplicationPartInfo } from "../../../proto/gen/godwit/v1/application.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { findApplication, takeDown } from "../../application/down.ts";
+import { doomedOf, findApplication, takeDown } from "../../application/down.ts";
 import { describeFindings } from "../../application/findings.ts";
 import type { ReadOptions } from "../../application/input.ts";
 import { EMPTY_APPLICATION } from "../../application/model.ts";
@@ -126,7 +126,7 @@ export async function down(given: readonly string[], options: DownOptions): Prom
   using api = await connectApi(options.api);
   const info = await find(api, given, options);
   const isJson = options.output === "json";
-  const doomed = info.parts.filter(({ kind }) => options.volumes || kind !== "volume");
+  const doomed = doomedOf(info, options.volumes);
   if (options.dryRun) {
     if (!isJson) for (const component of doomed) say(`- ${componentKey(component)}: removed`);
     if (options.volumes) remark("notice: the volumes of its services' replicas would be removed too");
@@ -139,8 +139,12 @@ export async function down(given: readonly string[], options: DownOptions): Prom
   const { applications } = await api.call("listApplications", {});
   const kept = applications.find((one) => applicationKey(one) === applicationKey(info))?.parts ?? [];
   if (!isJson) say(`${info.name} is down`);
-  if (kept.length > 0)
+  const names = (ofBinds: boolean): string =>
+    kept.flatMap((one) => (isBind(info, one) === ofBinds ? one.name : [])).join(", ");
+  if (names(false) !== "")
     remark(
-      `notice: its volumes stay (${kept.map(({ name }) => name).join(", ")}); 'godwit down --volumes ${applicationKey(info)}' removes them`,
+      `notice: its volumes stay (${names(false)}); 'godwit down --volumes ${applicationKey(info)}' removes them`,
     );
+  if (names(true) !== "")
+    remark(`notice: its mounted files and folders stay (${names(true)}); 'godwit volume rm' removes them`);
 }

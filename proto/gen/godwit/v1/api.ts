@@ -41,6 +41,7 @@ import {
   ApplicationInfo,
   ApplicationPart,
   ApplicationRef,
+  Binds,
   ListApplicationsRequest,
   ListApplicationsResponse,
   PruneApplicationRequest,
@@ -1355,6 +1356,8 @@ export interface ApplicationRequest {
   keepsLeftovers: boolean;
   /** A plan assumes that these images get a new content. The API builds nothing: the client builds and imports them. */
   rebuiltImages: string[];
+  /** Names components of this request. Send it even if it is empty: otherwise viewers can read none of the configs. */
+  binds?: Binds | undefined;
 }
 
 /** An external component must exist. The application uses it without owning it. */
@@ -15540,6 +15543,7 @@ function createBaseApplicationRequest(): ApplicationRequest {
     filled: [],
     keepsLeftovers: false,
     rebuiltImages: [],
+    binds: undefined,
   };
 }
 
@@ -15583,6 +15587,9 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
     }
     for (const v of message.rebuiltImages) {
       writer.uint32(30962).string(v!);
+    }
+    if (message.binds !== undefined) {
+      Binds.encode(message.binds, writer.uint32(106).fork()).join();
     }
     return writer;
   },
@@ -15704,6 +15711,14 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
             message.rebuiltImages.push(reader.string());
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.binds = Binds.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -15747,6 +15762,7 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
         : globalThis.Array.isArray(object?.rebuilt_images)
         ? object.rebuilt_images.map((e: any) => globalThis.String(e))
         : [],
+      binds: isSet(object.binds) ? Binds.fromJSON(object.binds) : undefined,
     };
   },
 
@@ -15791,6 +15807,9 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
     if (message.rebuiltImages?.length) {
       obj.rebuiltImages = message.rebuiltImages;
     }
+    if (message.binds !== undefined) {
+      obj.binds = Binds.toJSON(message.binds);
+    }
     return obj;
   },
 
@@ -15814,6 +15833,7 @@ export const ApplicationRequest: MessageFns<ApplicationRequest> = {
     message.filled = object.filled?.map((e) => e) || [];
     message.keepsLeftovers = object.keepsLeftovers ?? false;
     message.rebuiltImages = object.rebuiltImages?.map((e) => e) || [];
+    message.binds = (object.binds !== undefined && object.binds !== null) ? Binds.fromPartial(object.binds) : undefined;
     return message;
   },
 };

@@ -20,6 +20,14 @@ export interface ApplicationPart {
 }
 
 /**
+ * The volumes and configs that stand for mounted files and folders of a compose file. Such a volume outlasts the
+ * application and never gets an image's files, and such a config cannot be read back.
+ */
+export interface Binds {
+  parts: ApplicationPart[];
+}
+
+/**
  * ---- state ----
  * A component belongs to at most one application. It is listed before it is created, and until it is removed. The record
  * goes with its last component.
@@ -36,6 +44,8 @@ export interface ApplicationRecord {
   down: boolean;
   /** Id of the request that made this version. Only that request may be repeated without a new plan. */
   requestId: string;
+  /** Absent: no apply has said which they are, so any volume or config may be one. */
+  binds?: Binds | undefined;
 }
 
 /** ---- commands of the log ---- */
@@ -48,6 +58,8 @@ export interface ApplicationSet {
   expectedVersion: number;
   down: boolean;
   requestId: string;
+  /** These are added to those that it has. A component stays one until it is removed. */
+  binds?: Binds | undefined;
 }
 
 /** The application gives up components that were never created. */
@@ -85,6 +97,8 @@ export interface ApplicationInfo {
   parts: ApplicationPartInfo[];
   createdAtMs: number;
   changedAtMs: number;
+  /** Absent: they are not known, because it was last applied by version 0.4 or earlier. */
+  binds?: Binds | undefined;
 }
 
 export interface ApplicationPartInfo {
@@ -198,8 +212,87 @@ export const ApplicationPart: MessageFns<ApplicationPart> = {
   },
 };
 
+function createBaseBinds(): Binds {
+  return { parts: [] };
+}
+
+export const Binds: MessageFns<Binds> = {
+  encode(message: Binds, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.parts) {
+      ApplicationPart.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Binds {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseBinds();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.parts.push(ApplicationPart.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): Binds {
+    return {
+      parts: globalThis.Array.isArray(object?.parts) ? object.parts.map((e: any) => ApplicationPart.fromJSON(e)) : [],
+    };
+  },
+
+  toJSON(message: Binds): unknown {
+    const obj: any = {};
+    if (message.parts?.length) {
+      obj.parts = message.parts.map((e) => ApplicationPart.toJSON(e));
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<Binds>): Binds {
+    return Binds.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Binds>): Binds {
+    const message = createBaseBinds();
+    message.parts = object.parts?.map((e) => ApplicationPart.fromPartial(e)) || [];
+    return message;
+  },
+};
+
 function createBaseApplicationRecord(): ApplicationRecord {
-  return { name: "", project: "", parts: [], version: 0, createdAtMs: 0, changedAtMs: 0, down: false, requestId: "" };
+  return {
+    name: "",
+    project: "",
+    parts: [],
+    version: 0,
+    createdAtMs: 0,
+    changedAtMs: 0,
+    down: false,
+    requestId: "",
+    binds: undefined,
+  };
 }
 
 export const ApplicationRecord: MessageFns<ApplicationRecord> = {
@@ -227,6 +320,9 @@ export const ApplicationRecord: MessageFns<ApplicationRecord> = {
     }
     if (message.requestId !== "") {
       writer.uint32(66).string(message.requestId);
+    }
+    if (message.binds !== undefined) {
+      Binds.encode(message.binds, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -308,6 +404,14 @@ export const ApplicationRecord: MessageFns<ApplicationRecord> = {
             message.requestId = reader.string();
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.binds = Binds.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -342,6 +446,7 @@ export const ApplicationRecord: MessageFns<ApplicationRecord> = {
         : isSet(object.request_id)
         ? globalThis.String(object.request_id)
         : "",
+      binds: isSet(object.binds) ? Binds.fromJSON(object.binds) : undefined,
     };
   },
 
@@ -371,6 +476,9 @@ export const ApplicationRecord: MessageFns<ApplicationRecord> = {
     if (message.requestId !== "") {
       obj.requestId = message.requestId;
     }
+    if (message.binds !== undefined) {
+      obj.binds = Binds.toJSON(message.binds);
+    }
     return obj;
   },
 
@@ -387,12 +495,13 @@ export const ApplicationRecord: MessageFns<ApplicationRecord> = {
     message.changedAtMs = object.changedAtMs ?? 0;
     message.down = object.down ?? false;
     message.requestId = object.requestId ?? "";
+    message.binds = (object.binds !== undefined && object.binds !== null) ? Binds.fromPartial(object.binds) : undefined;
     return message;
   },
 };
 
 function createBaseApplicationSet(): ApplicationSet {
-  return { name: "", project: "", parts: [], expectedVersion: 0, down: false, requestId: "" };
+  return { name: "", project: "", parts: [], expectedVersion: 0, down: false, requestId: "", binds: undefined };
 }
 
 export const ApplicationSet: MessageFns<ApplicationSet> = {
@@ -414,6 +523,9 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
     }
     if (message.requestId !== "") {
       writer.uint32(50).string(message.requestId);
+    }
+    if (message.binds !== undefined) {
+      Binds.encode(message.binds, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -479,6 +591,14 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
             message.requestId = reader.string();
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.binds = Binds.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -507,6 +627,7 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
         : isSet(object.request_id)
         ? globalThis.String(object.request_id)
         : "",
+      binds: isSet(object.binds) ? Binds.fromJSON(object.binds) : undefined,
     };
   },
 
@@ -530,6 +651,9 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
     if (message.requestId !== "") {
       obj.requestId = message.requestId;
     }
+    if (message.binds !== undefined) {
+      obj.binds = Binds.toJSON(message.binds);
+    }
     return obj;
   },
 
@@ -544,6 +668,7 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
     message.expectedVersion = object.expectedVersion ?? 0;
     message.down = object.down ?? false;
     message.requestId = object.requestId ?? "";
+    message.binds = (object.binds !== undefined && object.binds !== null) ? Binds.fromPartial(object.binds) : undefined;
     return message;
   },
 };
@@ -858,7 +983,17 @@ export const ListApplicationsResponse: MessageFns<ListApplicationsResponse> = {
 };
 
 function createBaseApplicationInfo(): ApplicationInfo {
-  return { name: "", project: "", version: 0, state: "", message: "", parts: [], createdAtMs: 0, changedAtMs: 0 };
+  return {
+    name: "",
+    project: "",
+    version: 0,
+    state: "",
+    message: "",
+    parts: [],
+    createdAtMs: 0,
+    changedAtMs: 0,
+    binds: undefined,
+  };
 }
 
 export const ApplicationInfo: MessageFns<ApplicationInfo> = {
@@ -886,6 +1021,9 @@ export const ApplicationInfo: MessageFns<ApplicationInfo> = {
     }
     if (message.changedAtMs !== 0) {
       writer.uint32(64).int64(message.changedAtMs);
+    }
+    if (message.binds !== undefined) {
+      Binds.encode(message.binds, writer.uint32(74).fork()).join();
     }
     return writer;
   },
@@ -967,6 +1105,14 @@ export const ApplicationInfo: MessageFns<ApplicationInfo> = {
             message.changedAtMs = longToNumber(reader.int64());
             continue;
           }
+          case 9: {
+            if (tag !== 74) {
+              break;
+            }
+
+            message.binds = Binds.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -999,6 +1145,7 @@ export const ApplicationInfo: MessageFns<ApplicationInfo> = {
         : isSet(object.changed_at_ms)
         ? globalThis.Number(object.changed_at_ms)
         : 0,
+      binds: isSet(object.binds) ? Binds.fromJSON(object.binds) : undefined,
     };
   },
 
@@ -1028,6 +1175,9 @@ export const ApplicationInfo: MessageFns<ApplicationInfo> = {
     if (message.changedAtMs !== 0) {
       obj.changedAtMs = Math.round(message.changedAtMs);
     }
+    if (message.binds !== undefined) {
+      obj.binds = Binds.toJSON(message.binds);
+    }
     return obj;
   },
 
@@ -1044,6 +1194,7 @@ export const ApplicationInfo: MessageFns<ApplicationInfo> = {
     message.parts = object.parts?.map((e) => ApplicationPartInfo.fromPartial(e)) || [];
     message.createdAtMs = object.createdAtMs ?? 0;
     message.changedAtMs = object.changedAtMs ?? 0;
+    message.binds = (object.binds !== undefined && object.binds !== null) ? Binds.fromPartial(object.binds) : undefined;
     return message;
   },
 };

@@ -252,6 +252,8 @@ export interface VolumeOrder {
     | undefined;
   /** For REPLICA: the images of the containers that would fail over to it. */
   images: Image[];
+  /** It stands for a mounted folder, so it does not get an image's files even if it is empty. */
+  isBind?: boolean | undefined;
 }
 
 /** Says what is wrong with a volume on its node. At least one of the two texts is set. */
@@ -1983,6 +1985,7 @@ function createBaseVolumeOrder(): VolumeOrder {
     isSwitched: false,
     fileSystem: undefined,
     images: [],
+    isBind: undefined,
   };
 }
 
@@ -2041,6 +2044,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     }
     for (const v of message.images) {
       Image.encode(v!, writer.uint32(146).fork()).join();
+    }
+    if (message.isBind !== undefined) {
+      writer.uint32(152).bool(message.isBind);
     }
     return writer;
   },
@@ -2202,6 +2208,14 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
             message.images.push(Image.decode(reader, reader.uint32()));
             continue;
           }
+          case 19: {
+            if (tag !== 152) {
+              break;
+            }
+
+            message.isBind = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2278,6 +2292,11 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
       images: globalThis.Array.isArray(object?.images)
         ? object.images.map((e: any) => Image.fromJSON(e))
         : [],
+      isBind: isSet(object.isBind)
+        ? globalThis.Boolean(object.isBind)
+        : isSet(object.is_bind)
+        ? globalThis.Boolean(object.is_bind)
+        : undefined,
     };
   },
 
@@ -2337,6 +2356,9 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     if (message.images?.length) {
       obj.images = message.images.map((e) => Image.toJSON(e));
     }
+    if (message.isBind !== undefined) {
+      obj.isBind = message.isBind;
+    }
     return obj;
   },
 
@@ -2363,6 +2385,7 @@ export const VolumeOrder: MessageFns<VolumeOrder> = {
     message.isSwitched = object.isSwitched ?? false;
     message.fileSystem = object.fileSystem ?? undefined;
     message.images = object.images?.map((e) => Image.fromPartial(e)) || [];
+    message.isBind = object.isBind ?? undefined;
     return message;
   },
 };

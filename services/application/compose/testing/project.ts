@@ -40,6 +40,7 @@ function filesOf(given: NonNullable<Beside["files"]>): Files {
         };
       return { kind: all.keys().some((one) => one.startsWith(`${path}/`)) ? "folder" : "missing" };
     },
+    realPath: (path) => path,
     read: (path) => all.get(path) ?? Buffer.alloc(0),
   };
 }
