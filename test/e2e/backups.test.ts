@@ -179,8 +179,11 @@ longTest("protect backs up a job's volume, and the restored job finds its files"
   await using cluster = await TestCluster.start(1, { rehearsals: false });
   const { godwit } = commandsOf(cluster);
   const file = `${cluster.dev.dataDir}/app.yaml`;
-  const container = `{image: redis, volumes: ["dumps:/dumps:size=64m"], command: [sh, -c, "echo run >>/dumps/log; cat /dumps/log"]}`;
-  writeFileSync(file, `application: shop\njobs:\n  dump: {container: ${container}}\n`);
+  const container = `{image: redis, volumes: ["dumps:/dumps"], command: [sh, -c, "echo run >>/dumps/log; cat /dumps/log"]}`;
+  writeFileSync(
+    file,
+    `application: shop\nvolumes: {dumps: {size: 64m}}\njobs:\n  dump: {container: ${container}}\n`,
+  );
   for (const line of ["backup init", `apply ${file}`, "protect shop --backup-every 1h"]) await godwit(line);
   await until("the backup", async () => (await godwit("backup ls")).includes("volume/dumps.shop"), 180_000);
   await godwit("down shop --volumes");

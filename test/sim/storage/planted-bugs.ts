@@ -9,7 +9,7 @@ export const PLANTED_IN_STORAGE: readonly Planted[] = [
     rewrites: [
       {
         file: "proto/contract/backups.ts",
-        line: 'return [...own, ...mounted.sort()].join("+");',
+        line: 'return [...own, ...volumes.map(lineageOf).sort()].join("+");',
         instead: "return container.spec.name;",
       },
     ],
