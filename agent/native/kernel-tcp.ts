@@ -153,8 +153,9 @@ export class KernelTcp {
     const isOver = ({ state }: ListedSocket): boolean => state === TcpState.timeWait;
     const latest = others
       .filter(isOver)
-      .sort((a, b) => b.endsAt - a.endsAt)
-      .slice(0, MOST_IN_TIME_WAIT);
+      // The oldest come first, because the target starts their timers anew, and the next move goes by those.
+      .sort((a, b) => a.endsAt - b.endsAt)
+      .slice(-MOST_IN_TIME_WAIT);
     const wanted = [...others.filter((socket) => !isOver(socket)), ...latest];
     return [...waiting.values(), ...wanted.flatMap((socket) => this.#read(socket) ?? [])];
   }

@@ -26,8 +26,11 @@ export interface Hold {
   expectEnd?(): void;
   /** Stops holding packets. Call it when they reach the container by another way, so that it does not get them twice. */
   end(): void;
-  /** Delivers the held packets to an interface and returns their number. */
-  deliver(interfaceIndex: number): number;
+  /**
+   * Delivers the held packets to an interface and returns their number.
+   * @param received packets that have reached the interface by another way before `end`
+   */
+  deliver(interfaceIndex: number, received?: readonly Buffer[]): number;
 }
 
 export interface HeldAddress {
@@ -119,7 +122,7 @@ export class PacketHold implements Hold, Disposable {
     this.#socket.hearNothing();
   }
 
-  deliver(interfaceIndex: number): number {
+  deliver(interfaceIndex: number, received: readonly Buffer[] = []): number {
     this.#hasEnded = true;
     const packetsOf = (socket?: PacketSocket): Buffer[] => socket?.take().map(({ packet }) => packet) ?? [];
     const heard = packetsOf(this.#socket);
@@ -128,7 +131,7 @@ export class PacketHold implements Hold, Disposable {
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
     return withoutCopies(
       [...first, ...heard],
-      [...this.#received.splice(0), ...packetsOf(this.#atContainer)],
+      [...received, ...this.#received.splice(0), ...packetsOf(this.#atContainer)],
     ).filter((packet) => this.#socket.putOn(interfaceIndex, packet)).length;
   }
 

@@ -118,12 +118,10 @@ export class NetworkPlug implements Disposable {
   }
 
   /** Connects a sleeper, which stays muted until `plugIn`, and announces its address; see sleeper-link.ts. */
-  plugInAsleep(hold?: Hold): void {
+  plugInAsleep(): void {
     this.mute();
     this.#host.setLink(this.#hostIndex, { master: hostIndexOf(BRIDGE), group: LinkGroup.asleep });
     this.announce();
-    hold?.end();
-    hold?.deliver(this.#hostIndex);
   }
 
   /** Tells all hosts that the container's address is here. */

@@ -63,8 +63,10 @@ class TunnelCatch implements Hold, Disposable {
     this.#socket.hearNothing();
   }
 
-  deliver(interfaceIndex: number): number {
-    return this.packets().filter((packet) => this.#socket.putOn(interfaceIndex, packet)).length;
+  deliver(interfaceIndex: number, received: readonly Buffer[] = []): number {
+    return withoutCopies(this.packets(), received).filter((packet) =>
+      this.#socket.putOn(interfaceIndex, packet),
+    ).length;
   }
 
   [Symbol.dispose](): void {
@@ -132,7 +134,10 @@ export class SleeperLink implements Hold {
     ));
     socket.hear((this.#mac = macBytes(record.mac)), "incoming");
     this.#watch(socket);
-    plug.plugInAsleep(this.#gap);
+    plug.plugInAsleep();
+    this.#gap?.end();
+    // What has come since the link was connected is in both sockets.
+    this.#gap?.deliver(hostIndexOf(this.#attachment.hostInterface), this.#read());
     this.inherit(undefined);
   }
 
@@ -151,7 +156,7 @@ export class SleeperLink implements Hold {
   #watch(socket: PacketSocket): void {
     socket.watch(() => {
       try {
-        if (this.#read(FRAMES_AT_A_TIME) < FRAMES_AT_A_TIME) return;
+        if (this.#read(FRAMES_AT_A_TIME).length < FRAMES_AT_A_TIME) return;
         socket.unwatch();
         this.#rest = setTimeout(() => this.#watch(socket), REST_MS).unref();
       } catch (error) {
@@ -162,10 +167,10 @@ export class SleeperLink implements Hold {
     });
   }
 
-  #read(most = Infinity): number {
-    const heard = this.#socket?.take(most) ?? [];
+  #read(most = Infinity): Buffer[] {
+    const heard = this.#socket?.take(most).map(({ packet }) => packet) ?? [];
     const wasCalled = this.#isCalled;
-    for (const { packet } of heard) {
+    for (const packet of heard) {
       const verdict = verdictOn(packet.subarray(VNET_HEADER_BYTES), (key) =>
         (this.#connections ??= readConnections(this.#connectionsPath)).get(key),
       );
@@ -173,7 +178,7 @@ export class SleeperLink implements Hold {
       if (verdict.kind === "wake") this.#hold(packet);
     }
     if (this.#isCalled && !wasCalled) queueMicrotask(this.#onCall);
-    return heard.length;
+    return heard;
   }
 
   #hold(packet: Buffer): void {

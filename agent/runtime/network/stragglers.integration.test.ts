@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 import { macBytes } from "../../model/addresses.ts";
+import { HOLD_BYTES, PacketSocket } from "../../native/packet-socket.ts";
 import { withinNetwork } from "../../native/within-namespace.ts";
 import { PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
@@ -173,6 +174,31 @@ test("packets from a container on the same host reach a checkpointed container t
   await linkUp();
   expect(stragglers.deliver()).toBe(1);
   await expect.poll(() => here.heard).toEqual(["from next door"]);
+});
+
+test("a container that falls asleep does not get a datagram that its new link has heard already", async () => {
+  await using here = await wire.listen(wire.inside);
+  // The sleeper's link is a new one, so the stragglers do not hear it.
+  const tunnelIndex = await wire.indexOf(wire.host, "tunnel");
+  const inHost = <T>(open: () => T): T => withinNetwork(wire.path(wire.host), open);
+  using atLink = inHost(() => PacketSocket.open(containerIndex, HOLD_BYTES));
+  const stragglers = inHost(() =>
+    Stragglers.open({ containerIndex: 1, tunnelIndex, mac: MAC, keepsOutgoing: true }),
+  );
+  using hold = stragglers.asHold();
+  stragglers.hearTunnel();
+  atLink.hear(macBytes(MAC));
+  await send("in the gap");
+  await linkUp();
+  await send("to both");
+  hold.end();
+  expect(
+    hold.deliver(
+      containerIndex,
+      atLink.take().map(({ packet }) => packet),
+    ),
+  ).toBe(1);
+  await expect.poll(() => here.heard).toEqual(["to both", "in the gap"]);
 });
 
 test("no packet is lost when the tunnel was down for a moment", async () => {

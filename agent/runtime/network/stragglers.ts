@@ -136,7 +136,9 @@ export class Stragglers implements Disposable {
   asHold(): Hold & Disposable {
     return {
       end: () => this.#atTunnel.hearNothing(),
-      deliver: (index) => this.take().late.filter((packet) => this.#atTunnel.putOn(index, packet)).length,
+      deliver: (index, received = []) =>
+        withoutCopies(this.take().late, received).filter((packet) => this.#atTunnel.putOn(index, packet))
+          .length,
       [Symbol.dispose]: () => this[Symbol.dispose](),
     };
   }
