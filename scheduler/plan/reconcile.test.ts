@@ -48,7 +48,7 @@ describe("leases", () => {
     observed.leases.set("n1", 1_000);
     const lost = {
       $case: "nodeStateChanged",
-      value: { node: "n1", state: NodeState.LOST, reason: "no report for 15 s" },
+      value: { node: "n1", state: NodeState.LOST, reason: "no report for 15 s", silentMs: 1_000 },
     };
     expect(round(999)).toEqual([]);
     expect(round(1_000)).toEqual([lost]);

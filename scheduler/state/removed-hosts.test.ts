@@ -52,7 +52,7 @@ test("a host that was marked as stolen is removed from the nodes as soon as noth
   drive.must(command("nodeFenceSet", { node: "n2", fenceMs: 5_000, fault: "" }));
   putOut(drive, "n2");
   putOut(drive, "n3");
-  const removal = (node: string) => command("nodeRemoved", { node });
+  const removal = (node: string) => command("nodeRemoved", { node, stopsOneShots: true });
   expect(planStolenHosts(drive.cluster)).toEqual([removal("n3")]);
   drive.must(command("nodeFenced", { node: "n2" }));
   expect(planStolenHosts(drive.cluster)).toEqual([removal("n2"), removal("n3")]);
