@@ -292,10 +292,10 @@ const isEncrypted = async (): Promise<boolean> =>
 await until("encryption", isEncrypted, PATIENCE_MS);
 await check();
 
-for (const state of ["off", "on", "off"]) {
+for (const [to, state] of Object.entries({ n3: "off", n1: "on", n2: "off" })) {
   say(`encryption is turned ${state}`);
   await user.must("network", "set", "--encryption", state);
-  await move("cache", state === "on" ? "n1" : "n2");
+  await move("cache", to);
   await check();
 }
 
