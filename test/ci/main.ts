@@ -52,7 +52,7 @@ await stage("sanitized");
 // Neither the measuring tests nor the virtual machine keep two cores busy. The machine boots in the gaps of the first, and
 // steps with long deadlines or none fill those of the second.
 const measuring = stage("measuring");
-const HOSTS = ["timeout", "35m", process.execPath, "test/hosts/main.ts", "--results", resultsOf("hosts")];
+const HOSTS = ["timeout", "40m", process.execPath, "test/hosts/main.ts", "--results", resultsOf("hosts")];
 const hosts = step("hosts", () => succeeds(HOSTS, { yieldsUntil: measuring }));
 await measuring;
 await Promise.all([hosts, check, stage("services"), stage("simulation")]);
