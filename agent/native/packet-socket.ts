@@ -63,6 +63,9 @@ export const HOLD_BYTES = 16 * 1024 * 1024;
  */
 export const LONGEST_HOLD_MS = 60_000;
 
+/** A watcher takes at most this many frames in a row, so that a flood cannot occupy the agent. */
+export const FRAMES_AT_A_TIME = 256;
+
 /** The types of IPv4 and IPv6 frames that one host returns to another. IEEE 802 has left these two for local use. */
 export const RETURNED_TYPES: readonly number[] = [0x88b5, 0x88b6];
 

@@ -251,7 +251,7 @@ export const courseOf = (options: CourseOptions, container: Container): Course =
       if (refused !== undefined) return { kind: "wait", why: refused.message, patient: true };
       return { kind: "cold", to: move, why: live?.why ?? "" };
     }
-    // What keeps it from moving live is then the obstacle that somebody can remove.
+    // A container that runs once can only move live, so the message names the obstacle to that first.
     cold =
       live !== undefined && repeatCheck(cluster, container, MigrationMode.COLD) !== undefined
         ? { ...live, why: `${live.why}; ${move.why}` }

@@ -123,7 +123,6 @@ export class ContainerRuntime {
     await mkdir(this.paths.upper, { recursive: true });
   }
 
-  /** Starts the container from its image and writable layer. Resolves when it runs. */
   /** Prepares the container up to its first instruction. It is not connected to the container network yet. */
   async create(record: ContainerRecord, signal: AbortSignal): Promise<InitProcess> {
     const { spec } = record;

@@ -8,6 +8,7 @@ import { PORTS } from "../../../proto/contract/ports.ts";
 import type { Peer } from "../../../proto/gen/godwit/v1/agent.ts";
 import { SOL_SOCKET } from "../../../shared/linux/kernel-constants.ts";
 import { orUndefined } from "../../../shared/or-undefined.ts";
+import { addressBytes } from "../../model/addresses.ts";
 import { InetSocket } from "../../native/inet-socket.ts";
 import { runTool } from "../../native/run-tool.ts";
 import { hostIndexOf } from "./container-links.ts";
@@ -18,8 +19,6 @@ const SO_BINDTOIFINDEX = 62;
 const IP_AND_UDP_BYTES = 28;
 const VNI_AT = 4;
 
-const bytesOf = (address: string): Buffer => Buffer.from(address.split(".").map(Number));
-
 /** @param bytes the size of each IP packet */
 export function sendProbes(from: string, others: readonly Peer[], vni: number, bytes: number): void {
   // Firewalls treat this like any packet of the tunnel. The tunnel discards it, because its flags are zero.
@@ -29,11 +28,11 @@ export function sendProbes(from: string, others: readonly Peer[], vni: number, b
   if (link === 0) return;
   for (const { underlayAddress } of others) {
     // Packets that wait for a handshake would fill the buffer of a shared socket.
-    using socket = InetSocket.open(bytesOf(from), "udp");
+    using socket = InetSocket.open(addressBytes(from), "udp");
     socket.set([SOL_SOCKET, SO_BINDTOIFINDEX], link);
-    socket.bind(bytesOf(from), 0);
+    socket.bind(addressBytes(from), 0);
     // This fails while the peer has no key, or if a firewall forbids it. The peer then reports that it hears nothing.
-    orUndefined(() => socket.sendTo(bytesOf(underlayAddress), probe, PORTS.vxlan));
+    orUndefined(() => socket.sendTo(addressBytes(underlayAddress), probe, PORTS.vxlan));
   }
 }
 

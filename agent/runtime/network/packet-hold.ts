@@ -147,7 +147,7 @@ export class PacketHold implements Hold, Disposable {
     const socket = this.#socket;
     socket.hear(this.#mac, "incoming");
     const lingering = linger(socket, (heard) => {
-      // What this host has sent was on its way to the source anyway.
+      // This host's own packets were on their way to the source anyway.
       const incoming = heard.filter(({ isOutgoing }) => !isOutgoing).map(({ packet }) => packet);
       for (const packet of disguised(incoming)) socket.putOn(tunnelIndex, packet);
     });

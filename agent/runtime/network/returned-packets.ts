@@ -7,6 +7,7 @@
 
 import { ETHERTYPE_IPV4, ETHERTYPE_IPV6 } from "../../../shared/linux/kernel-constants.ts";
 import {
+  FRAMES_AT_A_TIME,
   type HeardPacket,
   type PacketSocket,
   RETURNED_TYPES,
@@ -20,7 +21,6 @@ const DISGUISE = 0x08;
 const REAL_TYPES = [ETHERTYPE_IPV4, ETHERTYPE_IPV6];
 /** Both hosts pass packets on for this long, because senders turn to the source only when it has thawed the container. */
 const LINGER_MS = 10_000;
-const FRAMES_AT_A_TIME = 256;
 
 function retyped(packet: Buffer, from: readonly number[], to: readonly number[]): Buffer[] {
   const type = to[from.indexOf(packet.readUInt16BE(ETHERTYPE_AT))];
@@ -47,7 +47,6 @@ export function linger(socket: PacketSocket, passOn: (heard: HeardPacket[]) => v
   const open = new DisposableStack();
   open.use(socket);
   open.use(setTimeout(() => open.dispose(), LINGER_MS).unref());
-  // A few at a time, so that a flood cannot occupy the agent.
   socket.watch(() => passOn(socket.take(FRAMES_AT_A_TIME)));
   return open;
 }

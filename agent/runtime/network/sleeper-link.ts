@@ -15,6 +15,7 @@ import type { ContainerRecord } from "../../model/record.ts";
 import { type SleepingConnection, verdictOn } from "../../model/wake-rule.ts";
 import { interfaceIndexOf } from "../../native/netlink.ts";
 import {
+  FRAMES_AT_A_TIME,
   type Heard,
   HOLD_BYTES,
   LONGEST_HOLD_MS,
@@ -33,8 +34,7 @@ import { readConnections } from "./sleeper-connections.ts";
 
 /** A sleeper holds less than a moving container, because a host may have hundreds of them. */
 const HELD_BYTES = HOLD_BYTES / 4;
-/** After this many frames in a row the agent rests, so that a flood for one sleeper cannot occupy it. */
-const FRAMES_AT_A_TIME = 256;
+/** The agent rests for this long after FRAMES_AT_A_TIME frames of one sleeper. */
 const REST_MS = 20;
 /** Each namespace takes several programs to make, and after a boot all sleepers need one at once. */
 const making = new ConcurrencyLimit(4);
@@ -136,7 +136,7 @@ export class SleeperLink implements Hold {
     this.#watch(socket);
     plug.plugInAsleep();
     this.#gap?.end();
-    // What has come since the link was connected is in both sockets.
+    // Both sockets have the packets that came after the link was connected.
     this.#gap?.deliver(hostIndexOf(this.#attachment.hostInterface), this.#read());
     this.inherit(undefined);
   }

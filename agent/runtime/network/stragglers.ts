@@ -41,7 +41,7 @@ export class Stragglers implements Disposable {
   readonly #atTunnel: PacketSocket;
   /** Packets taken so far that the container's sockets have never seen. */
   readonly #late: Buffer[] = [];
-  /** What the tunnel has carried in either direction. The target may return copies of these packets. */
+  /** The tunnel has carried these packets in either direction, and the target may return copies of them. */
   readonly #seen: Buffer[] = [];
   #isTunnelLingering = false;
   /** When capturing new connections or the tunnel's packets began, by performance.now(). */

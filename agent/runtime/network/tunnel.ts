@@ -103,7 +103,7 @@ export class Tunnel {
     return this.#paths.probe(this.#wanted);
   }
 
-  /** What the host reports while the cluster may turn encryption on by itself. */
+  /** The host reports this while the cluster may turn encryption on by itself. */
   get trial(): EncryptionTrial | undefined {
     const connectivity = this.#means.connectivity();
     if (connectivity === undefined || this.#means.config.autoEncrypt === false) return undefined;

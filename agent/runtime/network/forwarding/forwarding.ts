@@ -72,7 +72,7 @@ export class HostForwarding {
   #recalled: Promise<void> | undefined;
   #claims: Claims = {};
   #stored: string | undefined;
-  /** What the other firewalls accept. A family is absent once the operator has configured forwarding. */
+  /** The other firewalls accept packets with these matches. A family is absent once the operator has configured forwarding. */
   #accepted: Guards = {};
   #bridges: readonly string[] = [];
 
