@@ -53,7 +53,6 @@ export async function renew(isForced: boolean): Promise<string[]> {
   return [...renewed, certFile];
 }
 
-/** Writes ca.crt, NAME.crt and NAME.key into the folder. */
 /**
  * Returns the roles of the name. All certificates of one name share them, so a new one must not change them: that
  * would bring a revoked certificate back.
@@ -78,7 +77,7 @@ export async function settleRoles(
   return known;
 }
 
-/** Returns the certificate's roles. */
+/** Writes ca.crt, NAME.crt and NAME.key into the folder, and returns the certificate's roles. */
 export async function createOperator(name: string, folder: string, roles?: Grant[]): Promise<Grant[]> {
   if (!isName(name) || name === "ca")
     throw new GodwitError("invalid", "use a name of lower-case letters, digits and dashes");
