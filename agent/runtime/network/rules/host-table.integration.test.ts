@@ -73,3 +73,31 @@ test("the tunnel port takes packets only from the cluster's hosts", async () => 
   await wire.send(wire.far, "10.80.0.2", "....VNI of a host");
   await expect.poll(() => host.heard).toEqual(["of another tunnel", "....VNI of a host"]);
 });
+
+test("an outside peer learns in the handshake how much fits into the tunnel", async () => {
+  await using wire = await TestWire.make();
+  await wire.ip(wire.host, [
+    ...["link set inner master br0", "link set br0 mtu 1380", "addr add 10.80.0.2/24 dev br0"],
+    ...["link set tunnel nomaster", "addr add 192.0.2.2/24 dev tunnel"],
+  ]);
+  await wire.ip(wire.far, ["addr add 192.0.2.1/24 dev br0"]);
+  await wire.ip(wire.inside, ["route add default via 10.80.0.2"]);
+  const inside = (namespace: string, words: string[], input = "") =>
+    mustRun("ip", ["netns", "exec", namespace, ...words], { input });
+  await inside(wire.host, ["sysctl", "net.ipv4.ip_forward=1"]);
+  const port = { hostPort: 80, containerPort: 80, protocol: "tcp" };
+  const forward = { port, targets: [{ address: ADDRESS, containerPort: 80 }] };
+  const rules = creationOf(hostTable(VIEW, [forward], [])).replaceAll(BRIDGE, "br0");
+  await inside(wire.host, ["nft", "-f", "-"], rules);
+
+  const serve = "import socket; s = socket.create_server(('', 80)); s.settimeout(30); s.accept()[0].recv(1)";
+  const ask = `import socket, time
+while (s := socket.socket()).connect_ex(("192.0.2.2", 80)): time.sleep(0.05)
+print(s.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG))`;
+  const [, { stdout }] = await Promise.all([
+    inside(wire.inside, ["python3", "-c", serve]),
+    inside(wire.far, ["timeout", "30", "python3", "-c", ask]),
+  ]);
+  // Headers take 40 bytes, and timestamps 12.
+  expect(Number(stdout)).toBe(1380 - 40 - 12);
+});

@@ -76,6 +76,8 @@ const leaving = ({ nodeAddress }: HostView): string[] => [
 ];
 
 const THROUGH = [
+  // Many outside peers never hear "fragmentation needed", so tell them in the handshake what fits into the tunnel.
+  `tcp flags & syn == syn ${FROM} oifname != "${BRIDGE}" tcp option maxseg size set rt mtu`,
   "ct state established,related accept",
   `${FROM} ${TO} ct state untracked accept`,
   ...[CONTAINER_CIDR, SERVICE_CIDR].map((own) => `ip saddr ${own} iifname != "${BRIDGE}" ${TO} drop`),
