@@ -4,7 +4,6 @@
  * all hosts have completed the one before. Pure functions.
  */
 
-import { lastHostPortOf } from "../../proto/contract/network.ts";
 import { PORTS } from "../../proto/contract/ports.ts";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { type Command, NodeState } from "../../proto/gen/godwit/v1/log.ts";
@@ -13,6 +12,7 @@ import { someOf } from "../model/quantity.ts";
 import { encryptionCheck } from "../resources/networks/commands.ts";
 import { saysEncryptionOff } from "../resources/networks/events.ts";
 import type { Cluster } from "../state/cluster.ts";
+import { wireGuardPortFault } from "../state/port-owners.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import { command } from "./command.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
@@ -33,19 +33,8 @@ const trialsOf = ({ state }: Cluster, seen: ObservedNodes) =>
     }));
 
 /** Returns why the trial cannot begin although all agents are ready for it. */
-function obstacleOf(cluster: Cluster): string | undefined {
-  const claim = cluster.index.ports.claims
-    .values()
-    .find(
-      ({ port }) =>
-        port.protocol === "udp" &&
-        port.hostPort <= PORTS.wireGuard &&
-        PORTS.wireGuard <= lastHostPortOf(port),
-    );
-  return claim === undefined
-    ? encryptionCheck(cluster)?.message
-    : `the project ${claim.project} publishes UDP port ${PORTS.wireGuard}, which WireGuard needs`;
-}
+const obstacleOf = (cluster: Cluster): string | undefined =>
+  wireGuardPortFault(cluster) ?? encryptionCheck(cluster)?.message;
 
 /** @param history returns the cluster's events, or undefined while they are being loaded */
 export function planEncryption(

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { Feature } from "../../proto/contract/sandbox.ts";
 import { AllocationState, DesiredState, type PortsSettled } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, Image, PublishedPort, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
@@ -294,4 +295,16 @@ describe("a port that earlier versions gave to two projects", () => {
       "stopped",
     ]);
   });
+});
+
+test("WireGuard's port belongs to the tunnel or to a container, whichever had it first", async () => {
+  const drive = new Drive("n1");
+  const encrypt = (encryption: boolean) => operations(drive).networks.set({ encryption, entry: undefined });
+  drive.cluster.state.nodes["n1"]?.info?.features.push(Feature.encryption);
+  await encrypt(true);
+  await expect(run(drive, "vpn", "shop", "4200-4300/udp")).rejects.toThrow(/4224\/udp belongs to the tunnel/);
+  await run(drive, "web", "shop", "4224");
+  await encrypt(false);
+  await run(drive, "vpn", "shop", "4224/udp");
+  await expect(encrypt(true)).rejects.toThrow(/project shop publishes UDP port 4224/);
 });

@@ -4,7 +4,8 @@
  * from other projects, and then from the other publishers of its project. Pure.
  */
 
-import { lastHostPortOf } from "../../proto/contract/network.ts";
+import { lastHostPortOf, usesWireGuard } from "../../proto/contract/network.ts";
+import { PORTS } from "../../proto/contract/ports.ts";
 import {
   DesiredState,
   type PortsSettled,
@@ -192,6 +193,14 @@ export function portsSettled(cluster: Cluster, settled: PortsSettled): Outcome {
 /** Every command that gives ports has these fields. */
 export const CHECKS_PORTS = { checksPorts: true, solePorts: { yielding: [] } };
 
+const WIREGUARD: PublishedPort = { hostPort: PORTS.wireGuard, containerPort: 0, protocol: "udp" };
+
+/** Returns why the tunnel cannot have WireGuard's port; undefined means that it can. */
+export function wireGuardPortFault({ index }: Cluster): string | undefined {
+  const claim = index.ports.claims.values().find(({ port }) => portsOverlap(port, WIREGUARD));
+  return claim && `the project ${claim.project} publishes UDP port ${PORTS.wireGuard}, which WireGuard needs`;
+}
+
 interface PortTerms {
   /** Undefined means that a project's publishers may share a port, as in log entries of earlier versions. */
   readonly solePorts: SolePorts | undefined;
@@ -212,10 +221,17 @@ export function portsCheck(
   { advice, alongside = [], solePorts }: PortTerms = CHECKS_PORTS,
 ): Outcome {
   const { claims } = cluster.index.ports;
+  const { connectivity } = cluster.state;
+  const isEncrypting = connectivity !== undefined && usesWireGuard(connectivity);
   const yields = ({ id, kind }: Publisher): boolean =>
     solePorts === undefined || (kind === "service" && solePorts.yielding.includes(id));
   for (const claim of claimsOf(publisher, spec)) {
     if (claims.has(claimKey(claim))) continue;
+    if (solePorts !== undefined && isEncrypting && portsOverlap(claim.port, WIREGUARD))
+      return reject(
+        "refused",
+        `port ${portText(WIREGUARD)} belongs to the tunnel's encryption: publish another one`,
+      );
     const isOwner = (other: PortClaim): boolean => {
       const isNeighbour = areNeighbours(claim, other) && !yields(other.publisher);
       if (!isNeighbour && !areRivals(claim, other)) return false;

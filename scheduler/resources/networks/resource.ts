@@ -13,6 +13,7 @@ import { checkMembership, checkNetwork, isLan } from "../../../proto/settings/ch
 import { command } from "../../plan/command.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { SINCE } from "../../state/log-version.ts";
+import { wireGuardPortFault } from "../../state/port-owners.ts";
 import { Operations } from "../operations.ts";
 import {
   connectivitySet,
@@ -58,6 +59,9 @@ export class NetworkOperations extends Operations {
 
   async set(change: ConnectivitySet): Promise<void> {
     if (change.entry?.network) checkMembership(change.entry);
+    const isTurnedOn = change.encryption === true && this.cluster.state.connectivity?.encryption !== true;
+    const fault = isTurnedOn ? wireGuardPortFault(this.cluster) : undefined;
+    if (fault !== undefined) throw new GodwitError("refused", `${fault}: publish another one first`);
     await this.propose(
       command("connectivitySet", { ...change, declines: change.encryption === false || undefined }),
     );
