@@ -41,6 +41,7 @@ interface Held {
   state: AllocationState;
   exitCode: number;
   generation: number;
+  restarts?: number;
   sleep?: SleepReport;
 }
 
@@ -257,7 +258,8 @@ export class SimulatedAgent implements AsyncDisposable {
     const isHeldBack = held?.state === AllocationState.STARTING;
     if (held === undefined || isHeldBack || held.generation < restartGeneration) {
       const state = desired === DesiredState.STOPPED ? AllocationState.EXITED : AllocationState.RUNNING;
-      this.held.set(containerId, { epoch, state, exitCode: 0, generation: restartGeneration });
+      const restarts = (held?.restarts ?? 0) + Number(held !== undefined && !isHeldBack);
+      this.held.set(containerId, { epoch, state, exitCode: 0, generation: restartGeneration, restarts });
       if (restore !== undefined) this.restored.set(containerId, restore.checkpointId);
       if (state === AllocationState.RUNNING) this.onRun(containerId);
       return;
@@ -353,8 +355,17 @@ export class SimulatedAgent implements AsyncDisposable {
       ...this.#book.next({
         info: this.info,
         images: [],
-        sights: [...this.held].map(([containerId, { epoch, exitCode, generation, sleep, state }]) =>
-          sampleSight({ containerId, epoch, state, exitCode, sleep, restartGeneration: generation }),
+        sights: [...this.held].map(
+          ([containerId, { epoch, exitCode, generation, restarts = 0, sleep, state }]) =>
+            sampleSight({
+              containerId,
+              epoch,
+              state,
+              exitCode,
+              restarts,
+              sleep,
+              restartGeneration: generation,
+            }),
         ),
         checkpoints: this.#checkpointReports(),
         nowMs: performance.now(),

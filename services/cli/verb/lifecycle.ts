@@ -132,7 +132,11 @@ async function untilSettled(
   // States from before the action, which the container may still show until its node has acted.
   const stale = ["running", "paused", "asleep"].includes(before.state) ? RUNNING : ENDED;
   const graceMs = stale === RUNNING ? (before.spec?.stopGraceSeconds || DEFAULT_GRACE_SECONDS) * 1000 : 0;
-  using _timer = action === "stop" ? undefined : setTimeout(() => patience.abort(), graceMs + UNSEEN_MS);
+  using timers = new DisposableStack();
+  const startTimeout = (): unknown => timers.use(setTimeout(() => patience.abort(), graceMs + UNSEEN_MS));
+  // The restart of a running container always shows, at least in its count of restarts, however long it takes.
+  let mustShow = action === "restart" && stale === RUNNING;
+  if (action !== "stop" && !mustShow) startTimeout();
   let last = before;
   let acted = action === "start" && !ENDED.has(before.state);
   try {
@@ -145,6 +149,10 @@ async function untilSettled(
         throw new ExitWith(EXIT.failed, message);
       }
       acted ||= !stale.has(info.state) || info.restarts !== before.restarts;
+      if (acted && mustShow) {
+        mustShow = false;
+        startTimeout();
+      }
       if (action === "stop" && (ENDED.has(info.state) || info.hadEnded === true)) return info;
       if (action === "start" && acted && isUpOrOver(info, name)) return info;
       // During a restart the container ends, with any exit code. That is not a failure.
