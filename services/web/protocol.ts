@@ -8,7 +8,7 @@ export const UI_CALLS = [
   ...["move", "setDesired", "setSchedulable", "setNodePower", "drain", "cancelDrain"],
   ...["containerHistory", "inspectVolume", "inspectService", "readServiceFailure", "rollBackService"],
   ...["inspectJob", "jobLogs", "runJob", "stopJob"],
-  ...["scaleService", "restartService", "whatIf", "listRoutes"],
+  ...["scaleService", "restartService", "whatIf", "listRoutes", "acknowledgeLosses"],
   ...["listBackups", "createBackup", "restoreBackup", "restoreVolumeSnapshot"],
 ] as const;
 export type UiCall = (typeof UI_CALLS)[number];

@@ -233,7 +233,7 @@ longTest(
       ]);
     await loss.getByText("godwit start --anew notes").waitFor();
     await page.getByRole("region", { name: "Warnings" }).getByText("container orders failed over").waitFor();
-    await cluster.must("failover", "--ack");
+    await press(page, "Acknowledge the losses");
     await expect.poll(() => page.locator(".notice").allTextContents(), { interval: 500 }).toHaveLength(1);
     await look("lost", true);
     const status = await cluster.must("status");

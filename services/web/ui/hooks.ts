@@ -17,6 +17,8 @@ export interface Visit {
   readonly behind: string;
   /** Only decides which buttons are shown. The API makes the real check. */
   readonly may: (right: Right, project?: string) => boolean;
+  /** Whether the user may run containers in any project. */
+  readonly mayRun: boolean;
 }
 
 export const VisitContext = createContext<Visit | undefined>(undefined);

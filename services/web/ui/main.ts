@@ -101,13 +101,18 @@ function Views({
   const lastView = useRef(panel?.behind ?? "");
   if (panel === undefined) lastView.current = VIEWS.has(place) ? place : "";
   const behind = lastView.current;
+  const mayRun = projectsWith(identity?.grants ?? [], "run").length > 0;
   const visit = useMemo<Visit>(
-    () => ({ connection, behind, may: (right, project) => hasRight(identity?.grants ?? [], right, project) }),
+    () => ({
+      connection,
+      behind,
+      mayRun,
+      may: (right, project) => hasRight(identity?.grants ?? [], right, project),
+    }),
     [connection, behind, roles],
   );
-  const mayApply = projectsWith(identity?.grants ?? [], "run").length > 0;
   const links = [...VIEWS]
-    .filter(([view]) => view !== "apply" || mayApply)
+    .filter(([view]) => view !== "apply" || mayRun)
     .map(([view, { label }]) =>
       h("a", { href: `#/${view}`, "aria-current": view === behind ? "page" : undefined }, label),
     );

@@ -6,10 +6,10 @@ import { useState } from "preact/hooks";
 import type { OverviewPage } from "../../../proto/gen/godwit/v1/api.ts";
 import type { Attention, WorkloadRow } from "../../../proto/gen/godwit/v1/overview.ts";
 import { harmless } from "../../../shared/text/harmless.ts";
-import { usePolled, useVisit } from "./hooks.ts";
+import { useAction, usePolled, useVisit } from "./hooks.ts";
 import { lossNotice } from "./loss.ts";
 import { isUnderWay } from "./moves.ts";
-import { button, count, linkTo } from "./widgets.ts";
+import { button, count, linkTo, status } from "./widgets.ts";
 
 const OPEN_WARNINGS = 4;
 const TROUBLES: Readonly<Record<string, string>> = {
@@ -34,6 +34,25 @@ function trouble({ available, kind, message, name, replicas, state }: WorkloadRo
     h("strong", null, what),
     message && `: ${harmless(message)}`,
   );
+}
+
+/** The API acknowledges only the losses of projects in which the user may run containers. */
+function Acknowledge(): ComponentChildren {
+  const { connection, mayRun } = useVisit();
+  const [act, outcome] = useAction();
+  if (!mayRun) return undefined;
+  const work = async (): Promise<string> => {
+    const { losses } = await connection.call("acknowledgeLosses", {});
+    return `Acknowledged: ${count(losses.length, "failover")}.`;
+  };
+  return [
+    h(
+      "div",
+      { class: "actions" },
+      button("Acknowledge the losses", () => act(work)),
+    ),
+    status(outcome),
+  ];
 }
 
 function attention({
@@ -72,6 +91,7 @@ function attention({
         h("h2", null, count(warnings.length + warningsLeftOut, "warning")),
         lines(warnings.slice(0, OPEN_WARNINGS)),
         rest.length > 0 && h("details", null, h("summary", null, `${rest.length} more`), lines(rest)),
+        warnings.some((text) => text.includes("failover --ack")) && h(Acknowledge, null),
         warningsLeftOut > 0 &&
           h("p", null, h("code", null, "godwit status"), " has those that are not listed here."),
       ),
