@@ -2,6 +2,7 @@
 
 import type { Logger } from "pino";
 
+import { GodwitError } from "../../shared/error.ts";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { DISK_FORMATS } from "./disk-formats.ts";
 import { attach, freeAfterUse, LARGE_SECTOR_BYTES, secureWrites } from "./loop-device.ts";
@@ -16,7 +17,11 @@ export async function secureImage(device: string, image: string, logger: Logger)
   if (xfs === undefined || xfs.sectorBytes === LARGE_SECTOR_BYTES) return false;
   // With small sectors, a request to the log can lie across two pages, so the host must have room for both.
   const range = ["--offset", String(xfs.log.offset), "--length", String(xfs.log.length)];
-  const { code, stderr } = await runCommand("fallocate", ["--keep-size", ...range, image]);
+  const environment = { LC_ALL: "C" };
+  const { code, stderr } = await runCommand("fallocate", ["--keep-size", ...range, image], { environment });
+  if (stderr.includes("No space left"))
+    throw new GodwitError("exhausted", "the host's disk has no room for the log of an XFS: make some");
+  // Some file systems cannot reserve room at all.
   if (code !== 0) logger.warn({ stderr }, "could not reserve room on the host for the log of an XFS");
   return false;
 }
@@ -43,5 +48,10 @@ export async function mountImage(
 /** Does the same for a device that an earlier version has mounted, or an agent that has died meanwhile. */
 export async function secureMounted(device: string, image: string, logger: Logger): Promise<boolean> {
   await freeAfterUse(device);
-  return await secureImage(device, image, logger);
+  return await secureImage(device, image, logger).catch((error: unknown) => {
+    // Its container runs already, and a refusal would protect nothing.
+    if (GodwitError.from(error).code !== "exhausted") throw error;
+    logger.warn({ err: error, image }, "a mounted volume has no reserved room for its log");
+    return false;
+  });
 }
