@@ -4,7 +4,13 @@
  */
 
 import { lastTime, nextTime, scheduleOf } from "../../proto/contract/schedule.ts";
-import type { Job, JobAttempt, JobRun, JobSpec } from "../../proto/gen/godwit/v1/job.ts";
+import {
+  type Job,
+  type JobAttempt,
+  type JobRun,
+  type JobSpec,
+  Overlap,
+} from "../../proto/gen/godwit/v1/job.ts";
 import {
   AllocationState,
   type Command,
@@ -17,7 +23,15 @@ import { formatSeconds } from "../model/quantity.ts";
 import { newContainerCheck } from "../resources/containers/commands.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
-import { containerOfRun, endingOf, isOpen, liveAttempt, runAhead, specOfRun } from "../state/jobs.ts";
+import {
+  containerOfRun,
+  endingOf,
+  isOpen,
+  liveAttempt,
+  runAhead,
+  skipReason,
+  specOfRun,
+} from "../state/jobs.ts";
 import { unmetOf } from "../state/order.ts";
 import { CHECKS_PORTS } from "../state/port-owners.ts";
 import { command, LONGEST_REASON } from "./command.ts";
@@ -105,6 +119,19 @@ function removal({ state }: Cluster, { allocation, id, removeForce, removing }: 
   return isSafe && !removeForce ? [command("containerRemoveRequested", { id, force: true })] : [];
 }
 
+/** This goes before a command that stops the attempt, because a paused container would have to run for its stop signal. */
+const killIfPaused = ({ state }: Cluster, { containerId: id }: JobAttempt): Command[] =>
+  state.containers[id]?.allocation?.paused === true
+    ? [
+        command("containerDesiredSet", {
+          id,
+          desired: DesiredState.STOPPED,
+          restartGeneration: 0,
+          kill: true,
+        }),
+      ]
+    : [];
+
 function planAttempt(
   cluster: Cluster,
   name: string,
@@ -118,13 +145,7 @@ function planAttempt(
     const limitMs = (job.spec?.timeoutSeconds ?? 0) * 1_000;
     const isLate = limitMs > 0 && startedAtMs > 0 && failure === "" && clock.nowMs - startedAtMs >= limitMs;
     if (!isLate) return [];
-    // A paused container would have to run for its stop signal.
-    const kill = { id: containerId, desired: DesiredState.STOPPED, restartGeneration: 0, kill: true };
-    const isPaused = cluster.state.containers[containerId]?.allocation?.paused === true;
-    return [
-      ...(isPaused ? [command("containerDesiredSet", kill)] : []),
-      command("jobAttemptTimedOut", { name, containerId }),
-    ];
+    return [...killIfPaused(cluster, attempt), command("jobAttemptTimedOut", { name, containerId })];
   }
   const container = cluster.state.containers[containerId];
   if (output !== undefined || job.removing) return container === undefined ? [] : removal(cluster, container);
@@ -159,9 +180,13 @@ function planJob(cluster: Cluster, name: string, job: Job, clock: JobClock, newI
   if (nextMs > clock.nowMs || job.spec === undefined) return commands;
   // After an outage, only the last of the missed times counts.
   const dueAtMs = lastTime({ ...job.spec, schedule: scheduleOf(job) }, nextMs, clock.nowMs);
+  const lateMs = clock.nowMs - dueAtMs;
+  const replaces = job.spec.overlap === Overlap.REPLACE && skipReason(job, lateMs) === undefined;
+  const replaced = replaces ? job.runs.flatMap((run) => liveAttempt(run) ?? []) : [];
   return [
     ...commands,
-    command("jobDue", { name, version: job.version, dueAtMs, lateMs: clock.nowMs - dueAtMs }),
+    ...replaced.flatMap((attempt) => killIfPaused(cluster, attempt)),
+    command("jobDue", { name, version: job.version, dueAtMs, lateMs }),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { Feature } from "../../../proto/contract/sandbox.ts";
+import { Overlap } from "../../../proto/gen/godwit/v1/job.ts";
 import { AllocationState, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
@@ -9,6 +10,7 @@ import { planAutoRemovals } from "../../plan/removal.ts";
 import { whyItWaits } from "../../state/failover.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
+import { JobWorld } from "../../testing/job-world.ts";
 import { sampleNode } from "../../testing/sample.ts";
 
 const id = idOf(1);
@@ -89,4 +91,22 @@ test("a container with --rm is removed once it has ended, but not during a resta
   expect(planned()).toEqual([command("containerRemoveRequested", { id, force: false })]);
   planned().forEach((one) => drive.must(one));
   expect(planned()).toEqual([]);
+});
+
+test.each([
+  ["its timeout", { timeoutSeconds: 30, schedule: "* * * * *" }],
+  ["the next run", { overlap: Overlap.REPLACE, schedule: "* * * * *" }],
+])("a paused run is killed for %s, because it would have to run for a stop signal", (_, settings) => {
+  const world = new JobWorld();
+  for (const { info } of Object.values(world.cluster.state.nodes)) info?.features.push(Feature.signals);
+  world.applyJob("sync", settings);
+  world.settle(60_000);
+  const [{ id } = { id: "" }] = world.containers;
+  world.drive.must(command("containerPauseSet", { id, paused: true }));
+  world.drive.atMs += 60_000;
+  for (const one of world.plan()) world.drive.try(one);
+  expect(world.cluster.state.containers[id]).toMatchObject({
+    desired: DesiredState.STOPPED,
+    allocation: { kill: true },
+  });
 });
