@@ -6,7 +6,7 @@ export { rewriteState } from "./log/rewrite.ts";
 export { hostOf, MAX_NODES, nodeAddress } from "./model/network.ts";
 export { portsOverlap, portText } from "../proto/settings/check/placement.ts";
 export { isLan } from "../proto/settings/check/networks.ts";
-export { isWithin } from "../proto/settings/check/volumes.ts";
+export { isWithin } from "../proto/contract/volumes.ts";
 export { sameValue } from "../shared/same-value.ts";
 export { changedFields, templateChange } from "./model/service-policy.ts";
 export { specWithDefaults } from "./resources/limits/commands.ts";

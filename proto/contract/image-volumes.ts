@@ -2,14 +2,12 @@
 
 import type { SecretMount } from "../gen/godwit/v1/spec.ts";
 import { secretFolders, targetOf } from "./secrets.ts";
+import { isWithin } from "./volumes.ts";
 
 /** Files at these paths are temporary, and most images have symbolic links among them. */
 const TRANSIENT = /^(\/var)?\/(run|lock)(\/|$)|^\/(dev|proc|sys)(\/|$)/;
 /** A Dockerfile with VOLUME ['/data'] declares this very text, and its program does not write there. */
 const MISQUOTED = /^\[|[,\]]$/;
-
-const isBelow = (path: string, folder: string): boolean =>
-  folder === "/" || `${path}/`.startsWith(`${folder}/`);
 
 type Mounts = readonly { readonly path: string }[];
 
@@ -39,7 +37,7 @@ export function unmountedVolumes(
     .filter((path) => !TRANSIENT.test(path))
     .filter(
       (path) =>
-        ![...mounted, ...declared.filter((one) => one !== path)].some((outer) => isBelow(path, outer)),
+        ![...mounted, ...declared.filter((one) => one !== path)].some((outer) => isWithin(path, outer)),
     )
     .sort();
 }

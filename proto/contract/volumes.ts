@@ -117,3 +117,6 @@ export const volumeNameOf = (
   { service, spec }: User,
   { name, shared }: Pick<VolumeMount, "name" | "shared">,
 ): string => (service === "" || shared ? name : derivedName(spec?.name ?? "", name));
+
+export const isWithin = (path: string, folder: string): boolean =>
+  folder === "/" || `${path}/`.startsWith(`${folder}/`);

@@ -13,7 +13,8 @@ import {
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { invalid, quoted } from "../../proto/settings/invalid.ts";
 import { checkUnconfined } from "../../proto/settings/check/sandbox.ts";
-import { checkSubpath, isWithin } from "../../proto/settings/check/volumes.ts";
+import { isWithin } from "../../proto/contract/volumes.ts";
+import { checkSubpath } from "../../proto/settings/check/volumes.ts";
 
 const INIT = "/sbin/init";
 const INITS = /^(\/usr)?(\/sbin\/(init|openrc-init|runit-init)|\/lib\/systemd\/systemd)$/;

@@ -2,11 +2,16 @@
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
-import { hasSharedVolume, isVolume, placesIfApart, volumeNameOf } from "../../proto/contract/volumes.ts";
+import {
+  hasSharedVolume,
+  isVolume,
+  isWithin,
+  placesIfApart,
+  volumeNameOf,
+} from "../../proto/contract/volumes.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { isWithin } from "../../proto/settings/check/volumes.ts";
 import { type Cluster, indexVolume, nameOf } from "./cluster.ts";
 import { volumeQuotaCheck } from "./quota.ts";
 import { type Outcome, reject } from "./rejection.ts";

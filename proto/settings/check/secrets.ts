@@ -7,11 +7,10 @@ import {
   secretFolders,
   targetOf,
 } from "../../contract/secrets.ts";
-import { isRootVolume } from "../../contract/volumes.ts";
+import { isRootVolume, isWithin } from "../../contract/volumes.ts";
 import type { ContainerSpec, SecretMount } from "../../gen/godwit/v1/spec.ts";
 import { invalid } from "../invalid.ts";
 import { checkList, checkMountPoint, MAX_ID } from "./sandbox.ts";
-import { isWithin } from "./volumes.ts";
 
 const inMemoryOf = ({ sandbox }: ContainerSpec): string[] => (sandbox?.tmpfs ?? []).map(({ path }) => path);
 const ofVolumesOf = ({ volumes }: ContainerSpec): string[] =>

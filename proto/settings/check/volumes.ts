@@ -1,7 +1,7 @@
 /** Checks the settings of volumes, and how a container mounts them. */
 
 import { isFullName } from "../../contract/full-names.ts";
-import { FILE_SYSTEMS, isRootVolume, isVolume } from "../../contract/volumes.ts";
+import { FILE_SYSTEMS, isRootVolume, isVolume, isWithin } from "../../contract/volumes.ts";
 import type { ContainerSpec, VolumeMount } from "../../gen/godwit/v1/spec.ts";
 import type { Volume } from "../../gen/godwit/v1/volume.ts";
 import { invalid, quoted } from "../invalid.ts";
@@ -12,9 +12,6 @@ import { formatFineBytes } from "../../../shared/text/quantity.ts";
 const SMALLEST_BYTES = 64 * 2 ** 20;
 const LARGEST_BYTES = 2 ** 50;
 const MAX_MOUNTS = 16;
-
-export const isWithin = (path: string, folder: string): boolean =>
-  folder === "/" || `${path}/`.startsWith(`${folder}/`);
 
 export const checkVolumeName = (name: string): void => {
   if (!isFullName(name))

@@ -5,7 +5,7 @@ import { basename, isAbsolute, relative } from "node:path";
 import { MAX_SECRET_BYTES, secretFolderAbove } from "../../../proto/contract/secrets.ts";
 import { SecretMount, VolumeMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isPlainPath } from "../../../proto/settings/check/sandbox.ts";
-import { isWithin } from "../../../proto/settings/check/volumes.ts";
+import { isWithin } from "../../../proto/contract/volumes.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
 import type { DeclaredVolume } from "../model.ts";
 import type { Declarations } from "./declarations.ts";
