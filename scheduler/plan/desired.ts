@@ -27,6 +27,7 @@ import { nodeAddress, OVERLAY_MTU, PREFIX_LENGTH, VXLAN_ID } from "../model/netw
 import { addressesOf } from "../state/addresses.ts";
 import { imageOf } from "../state/image-of.ts";
 import { isStolen } from "../state/removed-hosts.ts";
+import { isUsedUp } from "../state/run-once.ts";
 import { needsItsFiles } from "../state/failover.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
 import { UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
@@ -172,6 +173,7 @@ const allocationFor = (
   ...(role === Role.OWNER ? checkpointOrders(cluster, container) : {}),
   ...(container.allocation?.paused === true && { paused: true }),
   ...(container.allocation?.kill === true && { kill: true }),
+  ...(role === Role.OWNER && isUsedUp(container) && { hasRun: true }),
   ...(isWithdrawn(cluster, container) && { stopDelayMs: WITHDRAWAL_MS }),
   discard: false,
   keptCopy: role === Role.OWNER && container.keptOrigin?.epoch === epoch ? container.keptOrigin.copy : "",

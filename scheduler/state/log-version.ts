@@ -139,7 +139,7 @@ type Case = NonNullable<Command["command"]>;
 const NEWER_FIELDS: {
   readonly [C in Case as C["$case"]]?: { readonly [Field in keyof C["value"]]?: number };
 } = {
-  applicationSet: { binds: SINCE.v0_5 },
+  applicationSet: { binds: SINCE.v0_5, forgetsBinds: SINCE.v0_5 },
   callBegun: { archives: SINCE.v0_3 },
   connectivitySet: { declines: SINCE.v0_5 },
   callEnded: { withdrawn: SINCE.v0_3 },

@@ -27,10 +27,10 @@ export function repeatCheck(cluster: Cluster, container: Container, mode: Migrat
     : undefined;
 }
 
-/** Whether the container has had its one run. A job's container is never placed again, so it does not count. */
+/** Whether the container has run, and its restart policy is "never", as that of every job is. */
+export const isUsedUp = ({ allocation, spec }: Container): boolean =>
+  spec?.restart === RestartPolicy.NEVER && allocation !== undefined && hasRun(allocation);
+
+/** Whether the container must not start on another node. A job's container is never placed again, so it does not count. */
 export const isSpent = (container: Container): boolean =>
-  container.job === undefined &&
-  container.spec?.restart === RestartPolicy.NEVER &&
-  container.allocation !== undefined &&
-  hasRun(container.allocation) &&
-  !isGivenUp(container);
+  container.job === undefined && isUsedUp(container) && !isGivenUp(container);

@@ -461,6 +461,20 @@ test("nobody reads a mounted file back, and mounted folders outlast every down",
   expect(await componentsOf("binds")).toEqual(["volume data.binds"]);
 });
 
+test("a mount that an earlier version adds is in doubt until the next apply", async () => {
+  const viewer = await clientOf("caller", "viewer:added");
+  await apply(await mounting("added"));
+  const application = await mounting("added", ...MOUNTS);
+  const old = { ...requestOf(application, {}), binds: undefined };
+  await root.call("applyApplication", { application: old, claimOnly: false });
+  expect(await reads(viewer, "added", "tls.key")).toBe(false);
+  await expect(takeAllDown(application)).rejects.toThrow(/apply it again first/);
+
+  await apply(application);
+  await takeAllDown(application);
+  expect(await componentsOf("added")).toEqual(["volume data.added"]);
+});
+
 test("an application of an earlier version may have mounts anywhere, until an apply that changes nothing else", async () => {
   const viewer = await clientOf("visitor", "viewer:earlier");
   const old = requestOf(await mounting("earlier", ...MOUNTS, "./former:/former"), {});

@@ -75,11 +75,12 @@ export class OnceRule {
     const generation = machine.record(id)?.restartGeneration ?? 0;
     this.#starts.set(id, { generation, machine, diskSinceMs: machine.diskSinceMs });
     if (container === undefined || last === undefined) return undefined;
-    // A host with a new disk knows nothing of the first run.
-    if (last.machine.diskSinceMs !== last.diskSinceMs) {
-      this.#pauses.set(id, "over");
+    // A host with a new disk knows of the first run only what the log does.
+    if (
+      last.machine.diskSinceMs !== last.diskSinceMs &&
+      !(container.allocation && hasRun(container.allocation))
+    )
       return undefined;
-    }
     return !runsOnce(state, container) || generation > last.generation || this.#repeatable.has(id)
       ? undefined
       : `${id} must run once, and starts again on ${machine.name}`;

@@ -127,6 +127,11 @@ export const PLANTED: readonly Planted[] = [
     ],
   },
   {
+    name: "new-disk-repeats",
+    what: "A host that returns with an empty disk starts a container again that must run once",
+    rewrites: [{ file: "scheduler/plan/desired.ts", line: "isUsedUp(container) &&", instead: "false &&" }],
+  },
+  {
     name: "port-shared",
     what: "Two containers of one project may publish the same port",
     rewrites: [

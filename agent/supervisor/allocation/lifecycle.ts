@@ -78,6 +78,8 @@ export class Lifecycle {
     const { runtime, logger } = this.#container;
     const previous = this.#container.record;
     if (previous !== undefined && wouldRepeat(desired, previous)) return await this.#endInterrupted(previous);
+    if (previous === undefined && (desired.hasRun === true || desired.paused === true))
+      return await this.#endLost(desired);
     const again = previous?.status.kind === "stopped";
     // An earlier agent died while it was stopping the container.
     if (previous?.status.kind === "halted" && runtime.isRunning(previous.status.init))
@@ -132,6 +134,14 @@ export class Lifecycle {
     const unfinished = await this.cleanUp();
     const message = "ended: its start was interrupted, and its program may have run";
     this.#container.found({ kind: "stopped", exitCode, failed: false, message, startAtMs: 0, unfinished });
+  }
+
+  /** Records the end of a container that this host has lost with its disk, and that only a user may start again. */
+  async #endLost(desired: DesiredAllocation): Promise<void> {
+    this.#container.begin(desired, { restarts: 0 });
+    await this.#container.runtime.makeFolders();
+    const message = "ended: its host has lost its files";
+    this.#container.found({ kind: "stopped", exitCode: -1, failed: false, message, startAtMs: 0 });
   }
 
   /** The pause is recorded last, because the report then tells the user that nothing runs any more. */

@@ -44,9 +44,10 @@ export const applicationSet = (cluster: Cluster, set: ApplicationSet, { atMs }: 
     return reject("exhausted", `an application can have at most ${MAX_COMPONENTS} parts`);
   const taken = others.flatMap((other) => other.parts.map(componentKey)).filter((key) => parts.has(key));
   if (taken.length > 0) return reject("refused", `the ${taken.sort()[0]} belongs to another application`);
-  const binds = (set.binds ?? known?.binds) && {
-    parts: [known, set].flatMap((one) => one?.binds?.parts ?? []),
-  };
+  const binds = !set.forgetsBinds &&
+    (set.binds ?? known?.binds) && {
+      parts: [known, set].flatMap((one) => one?.binds?.parts ?? []),
+    };
   storeApplication(
     { state },
     {

@@ -49,6 +49,7 @@ import { touchContainer } from "../../state/touched.ts";
 import { targetCheck } from "../../state/move-check.ts";
 import { reexamine } from "../../state/port-claims.ts";
 import { portsCheck } from "../../state/port-owners.ts";
+import { isUsedUp } from "../../state/run-once.ts";
 import { quotaCheck } from "../../state/quota.ts";
 import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { sharersOf, volumesWith } from "../../state/sharing.ts";
@@ -372,7 +373,9 @@ export const allocationObserved = (
   if (allocation.asleep !== undefined) touchContainer(cluster, container);
   observeConnections(cluster, container, seen, atMs);
   observeSleep(cluster, container, seen);
+  const wasUsedUp = isUsedUp(container);
   observeState(allocation, seen);
+  if (isUsedUp(container) !== wasUsedUp) touchContainer(cluster, container);
   if (container.spec?.ports[0] !== undefined) reexamine(cluster.index.ports);
   noteAttempt(cluster, container, atMs);
   if (hasRun(allocation)) noteVolumesMade(cluster, container);

@@ -1,6 +1,6 @@
 /** Makes the cluster match an application, with components in dependency order. Every step is idempotent. */
 
-import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
+import { applicationKey, componentsWithout, componentKey } from "../../../proto/contract/applications.ts";
 import { secretKey } from "../../../proto/contract/secrets.ts";
 import {
   type ApplicationNetwork,
@@ -13,7 +13,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import { demand, may } from "../access/scope.ts";
 import { unseal } from "../secrets/seal.ts";
 import { SecretService } from "../service/secrets.ts";
-import { newBinds } from "./binds.ts";
+import { mayBeBind, newBinds } from "./binds.ts";
 import { checkReplicaVolumes, isAdopted, versionOf } from "./ownership.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import { convergeVolumes } from "./volumes.ts";
@@ -74,10 +74,22 @@ export async function claim(pass: Pass, requestId: string): Promise<void> {
   const parts = componentsOf(wanted)
     .filter((one) => !one.external && !pass.isRefused(one))
     .map(({ kind, name }) => ({ kind, name }));
-  const expectedVersion = target.state().applications[applicationKey(wanted)]?.version ?? 0;
+  const record = target.state().applications[applicationKey(wanted)];
+  const expectedVersion = record?.version ?? 0;
   const { name, project } = wanted;
   const binds = newBinds(target.state(), wanted);
-  await target.applications.set({ name, project, parts, binds, expectedVersion, down: false, requestId });
+  const added = componentsWithout(parts, record?.parts ?? []);
+  const forgetsBinds = (wanted.binds === undefined && added.some(({ kind }) => mayBeBind(kind))) || undefined;
+  await target.applications.set({
+    name,
+    project,
+    parts,
+    binds,
+    forgetsBinds,
+    expectedVersion,
+    down: false,
+    requestId,
+  });
 }
 
 async function setQuota(pass: Pass): Promise<void> {

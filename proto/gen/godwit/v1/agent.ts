@@ -779,7 +779,11 @@ export interface DesiredAllocation {
     | undefined;
   /** With STOPPED: it runs for this long before it gets the stop signal. */
   stopDelayMs?: number | undefined;
-  sleep?: SleepOrder | undefined;
+  sleep?:
+    | SleepOrder
+    | undefined;
+  /** The container must not be restarted, and has run under this epoch. A host without its record has lost its disk. */
+  hasRun?: boolean | undefined;
 }
 
 export interface MigrationOrder {
@@ -4690,6 +4694,7 @@ function createBaseDesiredAllocation(): DesiredAllocation {
     kill: undefined,
     stopDelayMs: undefined,
     sleep: undefined,
+    hasRun: undefined,
   };
 }
 
@@ -4760,6 +4765,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     }
     if (message.sleep !== undefined) {
       SleepOrder.encode(message.sleep, writer.uint32(21602).fork()).join();
+    }
+    if (message.hasRun !== undefined) {
+      writer.uint32(16824).bool(message.hasRun);
     }
     return writer;
   },
@@ -4953,6 +4961,14 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
             message.sleep = SleepOrder.decode(reader, reader.uint32());
             continue;
           }
+          case 2103: {
+            if (tag !== 16824) {
+              break;
+            }
+
+            message.hasRun = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5013,6 +5029,11 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
         ? globalThis.Number(object.stop_delay_ms)
         : undefined,
       sleep: isSet(object.sleep) ? SleepOrder.fromJSON(object.sleep) : undefined,
+      hasRun: isSet(object.hasRun)
+        ? globalThis.Boolean(object.hasRun)
+        : isSet(object.has_run)
+        ? globalThis.Boolean(object.has_run)
+        : undefined,
     };
   },
 
@@ -5084,6 +5105,9 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     if (message.sleep !== undefined) {
       obj.sleep = SleepOrder.toJSON(message.sleep);
     }
+    if (message.hasRun !== undefined) {
+      obj.hasRun = message.hasRun;
+    }
     return obj;
   },
 
@@ -5126,6 +5150,7 @@ export const DesiredAllocation: MessageFns<DesiredAllocation> = {
     message.sleep = (object.sleep !== undefined && object.sleep !== null)
       ? SleepOrder.fromPartial(object.sleep)
       : undefined;
+    message.hasRun = object.hasRun ?? undefined;
     return message;
   },
 };

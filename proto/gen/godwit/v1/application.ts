@@ -59,7 +59,11 @@ export interface ApplicationSet {
   down: boolean;
   requestId: string;
   /** These are added to those that it has. A component stays one until it is removed. */
-  binds?: Binds | undefined;
+  binds?:
+    | Binds
+    | undefined;
+  /** The client has added volumes or configs without saying which are binds, so the record no longer knows. */
+  forgetsBinds?: boolean | undefined;
 }
 
 /** The application gives up components that were never created. */
@@ -501,7 +505,16 @@ export const ApplicationRecord: MessageFns<ApplicationRecord> = {
 };
 
 function createBaseApplicationSet(): ApplicationSet {
-  return { name: "", project: "", parts: [], expectedVersion: 0, down: false, requestId: "", binds: undefined };
+  return {
+    name: "",
+    project: "",
+    parts: [],
+    expectedVersion: 0,
+    down: false,
+    requestId: "",
+    binds: undefined,
+    forgetsBinds: undefined,
+  };
 }
 
 export const ApplicationSet: MessageFns<ApplicationSet> = {
@@ -526,6 +539,9 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
     }
     if (message.binds !== undefined) {
       Binds.encode(message.binds, writer.uint32(58).fork()).join();
+    }
+    if (message.forgetsBinds !== undefined) {
+      writer.uint32(64).bool(message.forgetsBinds);
     }
     return writer;
   },
@@ -599,6 +615,14 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
             message.binds = Binds.decode(reader, reader.uint32());
             continue;
           }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.forgetsBinds = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -628,6 +652,11 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
         ? globalThis.String(object.request_id)
         : "",
       binds: isSet(object.binds) ? Binds.fromJSON(object.binds) : undefined,
+      forgetsBinds: isSet(object.forgetsBinds)
+        ? globalThis.Boolean(object.forgetsBinds)
+        : isSet(object.forgets_binds)
+        ? globalThis.Boolean(object.forgets_binds)
+        : undefined,
     };
   },
 
@@ -654,6 +683,9 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
     if (message.binds !== undefined) {
       obj.binds = Binds.toJSON(message.binds);
     }
+    if (message.forgetsBinds !== undefined) {
+      obj.forgetsBinds = message.forgetsBinds;
+    }
     return obj;
   },
 
@@ -669,6 +701,7 @@ export const ApplicationSet: MessageFns<ApplicationSet> = {
     message.down = object.down ?? false;
     message.requestId = object.requestId ?? "";
     message.binds = (object.binds !== undefined && object.binds !== null) ? Binds.fromPartial(object.binds) : undefined;
+    message.forgetsBinds = object.forgetsBinds ?? undefined;
     return message;
   },
 };
