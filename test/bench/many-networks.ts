@@ -93,6 +93,7 @@ for (let number = 1; number <= CONTAINERS; number += 1) {
     hosts: [],
     peers: [],
     guards: {},
+    departed: [],
     listening: [],
     vni: 1,
   };

@@ -71,6 +71,8 @@ const TICK_MS = 1_000;
 const TICKS_PER_LOOK = 10;
 /** A container that is to start waits this long for the host's network and for its own listing. */
 const READY_WITHIN_MS = 15_000;
+/** Linux gives a handshake up after a little more than two minutes. */
+const HANDSHAKE_MS = 180_000;
 
 interface Means {
   /** True while a moving container is frozen. */
@@ -128,6 +130,8 @@ export class HostNetwork implements Disposable {
   >;
   /** The host's end of each container's link, by the container's id. */
   readonly #links = new Map<string, string>();
+  /** The time at which each container that has left lately did so. */
+  readonly #departed = new Map<string, number>();
   #orders: Orders | undefined;
   /** The value of `#notable` at the last update. */
   #followed: readonly DesiredAllocation[] = [];
@@ -322,7 +326,10 @@ export class HostNetwork implements Disposable {
    * becomes of a chain whose interface is gone.
    */
   async detach(containerId: string): Promise<void> {
-    if (this.#links.delete(containerId)) await this.#upkeep.rules.run();
+    if (this.#links.delete(containerId)) {
+      this.#departed.set(containerId, performance.now());
+      await this.#upkeep.rules.run();
+    }
     await removeAttachment(attachmentOf(containerId));
   }
 
@@ -489,8 +496,11 @@ export class HostNetwork implements Disposable {
     const peers = this.peers.map((peer) => peer.underlayAddress);
     const present = hostInterfaces();
     const links = new Map(this.#links.entries().filter(([, name]) => present.has(name)));
+    for (const [id, atMs] of this.#departed)
+      if (performance.now() - atMs > HANDSHAKE_MS) this.#departed.delete(id);
     const view = {
       nodeAddress,
+      departed: [...this.#departed.keys()],
       directory,
       allocations,
       links,

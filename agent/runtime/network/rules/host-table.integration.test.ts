@@ -2,10 +2,11 @@ import { expect, test } from "vitest";
 
 import { mustRun } from "../../../../shared/programs/command.ts";
 import { Directory } from "../../../../proto/contract/directory-reader.ts";
+import { ListedContainer } from "../../../../proto/gen/godwit/v1/network.ts";
 import { BRIDGE } from "../names.ts";
 import { ADDRESS, TestWire } from "../testing/wire.ts";
 import { hostTable } from "./host-table.ts";
-import { creationOf } from "./table.ts";
+import { creationOf, type Table } from "./table.ts";
 import { PORTS } from "../../../../proto/contract/ports.ts";
 
 const VIEW = {
@@ -13,6 +14,7 @@ const VIEW = {
   directory: new Directory(),
   allocations: [],
   links: new Map(),
+  departed: [],
   hosts: [],
   peers: [],
   guards: {},
@@ -74,30 +76,58 @@ test("the tunnel port takes packets only from the cluster's hosts", async () => 
   await expect.poll(() => host.heard).toEqual(["of another tunnel", "....VNI of a host"]);
 });
 
-test("an outside peer learns in the handshake how much fits into the tunnel", async () => {
-  await using wire = await TestWire.make();
+const within = (namespace: string, words: string[], input = "") =>
+  mustRun("ip", ["netns", "exec", namespace, ...words], { input });
+
+/** Makes the first host the container's gateway, and the second an outside peer at 192.0.2.1. */
+async function route(wire: TestWire, table: Table): Promise<void> {
   await wire.ip(wire.host, [
     ...["link set inner master br0", "link set br0 mtu 1380", "addr add 10.80.0.2/24 dev br0"],
     ...["link set tunnel nomaster", "addr add 192.0.2.2/24 dev tunnel"],
   ]);
   await wire.ip(wire.far, ["addr add 192.0.2.1/24 dev br0"]);
   await wire.ip(wire.inside, ["route add default via 10.80.0.2"]);
-  const inside = (namespace: string, words: string[], input = "") =>
-    mustRun("ip", ["netns", "exec", namespace, ...words], { input });
-  await inside(wire.host, ["sysctl", "net.ipv4.ip_forward=1"]);
-  const port = { hostPort: 80, containerPort: 80, protocol: "tcp" };
-  const forward = { port, targets: [{ address: ADDRESS, containerPort: 80 }] };
-  const rules = creationOf(hostTable(VIEW, [forward], [])).replaceAll(BRIDGE, "br0");
-  await inside(wire.host, ["nft", "-f", "-"], rules);
+  await within(wire.host, ["sysctl", "net.ipv4.ip_forward=1"]);
+  await within(wire.host, ["nft", "-f", "-"], creationOf(table).replaceAll(BRIDGE, "br0"));
+}
 
+test("an outside peer learns in the handshake how much fits into the tunnel", async () => {
+  await using wire = await TestWire.make();
+  const port = { hostPort: 80, containerPort: 80, protocol: "tcp" };
+  await route(wire, hostTable(VIEW, [{ port, targets: [{ address: ADDRESS, containerPort: 80 }] }], []));
   const serve = "import socket; s = socket.create_server(('', 80)); s.settimeout(30); s.accept()[0].recv(1)";
   const ask = `import socket, time
 while (s := socket.socket()).connect_ex(("192.0.2.2", 80)): time.sleep(0.05)
 print(s.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG))`;
   const [, { stdout }] = await Promise.all([
-    inside(wire.inside, ["python3", "-c", serve]),
-    inside(wire.far, ["timeout", "30", "python3", "-c", ask]),
+    within(wire.inside, ["python3", "-c", serve]),
+    within(wire.far, ["timeout", "30", "python3", "-c", ask]),
   ]);
   // Headers take 40 bytes, and timestamps 12.
   expect(Number(stdout)).toBe(1380 - 40 - 12);
+});
+
+test.each([
+  ["a container that has just left", { departed: ["web"], noOutbound: false }, "reached"],
+  ["one without a way out", { departed: ["web"], noOutbound: true }, "refused"],
+  ["any other", { departed: [], noOutbound: false }, "refused"],
+])("the SYN of %s, which this host has never seen before", async (_, { departed, noOutbound }, outcome) => {
+  await using wire = await TestWire.make();
+  const directory = new Directory();
+  directory.containers.set(
+    "web",
+    ListedContainer.fromPartial({ address: ADDRESS, networking: { noOutbound } }),
+  );
+  await route(wire, hostTable({ ...VIEW, departed, directory }, [], []));
+  // The peer is silent, so only the host can refuse.
+  const silent =
+    "table ip silent { chain in { type filter hook input priority 0; tcp dport 80 counter drop; }; }";
+  await within(wire.far, ["nft", "-f", "-"], silent);
+  await within(wire.inside, [
+    "python3",
+    "-c",
+    "import socket; s = socket.socket(); s.settimeout(0.5); s.connect_ex(('192.0.2.1', 80))",
+  ]);
+  const { stdout } = await within(wire.far, ["nft", "list", "table", "ip", "silent"]);
+  expect(stdout.includes("packets 0 ") ? "refused" : "reached").toBe(outcome);
 });

@@ -88,11 +88,6 @@ const THROUGH = [
   `${TO} drop`,
 ];
 
-const CONNECTION = "ip saddr . tcp sport . ip daddr . tcp dport";
-/** The timeout outlasts the longest pause between two SYNs. */
-const OPENING =
-  "ipv4_addr . inet_service . ipv4_addr . inet_service; flags dynamic, timeout; timeout 70s; size 65536";
-
 const OUTWARDS = [
   // The packet would arrive with this host's address, and its inner packet may have any.
   `udp dport ${PORTS.vxlan} drop`,
@@ -105,9 +100,6 @@ const OUTWARDS = [
   // Without conntrack, only a TCP SYN is known not to be a reply.
   "ct state untracked meta l4proto != tcp accept",
   "ct state untracked tcp flags & (syn | ack) != syn accept",
-  // A container that has moved away in the middle of a handshake repeats its SYN through this host; see ../moving-flows.ts.
-  `ip saddr @outbound ip daddr != @hosts tcp flags & (syn | ack) == syn update @opening { ${CONNECTION} }`,
-  `${CONNECTION} @opening accept`,
   "ip saddr != @outbound reject",
   "ip daddr @hosts goto to_hosts",
 ];
@@ -159,10 +151,10 @@ function serviceChains({ directory }: HostView): (readonly [name: string, Chain,
   });
 }
 
-function addressSets({ allocations, directory, hosts, links, peers }: HostView) {
+function addressSets({ allocations, departed, directory, hosts, links, peers }: HostView) {
   const all = [...directory.notable.values()];
   const lan = [...all.map(({ addresses }) => addresses?.lan), directory.connectivity.entry?.lan];
-  const here = [...links.keys()].flatMap((id) => directory.containers.get(id) ?? []);
+  const here = [...links.keys(), ...departed].flatMap((id) => directory.containers.get(id) ?? []);
   const outbound = here.filter((one) => directory.hasWayOut(one));
   // Leaders of earlier versions send no directory, so also take containers from the orders.
   const withoutGateway = [
@@ -189,7 +181,6 @@ export function hostTable(view: HostView, own: readonly Forward[], all: readonly
       ...Object.entries(addressSets(view)).map(([name, one]) => [name, setOf("ipv4_addr", one)] as const),
       ...trial.sets,
       ["askers", setOf("ipv4_addr; flags dynamic, timeout; timeout 10s; size 8192", [])],
-      ["opening", setOf(OPENING, [])],
       ["listening", setOf("inet_proto . inet_service", view.listening)],
       [
         "services",

@@ -11,6 +11,8 @@ export interface HostView {
   readonly allocations: readonly DesiredAllocation[];
   /** The host's end of each container's link, by the container's id. */
   readonly links: ReadonlyMap<string, string>;
+  /** Containers that have just left. One that was in a handshake repeats its SYN through this host; see ../moving-flows.ts. */
+  readonly departed: readonly string[];
   /** Addresses of all nodes and nats-servers on the hosts' own network. */
   readonly hosts: readonly string[];
   /** Addresses of all nodes, which alone may use the tunnel. */
