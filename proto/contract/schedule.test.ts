@@ -172,3 +172,11 @@ test("a time zone must exist", () => {
     expect.stringContaining('"Berlin"'),
   ]);
 });
+
+test("a step may be larger than its field, as in the usual line for a month's first Monday", () => {
+  expect(timesAfter("0 3 */100,1-7 * MON", "", "2027-01-10T00:00Z", 2)).toEqual([
+    "02-01T03:00",
+    "03-01T03:00",
+  ]);
+  expect(timesAfter("*/90 */30 * * *", "", "2027-01-10T00:00Z", 2)).toEqual(["01-11T00:00", "01-12T00:00"]);
+});

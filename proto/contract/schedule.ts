@@ -23,10 +23,20 @@ function needsBothDays([, , day = "*", , weekday = "*"]: readonly string[]): boo
   return [day, weekday].some(startsWithStar) && !hasPlainStar && !weekday.startsWith("+");
 }
 
-/** Adds the "+" with which every version runs on the days of Debian's cron. */
+/** The number of values that each field has. */
+const FIELD_SIZES = [60, 24, 31, 12, 7];
+
+/**
+ * Spells a schedule so that every version runs it on the days of Debian's cron. That may need a "+". Cron also takes
+ * steps that are larger than their field, as in the usual line for a month's first Monday, and the library does not.
+ */
 export function withCronsDays(schedule: string): string {
-  const fields = schedule.split(/ +/);
-  return needsBothDays(fields) ? fields.with(4, `+${fields[4]}`).join(" ") : schedule;
+  const given = schedule.split(/ +/);
+  const fields = given.map((field, at) =>
+    field.replaceAll(/(?<=\/)\d+/g, (step) => String(Math.min(Number(step), FIELD_SIZES[at] ?? Infinity))),
+  );
+  const spelt = (needsBothDays(fields) ? fields.with(4, `+${fields[4]}`) : fields).join(" ");
+  return spelt === given.join(" ") ? schedule : spelt;
 }
 
 /** Rewrites a schedule of version 0.4 or earlier so that it has the same times by cron's rule. */
