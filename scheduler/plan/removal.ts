@@ -40,7 +40,7 @@ export const planRemovals = (cluster: Cluster, observed: ObservedCluster): Comma
     const container = cluster.state.containers[id];
     if (container === undefined) return [];
     return holders(cluster, container).every((name) => isGone(cluster, observed, container, name))
-      ? command("containerRemoved", { id, keepsImages: true })
+      ? command("containerRemoved", { id, keepsImages: true, notesUser: true })
       : [];
   });
 

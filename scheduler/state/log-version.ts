@@ -150,7 +150,7 @@ const NEWER_FIELDS: {
   volumeChanged: { rewound: SINCE.v0_3 },
   nodeFenced: { holdsWriters: SINCE.v0_3, leavesSaved: SINCE.v0_4 },
   imageAdded: { keepsImages: SINCE.v0_3 },
-  containerRemoved: { keepsImages: SINCE.v0_3 },
+  containerRemoved: { keepsImages: SINCE.v0_3, notesUser: SINCE.v0_5 },
   serviceContainerAmended: { amendsVolumes: SINCE.v0_3 },
   containerCreated: { checksPorts: SINCE.v0_3, solePorts: SINCE.v0_5 },
   containerUpdated: { checksPorts: SINCE.v0_3, solePorts: SINCE.v0_5 },

@@ -1,7 +1,7 @@
 /** Gives each VOLUME of an image a volume, as Docker does, and refuses what would lose the data there. Pure. */
 
 import { APPLICATION_VOLUME_BYTES } from "../../proto/contract/applications.ts";
-import { derivedName, isFullName } from "../../proto/contract/full-names.ts";
+import { derivedName, isFullName, shortName } from "../../proto/contract/full-names.ts";
 import { unmountedVolumes } from "../../proto/contract/image-volumes.ts";
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
 import { isOwnVolume, isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
@@ -11,6 +11,7 @@ import { type ContainerSpec, VolumeMount } from "../../proto/gen/godwit/v1/spec.
 import {
   type DeepReadonlyState,
   hasRun,
+  imageOf,
   isPlainPath,
   isWithin,
   ownDataOf,
@@ -67,9 +68,12 @@ function volumeOfPath(owner: string, project: string, path: string): string {
   return `${words.slice(0, Math.max(1, room)).replace(/-+$/, "")}-${digest}${suffix}`;
 }
 
+/** Copies of such a volume, as of a clone or a restore, have its name within their own. */
+const hasDigest = (volume: string): boolean => /-[0-9a-f]{6}(-\d+)*(\.|$)/.test(volume);
+
 /**
- * A later container of the same name gets the same volumes. If a renamed container still has one, it gets a new one
- * with a number. With --rm, the user has asked for the data to go, so there is no volume.
+ * A container gets the volumes that the last one of its name had, even if that was renamed, cloned or restored. It never
+ * gets those of another name. With --rm, the user has asked for the data to go, so there is no volume.
  */
 export function containerWithImageVolumes(
   scheduler: Pick<Scheduler, "state" | "volumes">,
@@ -77,12 +81,21 @@ export function containerWithImageVolumes(
 ): ContainerSpec {
   if (spec.autoRemove === true || !isFullName(spec.name)) return spec;
   const state = scheduler.state();
+  const project = spec.project || DEFAULT_PROJECT;
+  const isUnused = (name: string): boolean => scheduler.volumes.usersOf(name).length === 0;
   return withMounts(state, spec, (path) => {
-    const first = volumeOfPath(spec.name, spec.project, path);
+    const [last] = Object.values(state.volumes)
+      .filter(({ formerUser }) => formerUser?.name === spec.name && formerUser.path === path)
+      .filter((one) => (one.project || DEFAULT_PROJECT) === project && hasDigest(one.name))
+      .sort((a, b) => (b.formerUser?.removedAtMs ?? 0) - (a.formerUser?.removedAtMs ?? 0));
+    if (last !== undefined && isUnused(last.name)) return last.name;
+    const first = volumeOfPath(spec.name, project, path);
     const nameOf = (number: number): string => (number === 1 ? first : derivedName(first, number));
-    let last = 1;
-    while (state.volumes[nameOf(last + 1)] !== undefined) last += 1;
-    return nameOf(scheduler.volumes.usersOf(nameOf(last)).length > 0 ? last + 1 : last);
+    let number = 1;
+    while (state.volumes[nameOf(number + 1)] !== undefined) number += 1;
+    // A volume has no former user if it was restored by itself, or was left during an upgrade.
+    const isFree = isUnused(nameOf(number)) && state.volumes[nameOf(number)]?.formerUser === undefined;
+    return nameOf(isFree ? number : number + 1);
   });
 }
 
@@ -100,6 +113,8 @@ function isOlderSystem(state: DeepReadonlyState, service: string): boolean {
   return template?.sandbox?.system === true && ownDataOf({ state }, template).length > 0;
 }
 
+const shortNameOfPath = (path: string): string => digestOf(path).slice(0, 4);
+
 /** Each replica gets its own volumes. A service that can have none stays as it is. */
 export function serviceWithImageVolumes(
   state: DeepReadonlyState,
@@ -113,7 +128,7 @@ export function serviceWithImageVolumes(
   const nameOf = (path: string): string => {
     const name = nameOfPath(path);
     const fits = isFullName(derivedName(spec.name, `999-${name}`));
-    return fits && given.volumes.every((one) => one.name !== name) ? name : digestOf(path).slice(0, 4);
+    return fits && given.volumes.every((one) => one.name !== name) ? name : shortNameOfPath(path);
   };
   const template = withMounts(state, given, nameOf, copiesOf);
   if (template === given) return spec;
@@ -121,8 +136,37 @@ export function serviceWithImageVolumes(
   return { ...spec, template, update: startsFirst ? { ...update, order: UpdateOrder.UNSPECIFIED } : update };
 }
 
+/** Refuses an update that drops the volume of a VOLUME only because the new image does not declare that path. */
+function checkVolumesStay(state: DeepReadonlyState, spec: JobSpec | ServiceSpec): void {
+  const { name, template } = spec;
+  const isJob = "overlap" in spec;
+  const before = (isJob ? state.jobs[name] : state.services[name])?.spec?.template;
+  if (before === undefined || template === undefined) return;
+  const isAutomatic = (mount: Pick<VolumeMount, "name" | "path">): boolean =>
+    (isJob
+      ? [volumeOfPath(name, template.project, mount.path)]
+      : [nameOfPath(mount.path), shortNameOfPath(mount.path)]
+    ).includes(mount.name);
+  const declared = unmountedVolumes({ volumes: [], secrets: [] }, imageOf({ state }, before));
+  const chosen = [...template.volumes.filter((one) => !isAutomatic(one)), ...(template.sandbox?.tmpfs ?? [])];
+  const dropped = before.volumes.find(
+    (mount) =>
+      isAutomatic(mount) &&
+      declared.includes(mount.path) &&
+      !template.volumes.some(({ path }) => path === mount.path) &&
+      !chosen.some(({ path }) => isWithin(mount.path, path)),
+  );
+  if (dropped === undefined) return;
+  const mount = !isJob && spec.likeCompose ? dropped.path : `${shortName(dropped.name)}:${dropped.path}`;
+  throw new GodwitError(
+    "refused",
+    `${name} has data in ${dropped.path}, which is no VOLUME of its new image: add "${mount}" to its volumes, or mount something else there to leave the data behind`,
+  );
+}
+
 /** Refuses a service or a job whose next container would begin without the data of the one before. */
 export function checkDataMounted(state: DeepReadonlyState, spec: JobSpec | ServiceSpec): void {
+  checkVolumesStay(state, spec);
   const { name, template } = spec;
   const [path] = template === undefined ? [] : unmounted(state, template);
   if (path === undefined) return;

@@ -580,6 +580,47 @@ describe("an image's VOLUME", () => {
     await cli("rm -f keeper brief cache");
   });
 
+  test("stays with the name that its container had last", async () => {
+    await cli("run -d --name spoilt store");
+    await cli("run -d --name good store");
+    const [spoilt, good] = [await containerMounts("spoilt"), await containerMounts("good")];
+    await cli("rm -f spoilt");
+    await cli("rename good spoilt");
+    await cli("rm -f spoilt");
+    await cli("run -d --name good store");
+    await cli("run -d --name spoilt store");
+    expect(await containerMounts("spoilt")).toEqual(good);
+    expect([good, spoilt]).not.toContainEqual(await containerMounts("good"));
+    await cli("rm -f good spoilt");
+  });
+
+  test.each([
+    ["plain", [], []],
+    ["elsewhere", ["/var/data"], ["var-data:/var/data"]],
+  ])("is not dropped by an update to the image %s", async (name, volumes, added) => {
+    await cluster.scheduler.images.add({
+      ...sampleImage(name, name === "plain" ? "d" : "e"),
+      config: ImageConfig.create({ volumes }),
+    });
+    const applyJob = (given: string) =>
+      root.call("applyJobs", {
+        jobs: [
+          { spec: JobSpec.fromPartial({ name: `to-${name}`, manual: true, template: { image: given } }) },
+        ],
+        dryRun: false,
+      });
+    await applyJob(image);
+    await expect(applyJob(name)).rejects.toThrow(/data in \/data, which is no VOLUME of its new image/);
+
+    await applyPlain(service(name, { image }).spec);
+    await expect(applyPlain(service(name, { image: name }).spec)).rejects.toThrow('add "data:/data"');
+    const mounted = service(name, {
+      image: name,
+      volumes: [{ name: "data", path: "/data", sizeBytes: 2 ** 32 }],
+    });
+    expect(mountsOf((await applyPlain(mounted.spec))?.after?.template)).toEqual(["data:/data", ...added]);
+  });
+
   test("is a volume of services and jobs, with a replica if their other volumes have one", async () => {
     const job = JobSpec.fromPartial({ name: "dump", manual: true, template: { image } });
     const wanted = app("kept", {

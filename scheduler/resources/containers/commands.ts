@@ -2,6 +2,7 @@
 
 import { isId } from "../../../proto/contract/ids.ts";
 import { NOT_RESTORED } from "../../../proto/contract/orders.ts";
+import { isVolume } from "../../../proto/contract/volumes.ts";
 import {
   AllocationState,
   DesiredState,
@@ -246,9 +247,17 @@ export const containerRemoveRequested = (
   return undefined;
 };
 
+function noteFormerUser({ state }: Cluster, container: Container, removedAtMs: number): void {
+  if (container.service !== "" || container.job !== undefined) return;
+  for (const { name, path } of container.spec?.volumes.filter(isVolume) ?? []) {
+    const volume = state.volumes[name];
+    if (volume !== undefined) volume.formerUser = { name: nameOf(container), path, removedAtMs };
+  }
+}
+
 export const containerRemoved = (
   cluster: Cluster,
-  { id, keepsImages }: ContainerRemoved,
+  { id, keepsImages, notesUser }: ContainerRemoved,
   { atMs }: ApplyContext,
 ): Outcome => {
   const { state } = cluster;
@@ -264,6 +273,7 @@ export const containerRemoved = (
   forgetCheckpointsOf(cluster, id);
   forgetOwnLosses(cluster, id);
   rememberZone(cluster, container);
+  if (notesUser === true) noteFormerUser(cluster, container, atMs);
   leave(cluster, container);
   if (container.nominatedNode !== "") cluster.news.freed.add(container.nominatedNode);
   delete state.containers[id];

@@ -1052,7 +1052,11 @@ export interface ContainerRemoveRequested {
 /** keeps_images: see State. */
 export interface ContainerRemoved {
   id: string;
-  keepsImages?: boolean | undefined;
+  keepsImages?:
+    | boolean
+    | undefined;
+  /** Sets Volume.former_user. */
+  notesUser?: boolean | undefined;
 }
 
 /** The container is stopped to make room for one of a higher priority, and then waits for a node again. */
@@ -10240,7 +10244,7 @@ export const ContainerRemoveRequested: MessageFns<ContainerRemoveRequested> = {
 };
 
 function createBaseContainerRemoved(): ContainerRemoved {
-  return { id: "", keepsImages: undefined };
+  return { id: "", keepsImages: undefined, notesUser: undefined };
 }
 
 export const ContainerRemoved: MessageFns<ContainerRemoved> = {
@@ -10250,6 +10254,9 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
     }
     if (message.keepsImages !== undefined) {
       writer.uint32(4160).bool(message.keepsImages);
+    }
+    if (message.notesUser !== undefined) {
+      writer.uint32(40800).bool(message.notesUser);
     }
     return writer;
   },
@@ -10283,6 +10290,14 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
             message.keepsImages = reader.bool();
             continue;
           }
+          case 5100: {
+            if (tag !== 40800) {
+              break;
+            }
+
+            message.notesUser = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -10303,6 +10318,11 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
         : isSet(object.keeps_images)
         ? globalThis.Boolean(object.keeps_images)
         : undefined,
+      notesUser: isSet(object.notesUser)
+        ? globalThis.Boolean(object.notesUser)
+        : isSet(object.notes_user)
+        ? globalThis.Boolean(object.notes_user)
+        : undefined,
     };
   },
 
@@ -10314,6 +10334,9 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
     if (message.keepsImages !== undefined) {
       obj.keepsImages = message.keepsImages;
     }
+    if (message.notesUser !== undefined) {
+      obj.notesUser = message.notesUser;
+    }
     return obj;
   },
 
@@ -10324,6 +10347,7 @@ export const ContainerRemoved: MessageFns<ContainerRemoved> = {
     const message = createBaseContainerRemoved();
     message.id = object.id ?? "";
     message.keepsImages = object.keepsImages ?? undefined;
+    message.notesUser = object.notesUser ?? undefined;
     return message;
   },
 };

@@ -130,6 +130,14 @@ export interface Volume {
     | undefined;
   /** Its last backup without a container. */
   lastBackup?: LastBackup | undefined;
+  formerUser?: FormerUser | undefined;
+}
+
+/** The last container without a service or job that was removed while it mounted a volume. */
+export interface FormerUser {
+  name: string;
+  path: string;
+  removedAtMs: number;
 }
 
 export interface VolumeMove {
@@ -509,6 +517,7 @@ function createBaseVolume(): Volume {
     rewoundAtMs: undefined,
     fileSystem: undefined,
     lastBackup: undefined,
+    formerUser: undefined,
   };
 }
 
@@ -567,6 +576,9 @@ export const Volume: MessageFns<Volume> = {
     }
     if (message.lastBackup !== undefined) {
       LastBackup.encode(message.lastBackup, writer.uint32(40802).fork()).join();
+    }
+    if (message.formerUser !== undefined) {
+      FormerUser.encode(message.formerUser, writer.uint32(40810).fork()).join();
     }
     return writer;
   },
@@ -728,6 +740,14 @@ export const Volume: MessageFns<Volume> = {
             message.lastBackup = LastBackup.decode(reader, reader.uint32());
             continue;
           }
+          case 5101: {
+            if (tag !== 40810) {
+              break;
+            }
+
+            message.formerUser = FormerUser.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -796,6 +816,11 @@ export const Volume: MessageFns<Volume> = {
         : isSet(object.last_backup)
         ? LastBackup.fromJSON(object.last_backup)
         : undefined,
+      formerUser: isSet(object.formerUser)
+        ? FormerUser.fromJSON(object.formerUser)
+        : isSet(object.former_user)
+        ? FormerUser.fromJSON(object.former_user)
+        : undefined,
     };
   },
 
@@ -855,6 +880,9 @@ export const Volume: MessageFns<Volume> = {
     if (message.lastBackup !== undefined) {
       obj.lastBackup = LastBackup.toJSON(message.lastBackup);
     }
+    if (message.formerUser !== undefined) {
+      obj.formerUser = FormerUser.toJSON(message.formerUser);
+    }
     return obj;
   },
 
@@ -885,6 +913,114 @@ export const Volume: MessageFns<Volume> = {
     message.lastBackup = (object.lastBackup !== undefined && object.lastBackup !== null)
       ? LastBackup.fromPartial(object.lastBackup)
       : undefined;
+    message.formerUser = (object.formerUser !== undefined && object.formerUser !== null)
+      ? FormerUser.fromPartial(object.formerUser)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseFormerUser(): FormerUser {
+  return { name: "", path: "", removedAtMs: 0 };
+}
+
+export const FormerUser: MessageFns<FormerUser> = {
+  encode(message: FormerUser, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.path !== "") {
+      writer.uint32(18).string(message.path);
+    }
+    if (message.removedAtMs !== 0) {
+      writer.uint32(24).int64(message.removedAtMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FormerUser {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFormerUser();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.removedAtMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  fromJSON(object: any): FormerUser {
+    return {
+      name: isSet(object.name) ? globalThis.String(object.name) : "",
+      path: isSet(object.path) ? globalThis.String(object.path) : "",
+      removedAtMs: isSet(object.removedAtMs)
+        ? globalThis.Number(object.removedAtMs)
+        : isSet(object.removed_at_ms)
+        ? globalThis.Number(object.removed_at_ms)
+        : 0,
+    };
+  },
+
+  toJSON(message: FormerUser): unknown {
+    const obj: any = {};
+    if (message.name !== "") {
+      obj.name = message.name;
+    }
+    if (message.path !== "") {
+      obj.path = message.path;
+    }
+    if (message.removedAtMs !== 0) {
+      obj.removedAtMs = Math.round(message.removedAtMs);
+    }
+    return obj;
+  },
+
+  create(base?: DeepPartial<FormerUser>): FormerUser {
+    return FormerUser.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FormerUser>): FormerUser {
+    const message = createBaseFormerUser();
+    message.name = object.name ?? "";
+    message.path = object.path ?? "";
+    message.removedAtMs = object.removedAtMs ?? 0;
     return message;
   },
 };
