@@ -51,6 +51,23 @@ test.each<[string, Record<string, string[]>, string[]]>([
     { forward: ["ip saddr 10.8.0.0/24 accept", 'iif "a" ip6 saddr fd00::/8 accept'] },
     ["ip saddr 10.8.0.0/24"],
   ],
+  [
+    "as narrow as their ports and protocols",
+    {
+      forward: [
+        'iifname "eth0" udp dport 51820 accept',
+        'iifname "eth1" tcp dport { 80, 8000-8080 } counter packets 0 bytes 0 accept',
+        'iifname "eth2" icmp type echo-request accept',
+        'iifname "eth3" tcp dport != 22 accept',
+      ],
+    },
+    [
+      'iifname "eth0" udp dport 51820',
+      'iifname "eth1" tcp dport { 80, 8000-8080 }',
+      'iifname "eth2" meta l4proto icmp',
+      'iifname "eth3"',
+    ],
+  ],
   ["no rule of another hook", { forward: [], input: ['iifname "eth0" accept'] }, []],
   [
     "no rule for all interfaces",
@@ -73,8 +90,12 @@ test("the rules of iptables-legacy count too", () => {
 -A FORWARD -j OWN
 -A OWN -s 10.8.0.0/24 ! -d 10.9.0.0/24 -j ACCEPT
 -A OWN -i vpn+ ! -o eth1 -m comment --comment "not -o eth2" -j ACCEPT
+-A OWN -i eth2 -p udp -m udp --dport 500:510 -j ACCEPT
+-A OWN -i eth3 -p esp -j ACCEPT
 -A OWN -o eth1 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`;
   expect(passagesOf(rulesOfIptables("ip", "filter", listing), "ip")).toEqual([
+    'iifname "eth2" udp dport 500-510',
+    'iifname "eth3" meta l4proto esp',
     'iifname "vpn*"',
     "ip saddr 10.8.0.0/24",
   ]);

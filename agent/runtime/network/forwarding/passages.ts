@@ -53,6 +53,11 @@ export const rulesOfIptables = (family: Family, table: string, listing: string):
           `${side}ifname ${not === undefined ? "" : "!= "}"${name.replace(/\+$/, "*")}"`,
       )
       .replace(/(?<!! )(?<!\S)-([sd]) /g, `${family} $1addr `)
+      .replace(/(?<!! )(?<!\S)-p (\S+)/, "meta l4proto $1")
+      .replace(
+        /-m (tcp|udp) --dport (\S+)/,
+        (_, protocol: string, ports: string) => `${protocol} dport ${ports.replace(":", "-")}`,
+      )
       .replace("-j ACCEPT", "accept")
       .replace(/(?<!\S)-[jg] /, "jump "),
   }));
@@ -74,12 +79,23 @@ const addressesOf = (text: string, family: Family): string[] | undefined =>
     ? undefined
     : (text.match(ADDRESS[family]) ?? []);
 
+const PORTS = /\b(tcp|udp) [sd]port (\d+(-\d+)?|\{ [\d, -]+ \})(?= )/g;
+const PROTOCOL =
+  /\b(?:meta l4proto|ip protocol) (tcp|udp|sctp|icmp|ipv6-icmp|esp|gre) |\b(icmp|icmpv6) type /;
+
+/** Returns the matches for the ports, or else for the protocol, to which the rule is limited. */
+function trafficOf(text: string): string[] {
+  const [, named, byType] = PROTOCOL.exec(text) ?? [];
+  const protocol = named ?? byType;
+  return text.match(PORTS) ?? (protocol === undefined ? [] : [`meta l4proto ${protocol}`]);
+}
+
 /** Godwit's own chain accepts these packets anyway. */
 const isForReplies = (text: string): boolean => /established/i.test(text) && !/\bnew\b/i.test(text);
 
 /**
- * Returns a match for the interfaces and addresses between which a firewall expressly accepts something. What exactly passes
- * there is up to that firewall. firewalld does not count, because it accepts within each zone without being asked.
+ * Returns a match for the interfaces, addresses and ports for which a firewall expressly accepts something. Other conditions
+ * are up to that firewall. firewalld does not count, because it accepts within each zone without being asked.
  */
 export function passagesOf(all: readonly Rule[], family: Family): string[] {
   const rules = all.filter((rule) => [family, "inet"].includes(rule.family) && !isOfFirewalld(rule));
@@ -95,7 +111,8 @@ export function passagesOf(all: readonly Rule[], family: Family): string[] {
         const match = [from && `iifname "${from}"`, to && `oifname "${to}"`, ...addresses]
           .filter(Boolean)
           .join(" ");
-        if (match !== "" && /\baccept$/.test(rule.text)) passages.add(match);
+        if (match !== "" && /\baccept$/.test(rule.text))
+          passages.add([match, ...trafficOf(rule.text)].join(" "));
         const chain = `${rule.family} ${rule.table} ${target}`;
         if (target === undefined || visited.has(`${chain} ${match}`)) continue;
         visited.add(`${chain} ${match}`);
