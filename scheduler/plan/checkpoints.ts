@@ -224,6 +224,7 @@ export const startCheckpoint = (
     key: Buffer.from(newKey()),
     reason,
     baseId: base?.id ?? "",
+    restartGeneration: container.restartGeneration,
   });
 };
 

@@ -75,6 +75,7 @@ class Scene {
         key: Buffer.alloc(32),
         reason,
         baseId: "",
+        restartGeneration: this.web.restartGeneration,
       }),
     );
     return id;
@@ -140,6 +141,31 @@ describe("a failover", () => {
       ),
     );
   });
+
+  test("never brings back the settings from before a restart", () => {
+    const scene = new Scene(PERIODIC);
+    scene.checkpoint();
+    scene.must(
+      command("containerDesiredSet", { id: WEB, desired: DesiredState.RUNNING, restartGeneration: 1 }),
+    );
+    expect(checkpointDueAtMs(scene.drive.cluster, scene.web)).toBeLessThanOrEqual(scene.drive.atMs);
+    scene.lose();
+    expect(scene.fate()).toBe("waits");
+  });
+
+  test.each([{}, PERIODIC, AUTO])(
+    "never runs a paused container with %j when its node is removed",
+    (spec) => {
+      const scene = new Scene(spec);
+      scene.drive.cluster.state.nodes["n1"]?.info?.features.push("signals");
+      scene.checkpoint();
+      scene.must(command("containerPauseSet", { id: WEB, paused: true }));
+      scene.lose();
+      scene.must(command("nodeRemoved", { node: "n1", stopsOneShots: true }));
+      scene.fate();
+      expect(scene.web.desired).toBe(DesiredState.STOPPED);
+    },
+  );
 
   test.each([
     [SINCE.v0_4, 0, true],

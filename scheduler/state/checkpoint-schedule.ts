@@ -18,8 +18,17 @@ const RETRY_MS = 15_000;
 
 const intervalMs = ({ spec }: Container): number => (spec?.checkpointEverySeconds ?? 0) * 1_000;
 
-/** Whether the container has only moved since the checkpoint. After a restore or a failover it has other files. */
-function continues({ state }: Cluster, { allocation, id }: Container, { epoch }: Checkpoint): boolean {
+/**
+ * Whether the container has only moved since the checkpoint. After a restore or a failover it has other files, and after
+ * a user's restart it may have other settings.
+ */
+function continues(
+  { state }: Cluster,
+  { allocation, id, restartGeneration }: Container,
+  checkpoint: Checkpoint,
+): boolean {
+  const { epoch } = checkpoint;
+  if ((checkpoint.restartGeneration ?? Infinity) < restartGeneration) return false;
   if (allocation === undefined || allocation.epoch === epoch) return allocation !== undefined;
   const moved = new Set<number>();
   for (const move of Object.values(state.migrations)) {

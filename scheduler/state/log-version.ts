@@ -140,6 +140,7 @@ const NEWER_FIELDS: {
   readonly [C in Case as C["$case"]]?: { readonly [Field in keyof C["value"]]?: number };
 } = {
   applicationSet: { binds: SINCE.v0_5, forgetsBinds: SINCE.v0_5 },
+  checkpointStarted: { restartGeneration: SINCE.v0_5 },
   callBegun: { archives: SINCE.v0_3 },
   connectivitySet: { declines: SINCE.v0_5 },
   callEnded: { withdrawn: SINCE.v0_3 },

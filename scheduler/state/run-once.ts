@@ -31,6 +31,8 @@ export function repeatCheck(cluster: Cluster, container: Container, mode: Migrat
 export const isUsedUp = ({ allocation, spec }: Container): boolean =>
   spec?.restart === RestartPolicy.NEVER && allocation !== undefined && hasRun(allocation);
 
-/** Whether the container must not start on another node. A job's container is never placed again, so it does not count. */
+/** Whether the container has had its one run, or is paused, and so must not start on another node. A job's container is never placed again, so it does not count. */
 export const isSpent = (container: Container): boolean =>
-  container.job === undefined && isUsedUp(container) && !isGivenUp(container);
+  container.job === undefined &&
+  (isUsedUp(container) || container.allocation?.paused === true) &&
+  !isGivenUp(container);

@@ -97,7 +97,7 @@ const change = (cluster: Cluster, checkpoint: Checkpoint, fields: Partial<Checkp
 
 export const checkpointStarted = (
   cluster: Cluster,
-  { baseId, containerId, epoch, id, keepers, key, reason }: CheckpointStarted,
+  { baseId, containerId, epoch, id, keepers, key, reason, restartGeneration }: CheckpointStarted,
   { atMs }: ApplyContext,
 ): Outcome => {
   const { state } = cluster;
@@ -165,6 +165,7 @@ export const checkpointStarted = (
     superseded: false,
     wholeBytes: 0,
     ...(verify && { verify }),
+    ...(restartGeneration !== undefined && { restartGeneration }),
   };
   state.checkpoints[id] = checkpoint;
   indexCheckpoint(cluster, checkpoint, 1);

@@ -199,7 +199,11 @@ export interface Checkpoint {
   /** Size of the container's memory and files at that moment. */
   wholeBytes: number;
   /** The source is told to verify the checkpoint. */
-  verify?: boolean | undefined;
+  verify?:
+    | boolean
+    | undefined;
+  /** The container's at that time. After a later restart, the checkpoint may have outdated settings and secrets. */
+  restartGeneration?: number | undefined;
 }
 
 /** ---- commands of the log ---- */
@@ -215,6 +219,7 @@ export interface CheckpointStarted {
    * to compare with sends everything.
    */
   baseId: string;
+  restartGeneration?: number | undefined;
 }
 
 /**
@@ -391,6 +396,7 @@ function createBaseCheckpoint(): Checkpoint {
     superseded: false,
     wholeBytes: 0,
     verify: undefined,
+    restartGeneration: undefined,
   };
 }
 
@@ -467,6 +473,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     }
     if (message.verify !== undefined) {
       writer.uint32(3840).bool(message.verify);
+    }
+    if (message.restartGeneration !== undefined) {
+      writer.uint32(40800).uint32(message.restartGeneration);
     }
     return writer;
   },
@@ -676,6 +685,14 @@ export const Checkpoint: MessageFns<Checkpoint> = {
             message.verify = reader.bool();
             continue;
           }
+          case 5100: {
+            if (tag !== 40800) {
+              break;
+            }
+
+            message.restartGeneration = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -760,6 +777,11 @@ export const Checkpoint: MessageFns<Checkpoint> = {
         ? globalThis.Number(object.whole_bytes)
         : 0,
       verify: isSet(object.verify) ? globalThis.Boolean(object.verify) : undefined,
+      restartGeneration: isSet(object.restartGeneration)
+        ? globalThis.Number(object.restartGeneration)
+        : isSet(object.restart_generation)
+        ? globalThis.Number(object.restart_generation)
+        : undefined,
     };
   },
 
@@ -837,6 +859,9 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     if (message.verify !== undefined) {
       obj.verify = message.verify;
     }
+    if (message.restartGeneration !== undefined) {
+      obj.restartGeneration = Math.round(message.restartGeneration);
+    }
     return obj;
   },
 
@@ -871,12 +896,22 @@ export const Checkpoint: MessageFns<Checkpoint> = {
     message.superseded = object.superseded ?? false;
     message.wholeBytes = object.wholeBytes ?? 0;
     message.verify = object.verify ?? undefined;
+    message.restartGeneration = object.restartGeneration ?? undefined;
     return message;
   },
 };
 
 function createBaseCheckpointStarted(): CheckpointStarted {
-  return { id: "", containerId: "", epoch: 0, keepers: [], key: Buffer.alloc(0), reason: "", baseId: "" };
+  return {
+    id: "",
+    containerId: "",
+    epoch: 0,
+    keepers: [],
+    key: Buffer.alloc(0),
+    reason: "",
+    baseId: "",
+    restartGeneration: undefined,
+  };
 }
 
 export const CheckpointStarted: MessageFns<CheckpointStarted> = {
@@ -901,6 +936,9 @@ export const CheckpointStarted: MessageFns<CheckpointStarted> = {
     }
     if (message.baseId !== "") {
       writer.uint32(1202).string(message.baseId);
+    }
+    if (message.restartGeneration !== undefined) {
+      writer.uint32(40800).uint32(message.restartGeneration);
     }
     return writer;
   },
@@ -974,6 +1012,14 @@ export const CheckpointStarted: MessageFns<CheckpointStarted> = {
             message.baseId = reader.string();
             continue;
           }
+          case 5100: {
+            if (tag !== 40800) {
+              break;
+            }
+
+            message.restartGeneration = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1003,6 +1049,11 @@ export const CheckpointStarted: MessageFns<CheckpointStarted> = {
         : isSet(object.base_id)
         ? globalThis.String(object.base_id)
         : "",
+      restartGeneration: isSet(object.restartGeneration)
+        ? globalThis.Number(object.restartGeneration)
+        : isSet(object.restart_generation)
+        ? globalThis.Number(object.restart_generation)
+        : undefined,
     };
   },
 
@@ -1029,6 +1080,9 @@ export const CheckpointStarted: MessageFns<CheckpointStarted> = {
     if (message.baseId !== "") {
       obj.baseId = message.baseId;
     }
+    if (message.restartGeneration !== undefined) {
+      obj.restartGeneration = Math.round(message.restartGeneration);
+    }
     return obj;
   },
 
@@ -1044,6 +1098,7 @@ export const CheckpointStarted: MessageFns<CheckpointStarted> = {
     message.key = object.key ?? Buffer.alloc(0);
     message.reason = object.reason ?? "";
     message.baseId = object.baseId ?? "";
+    message.restartGeneration = object.restartGeneration ?? undefined;
     return message;
   },
 };
