@@ -10,7 +10,8 @@
  * This is a program in C because a container may have thousands of sockets, each with some seventy options,
  * which take a tenth of a millisecond. Therefore `save` reads two lines of pids. After the first, it looks at
  * all sockets but the first MOST_IN_FREEZE, and prints "ready". After the second, while clients wait, it looks at
- * those, at new ones and at unix sockets, and writes FILE. If there is no second line, it ends.
+ * those, at new ones, at unix sockets and at the options that were set, and writes FILE.
+ * If there is no second line, it ends.
  *
  * It must never hold a socket while the container runs. If the program closed its descriptor meanwhile, epoll would
  * go on reporting it. So the first pass works in turns: it prints "turn", and reads an empty line when the
@@ -183,6 +184,7 @@ struct known {
 	struct owner owner;
 	char *settings; /* lines for FILE */
 	size_t length; /* of the lines; 0: the socket has only usual settings */
+	unsigned char is_set[(OPTIONS + 7) / 8]; /* a bit for each option that has a line */
 };
 static struct {
 	struct known *places;
@@ -362,7 +364,8 @@ static void write_addresses(FILE *file, int socket, ino_t inode, const struct ki
 	write_bytes(file, &address, length);
 }
 
-static void look_at(struct known *known, int socket, const struct kind *kind)
+/* With `only_set`, it reads only the options that the last look found set. */
+static void look_at(struct known *known, int socket, const struct kind *kind, int only_set)
 {
 	free(known->settings);
 	known->settings = NULL, known->length = 0;
@@ -378,6 +381,8 @@ static void look_at(struct known *known, int socket, const struct kind *kind)
 	for (int at = 0; at < OPTIONS; at++) {
 		const struct value *usual = &kind->values[at];
 		const enum when when = options[at].when;
+		if (only_set && !(known->is_set[at / 8] & 1 << at % 8))
+			continue;
 		if (usual->length < 0 || (when == UNCONNECTED && connected) || (when == LISTENING && state != TCP_STATE_LISTEN) ||
 		    (when == LOCAL && !local))
 			continue;
@@ -387,6 +392,7 @@ static void look_at(struct known *known, int socket, const struct kind *kind)
 			continue;
 		if (value.length == usual->length && memcmp(value.bytes, usual->bytes, (size_t)value.length) == 0)
 			continue;
+		known->is_set[at / 8] |= (unsigned char)(1 << at % 8);
 		fprintf(file, "O %d %d ", options[at].level, options[at].name);
 		write_bytes(file, value.bytes, (size_t)value.length);
 	}
@@ -520,8 +526,9 @@ static void save_socket(FILE *file, int look, struct holder *holder, const char 
 	const int socket = is_done ? -1 : take(holder->process, atoi(descriptor));
 	const struct kind *kind = socket < 0 ? NULL : kind_of(socket);
 	if (kind != NULL) {
-		if (file == NULL || in_freeze++ < MOST_IN_FREEZE || is_new)
-			look_at(known, socket, kind);
+		const int is_whole = file == NULL || in_freeze++ < MOST_IN_FREEZE || is_new;
+		if (is_whole || known->length > 0)
+			look_at(known, socket, kind, !is_whole);
 		known->is_local = kind->domain == AF_UNIX;
 		known->owner = owner_of(socket);
 		if (file != NULL && known->is_local && kind->type == SOCK_DGRAM)

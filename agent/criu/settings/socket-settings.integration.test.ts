@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 
@@ -54,4 +54,27 @@ test("the settings of many sockets are read only in turns, in which their progra
     child.kill("SIGCONT");
     expect(savedSockets(folder)).toContain(`S ${pid} ${lasting} 2 1 6\nO 6 7 03000000\n`);
   }
+});
+
+test("an option that is changed or cleared after its turn has its last value", async () => {
+  const program = findOwnProgram("sockets") ?? expect.unreachable("deploy/setup.sh has not run");
+  using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-socket-settings-`);
+  const script = `
+import socket
+ends = [socket.socket() for _ in range(300)]
+for values in ([9, 9], [0, 3]):
+    for end, value in zip(ends[-2:], values): end.setsockopt(socket.SOL_TCP, socket.TCP_USER_TIMEOUT, value)
+    print(ends[-1].fileno(), flush=True); input()`;
+  const child = spawn("python3", ["-c", script], { stdio: ["pipe", "pipe", "inherit"] });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const { pid = 0 } = child;
+  const last = Number(String((await once(child.stdout, "data"))[0]));
+  await using settings = new SocketSettings(program, folder.path, { initPid: pid, pids: () => [pid] });
+  await Array.fromAsync(settings.turns());
+  child.stdin.write("\n");
+  await once(child.stdout, "data");
+  await settings.save();
+  expect(savedSockets(folder.path).match(/^S .*\nO .*/gm)).toEqual([
+    `S ${pid} ${last} 2 1 6\nO 6 18 03000000`,
+  ]);
 });
