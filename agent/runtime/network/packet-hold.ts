@@ -13,6 +13,7 @@ import {
 } from "../../native/packet-socket.ts";
 import { withoutCopies } from "./datagram-copies.ts";
 import { disguised, linger } from "./returned-packets.ts";
+import { ALL_WANTED, type IsWanted } from "./overtaken-syns.ts";
 
 /** Limit of the packets accepted from the source, which is more than its sockets can have kept. */
 const MAX_FIRST_BYTES = 4 * HOLD_BYTES;
@@ -30,7 +31,7 @@ export interface Hold {
    * Delivers the held packets to an interface and returns their number.
    * @param received packets that have reached the interface by another way before `end`
    */
-  deliver(interfaceIndex: number, received?: readonly Buffer[]): number;
+  deliver(interfaceIndex: number, received?: readonly Buffer[], isWanted?: IsWanted): number;
 }
 
 export interface HeldAddress {
@@ -122,7 +123,7 @@ export class PacketHold implements Hold, Disposable {
     this.#socket.hearNothing();
   }
 
-  deliver(interfaceIndex: number, received: readonly Buffer[] = []): number {
+  deliver(interfaceIndex: number, received: readonly Buffer[] = [], isWanted = ALL_WANTED): number {
     this.#hasEnded = true;
     const packetsOf = (socket?: PacketSocket): Buffer[] => socket?.take().map(({ packet }) => packet) ?? [];
     const heard = packetsOf(this.#socket);
@@ -132,7 +133,7 @@ export class PacketHold implements Hold, Disposable {
     return withoutCopies(
       [...first, ...heard],
       [...received, ...this.#received.splice(0), ...packetsOf(this.#atContainer)],
-    ).filter((packet) => this.#socket.putOn(interfaceIndex, packet)).length;
+    ).filter((packet) => isWanted(packet) && this.#socket.putOn(interfaceIndex, packet)).length;
   }
 
   [Symbol.dispose](): void {

@@ -15,6 +15,7 @@ import { dropTcp, NEWCOMERS_WAIT, prepareNewcomersRule, STANDSTILL } from "./new
 import { BRIDGE, TUNNEL } from "./names.ts";
 import { type Hold, PacketHold } from "./packet-hold.ts";
 import { Stragglers } from "./stragglers.ts";
+import { unlessOvertaken } from "./overtaken-syns.ts";
 
 const LOOPBACK_INDEX = 1;
 
@@ -91,6 +92,7 @@ export class NetworkPlug implements Disposable {
    */
   plugIn(hold?: Hold): number {
     let delivered = 0;
+    const isWanted = unlessOvertaken(() => this.#queues.tcpSockets());
     attemptAllSync([
       () => hold?.expectEnd?.(),
       // Connect the link before delivering packets. Otherwise the container's answers would be lost.
@@ -104,8 +106,8 @@ export class NetworkPlug implements Disposable {
       // End the hold only now. A segment that arrives at this moment may be delivered twice, but a lost one
       // would delay its connection by 200 ms.
       () => hold?.end(),
-      () => (delivered += hold?.deliver(this.#hostIndex) ?? 0),
-      () => (delivered += this.#stragglers?.deliver() ?? 0),
+      () => (delivered += hold?.deliver(this.#hostIndex, [], isWanted) ?? 0),
+      () => (delivered += this.#stragglers?.deliver(isWanted) ?? 0),
       () => (this.#returned ??= this.#stragglers?.deliverReturned()),
       () => this.releaseStragglers()?.[Symbol.dispose](),
     ]);

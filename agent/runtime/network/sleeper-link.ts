@@ -31,6 +31,7 @@ import { TUNNEL } from "./names.ts";
 import type { Hold } from "./packet-hold.ts";
 import { NetworkPlug } from "./plug.ts";
 import { readConnections } from "./sleeper-connections.ts";
+import { ALL_WANTED } from "./overtaken-syns.ts";
 
 /** A sleeper holds less than a moving container, because a host may have hundreds of them. */
 const HELD_BYTES = HOLD_BYTES / 4;
@@ -232,13 +233,13 @@ export class SleeperLink implements Hold {
   }
 
   /** `NetworkPlug.plugIn` calls this last. Returns the number of packets. */
-  deliver(interfaceIndex: number): number {
+  deliver(interfaceIndex: number, _?: readonly Buffer[], isWanted = ALL_WANTED): number {
     this.#onCall = () => undefined;
     const packets = this.#packets();
     this.forget();
     if (packets.length === 0) return 0;
     using outside = PacketSocket.open(interfaceIndex, 0);
-    return packets.filter((packet) => outside.putOn(interfaceIndex, packet)).length;
+    return packets.filter((packet) => isWanted(packet) && outside.putOn(interfaceIndex, packet)).length;
   }
 
   /** Closes the socket, which would keep a removed namespace alive. The held packets stay for the next `listen`. */

@@ -5,6 +5,7 @@ import { HOLD_BYTES, LONGEST_HOLD_MS, PacketSocket } from "../../native/packet-s
 import { withoutCopies } from "./datagram-copies.ts";
 import type { Hold } from "./packet-hold.ts";
 import { isReturned, linger, undisguised } from "./returned-packets.ts";
+import { ALL_WANTED } from "./overtaken-syns.ts";
 
 export interface StragglerPaths {
   /** Interface number of the host's end of the container's link. */
@@ -113,13 +114,15 @@ export class Stragglers implements Disposable {
    * Delivers the kept packets to a container that has its link again and is resumed on this host. Returns
    * their number.
    */
-  deliver(): number {
+  deliver(isWanted = ALL_WANTED): number {
     this.#atTunnel.hear(this.#mac, "returned");
     this.#newcomers.hearNothing();
     this.take();
     const late = this.#late.splice(0);
     if (performance.now() - (this.#sinceMs ?? 0) > LONGEST_HOLD_MS) return 0;
-    return late.filter((packet) => this.#atTunnel.putOn(this.#paths.containerIndex, packet)).length;
+    return late.filter(
+      (packet) => isWanted(packet) && this.#atTunnel.putOn(this.#paths.containerIndex, packet),
+    ).length;
   }
 
   /** Call this after `deliver`. For a while, the container gets what the target of its aborted move returns. */
