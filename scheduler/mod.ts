@@ -22,7 +22,7 @@ export { isStolen } from "./state/removed-hosts.ts";
 export { beginsAnew, hasRun, isResting, whyItWaits } from "./state/failover.ts";
 export { ownDataOf } from "./state/own-data.ts";
 export { openRequestOf } from "./state/sleep.ts";
-export { verificationOf } from "./state/verification.ts";
+export { isVerified } from "./state/verification.ts";
 export { type DeclaredRoute, declaredRoutesOf, type ServedRoute } from "./state/routes.ts";
 export { zoneOf } from "./state/zones.ts";
 export { isDown, powerFaultOf } from "./state/power.ts";

@@ -18,7 +18,7 @@ export const newestNamed = (backups: readonly BackupInfo[], name: string): Backu
   backups.findLast(({ container, damage }) => container === name && damage === "") ??
   backups.findLast(({ container }) => container === name);
 
-/** Backups of version 0.2 have no identity, so they are grouped by container name. */
+/** Backups without an identity are grouped by container name. */
 export const newestOfEachIdentity = (backups: readonly BackupInfo[]): BackupInfo[] =>
   [...Map.groupBy(backups, ({ container, identity }) => identity || container).values()].flatMap((some) =>
     some.slice(-1),

@@ -1,7 +1,7 @@
 /** Addresses and names that schedulers and agents share for networks. Pure. */
 
 import { type Addresses, type Connectivity, EncryptionStage } from "../gen/godwit/v1/network.ts";
-import type { ContainerSpec, Networking, PublishedPort } from "../gen/godwit/v1/spec.ts";
+import type { Networking, PublishedPort } from "../gen/godwit/v1/spec.ts";
 import { numberOf } from "../../shared/net/ipv4.ts";
 import { Feature } from "./sandbox.ts";
 
@@ -71,14 +71,3 @@ export const isLoopbackPort = ({ hostAddress }: PublishedPort): boolean => hostA
 /** Aliases may have underscores, because the names of compose files do. */
 export const isAlias = (text: string): boolean =>
   text.length <= 253 && /^[a-z0-9_-]{1,63}(\.[a-z0-9_-]{1,63})*$/.test(text);
-
-/** Whether earlier versions would misread the port. */
-export const isNewerPort = ({ hostAddress, lastHostPort }: PublishedPort): boolean =>
-  lastHostPort !== undefined || hostAddress !== undefined;
-
-export const featuresOfNetworking = (
-  spec: Pick<ContainerSpec, "networking" | "ports"> | undefined,
-): string[] => [
-  ...(spec?.networking !== undefined || spec?.ports.some(isNewerPort) === true ? [Feature.networks] : []),
-  ...(spec?.ports.some(isLoopbackPort) === true ? [Feature.loopbackPorts] : []),
-];

@@ -2,64 +2,18 @@
 
 import type { Sandbox } from "../gen/godwit/v1/spec.ts";
 
-/** Entries of NodeInfo.features. */
+/** Entries of NodeInfo.features. They say what a host's kernel, programs or configuration allow. */
 export const Feature = {
-  /** The agent follows ContainerSpec.sandbox. Earlier ones would ignore it. */
-  sandbox: "sandbox",
   system: "system-containers",
   isolated: "isolated",
   lxcfs: "lxcfs",
-  nameServers: "name-servers",
   volumes: "volumes",
-  /** The agent lists kept volumes, and replicates volumes in groups and during moves. */
-  keptVolumes: "kept-volumes",
-  /** The host has volumes, and the agent keeps a container's writable layer in one that is mounted at "/". */
-  rootVolumes: "root-volumes",
   /** The host has volumes, also with XFS. */
   xfsVolumes: "xfs-volumes",
-  /** The agent mounts a volume in several containers, and follows MigrationOrder.group. */
-  sharedVolumes: "shared-volumes",
-  /** The agent follows VolumeMount.subpath. */
-  subpaths: "volume-subpaths",
-  /** The agent follows Sandbox.seccompUnconfined. */
-  unconfined: "seccomp-unconfined",
-  /** The agent nests mounts, follows the settings of `hasNewerSettings`, and answers the questions of source.proto. */
-  compose: "compose",
-  secrets: "secrets",
-  /** The agent follows SecretMount.bound, with the mode and the owner. */
-  secretFiles: "secret-files",
-  /** The agent resolves project-qualified names; see full-names.ts. */
-  ownNames: "project-names",
-  /** The agent follows ContainerSpec.networking, and can hold the entry address. */
-  networks: "networks",
-  /** The host has WireGuard, and the agent follows Connectivity.encryption. */
+  /** The host has WireGuard. */
   encryption: "encryption",
-  /** The host has IPv6, and the agent follows LanAddress.address6. */
+  /** The host has IPv6. */
   lan6: "lan-ipv6",
-  /** The agent follows MigrationOrder.verify and CheckpointOrder.verify. */
-  verify: "verified-moves",
-  /** The agent follows ContainerSpec.keepUnhealthy. */
-  keepUnhealthy: "keep-unhealthy",
-  /** The agent forwards ports that are published at 127.0.0.1. */
-  loopbackPorts: "loopback-ports",
-  /** The agent restores containers that have their own boot id. */
-  bootId: "boot-id",
-  /** As the source of a move, the agent sends only files until the target is prepared. */
-  filesFirst: "files-first",
-  /** The agent restores dumps that an older release of CRIU than its own has made. */
-  olderDumps: "older-dumps",
-  /** The agent follows MigrationOrder.stoppedWith. */
-  stoppedMoves: "stopped-moves",
-  /** The agent pauses and kills containers, and sends them signals. */
-  signals: "signals",
-  /** The agent puts containers to sleep and wakes them, and follows MigrationOrder.asleep. */
-  sleep: "sleep",
-  /** The agent wakes a sleeper before others disturb it through a shared volume. */
-  sharedSleep: "shared-sleep",
-  /** The agent saves or stops its containers before its host goes down; see LeavingTerms. */
-  leaving: "leaving",
-  /** The host keeps a lease of a few seconds through a restart of its agent and the loss of its nats-server. */
-  shortLease: "short-lease",
   /** The agent runs commands below a relay; see `hasRelay`. */
   relay: "attach",
   /** Limits that the host can enforce; see rates.ts. */
@@ -83,24 +37,12 @@ export const RELAY_PROGRAM = "/dev/relay";
 export const hasRelay = (sandbox: Pick<Sandbox, "attached" | "interactive" | "tty"> | undefined): boolean =>
   sandbox?.tty === true || sandbox?.interactive === true || sandbox?.attached === true;
 
-/** Whether the sandbox has settings that came with version 0.4. */
-export const hasNewerSettings = ({ extraHosts, groupAdd, tmpfs }: Sandbox): boolean =>
-  extraHosts.length + groupAdd.length > 0 ||
-  tmpfs.some(({ gid, mode, noExec, uid }) => (mode ?? uid ?? gid ?? noExec) !== undefined);
-
-export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] =>
-  sandbox === undefined
-    ? []
-    : [
-        Feature.sandbox,
-        ...(sandbox.system ? [Feature.system] : []),
-        ...(sandbox.isolated === true ? [Feature.isolated] : []),
-        ...(sandbox.lxcfs ? [Feature.lxcfs] : []),
-        ...(sandbox.nameServers.length > 0 ? [Feature.nameServers] : []),
-        ...(hasRelay(sandbox) ? [Feature.relay] : []),
-        ...(sandbox.seccompUnconfined === true ? [Feature.unconfined] : []),
-        ...(hasNewerSettings(sandbox) ? [Feature.compose] : []),
-      ];
+export const featuresOfSandbox = (sandbox: Sandbox | undefined): string[] => [
+  ...(sandbox?.system ? [Feature.system] : []),
+  ...(sandbox?.isolated ? [Feature.isolated] : []),
+  ...(sandbox?.lxcfs ? [Feature.lxcfs] : []),
+  ...(hasRelay(sandbox) ? [Feature.relay] : []),
+];
 
 /** The devices that a container may ask for. They have the same numbers on every host, and no hardware behind them. */
 export const OPTIONAL_DEVICES = [

@@ -76,16 +76,6 @@ export function mountOfPath(
 export const isInVolume = ({ volumes }: Pick<ContainerSpec, "volumes">, path: string): boolean =>
   volumes.some((mount) => path.startsWith(`${mount.path}/`));
 
-/** Whether the container has mounts that came with version 0.4: nested ones, or read-only secrets and configs. */
-export function hasNewerMounts({ sandbox, secrets = [], volumes = [] }: Partial<ContainerSpec>): boolean {
-  const tmpfs = sandbox?.tmpfs ?? [];
-  return (
-    secrets.some(({ readOnly }) => readOnly !== undefined) ||
-    [...volumes, ...tmpfs].some(({ path }) => isInVolume({ volumes }, path)) ||
-    volumes.some(({ path }) => tmpfs.some((outer) => path.startsWith(`${outer.path}/`)))
-  );
-}
-
 export const hasRootVolume = ({ volumes }: Pick<ContainerSpec, "volumes">): boolean =>
   volumes.some(isRootVolume);
 
@@ -96,16 +86,7 @@ export const storageFeature = (name: string): string => `storage:${name}`;
 export const fencedStorageFeature = (name: string): string => `fenced-storage:${name}`;
 
 export const featuresOfMounts = (mounts: ContainerSpec["volumes"] = []): string[] =>
-  mounts.flatMap((mount) => [
-    isRootVolume(mount)
-      ? Feature.rootVolumes
-      : mount.shared
-        ? Feature.sharedVolumes
-        : isVolume(mount)
-          ? Feature.volumes
-          : storageFeature(mount.name),
-    ...(mount.subpath === undefined ? [] : [Feature.subpaths]),
-  ]);
+  mounts.map((mount) => (isVolume(mount) ? Feature.volumes : storageFeature(mount.name)));
 
 interface User {
   readonly service: string;

@@ -34,17 +34,13 @@ export interface Update<V> {
   readonly apply: (before: V, given: GivenFlags) => V;
 }
 
-export type Release = "v0_1" | "v0_2" | "v0_3" | "v0_4" | "v0_5";
 /** The lines of `inspect` by their titles. Those without a text are left out. */
 export type Rows = Readonly<Record<string, string | undefined>>;
 
 /** Declares a field of a container's spec, or of a group within it. */
 export interface Member<V, M> extends Field<V, M> {
-  /**
-   * Schedulers before this release would drop the value, so all but the default is refused while one of them runs.
-   * Of several releases, the newest counts.
-   */
-  readonly since: Release | ((value: NonNullable<V>, message: M) => Release | Release[]);
+  /** Schedulers of the release before would drop the value, so all but the default is refused during an upgrade. */
+  readonly isNew?: true | ((value: NonNullable<V>) => boolean);
   /** Throws `invalid`. The state machine runs it on old entries of the log too, so it must never become stricter. */
   readonly check?: (value: NonNullable<V>, message: M) => void;
   /** Returns the setting's fields in the JSON of `inspect`. The default is the value under the field's name. */

@@ -5,7 +5,7 @@ import type { Flag, FlagOption, GivenFlags } from "./flag.ts";
 import type { KeyReader } from "./key.ts";
 import { inOrder } from "./order.ts";
 import { compact, type Fields } from "./plain.ts";
-import type { Change, Form, Member, Members, Release, Rows, Table, Update } from "./setting.ts";
+import type { Change, Form, Member, Members, Rows, Table, Update } from "./setting.ts";
 
 /** A table's type has checked each entry against its field, so the functions here need not know their types. */
 type Entry = Member<unknown, unknown> & { readonly change?: Change };
@@ -76,12 +76,12 @@ export function checkFields<M>(table: Members<M>, message: M): void {
   }
 }
 
-/** Returns the releases that introduced the message's fields with non-default values. */
-export const releasesOf = <M>(table: Members<M>, message: M, defaults: M): Release[] =>
-  entriesOf(table).flatMap(([name, { since }]) => {
+/** Whether a field that the release before lacks has another value than its default. */
+export const hasNewField = <M>(table: Members<M>, message: M, defaults: M): boolean =>
+  entriesOf(table).some(([name, { isNew }]) => {
     const value = fieldOf(message, name);
-    if (value === undefined || sameValue(value, fieldOf(defaults, name))) return [];
-    return typeof since === "string" ? since : since(value, message);
+    if (isNew === undefined || value === undefined || sameValue(value, fieldOf(defaults, name))) return false;
+    return isNew === true || isNew(value);
   });
 
 /** @param unset stands for an absent field; undefined leaves it out of the JSON */

@@ -13,7 +13,6 @@ import type { Link } from "../log/link.ts";
 import { idFrom, type Machine } from "../log/machine.ts";
 import { WaitingRoom } from "../plan/placement/waiting-room.ts";
 import { placeAtOnce } from "../plan/placement/on-creation.ts";
-import { commandForAll, portSettlement, SINCE } from "../state/log-version.ts";
 import { reconcile } from "../plan/reconcile.ts";
 import { VoterPlanner } from "../plan/voters.ts";
 import { isStolen } from "../state/removed-hosts.ts";
@@ -34,8 +33,8 @@ export interface LeaderOptions {
   readonly leaderLeaseMs: number;
   readonly outage: Outage;
   readonly logger: Logger;
-  /** Returns the version of the log's commands that all schedulers know; see LOG_VERSION. */
-  readonly logVersion: () => number;
+  /** Returns whether a scheduler of the release before is still running. */
+  readonly isUpgrading: () => boolean;
   /** Undefined means that this scheduler cannot switch hosts off or on. */
   readonly power?: PowerSwitch | undefined;
   /** Returns the names and addresses of the machines that run a scheduler or a nats-server. */
@@ -103,7 +102,7 @@ export class Leader implements AsyncDisposable {
       directory: this.#directory,
       propose: (command) => committer.propose(command),
       leading: () => this.#acts,
-      logVersion: options.logVersion,
+      isUpgrading: options.isUpgrading,
       leaseMs,
       nowMs,
       machine,
@@ -265,21 +264,17 @@ export class Leader implements AsyncDisposable {
         timeOfDayMs: machine.nowMs(),
         newId: () => idFrom(machine),
         waiting: this.#waiting,
-        ...(this.#options.logVersion() >= SINCE.v0_2 ? { voters: this.#voters } : {}),
-        ...(this.#options.logVersion() >= SINCE.v0_5 ? { history: this.#options.history } : {}),
+        voters: this.#voters,
+        history: this.#options.history,
         planPower: () => this.#planPower(),
-        rewritesSchedules: this.#options.logVersion() >= SINCE.v0_5,
-        settlesPorts: portSettlement(this.#options.logVersion()),
-        movesGroups: this.#options.logVersion() >= SINCE.v0_4,
+        isUpgrading: this.#options.isUpgrading(),
         newKey: () => Buffer.from(machine.randomHex(32), "hex"),
       });
       // Volume replicas are promoted only in tick rounds. Force one after a fence, before other containers take the room.
       this.#isTick = commands.some(({ command }) => command?.$case === "nodeFenced");
       this.reports.fresh.clear();
       if (commands.length === 0) return;
-      const logVersion = this.#options.logVersion();
-      const known = commands.map((command) => commandForAll(command, logVersion));
-      const outcomes = await Promise.all(known.map((command) => committer.propose(command)));
+      const outcomes = await Promise.all(commands.map((command) => committer.propose(command)));
       for (const [at, outcome] of outcomes.entries())
         if (outcome !== undefined)
           logger.info({ command: commands[at]?.command, outcome }, "a planned step was superseded");

@@ -42,7 +42,6 @@ import { limitsWarning } from "../resources/limits/resource.ts";
 import { type Certificate, certificatesOf, certificateWarnings } from "./requests/certificates.ts";
 import { machineWarnings, stuckWarnings } from "./requests/machine-warnings.ts";
 import { Leader } from "./leader.ts";
-import { commandForAll, SINCE } from "../state/log-version.ts";
 import { Membership } from "./election/membership.ts";
 import { sleepWarnings } from "../plan/sleep-warnings.ts";
 import { lostWarning, nodeWarnings } from "./requests/node-warnings.ts";
@@ -61,6 +60,10 @@ import { LastHeard } from "./election/last-heard.ts";
 import { leaseOf } from "../resources/failover/commands.ts";
 import { WhatIfResponse } from "../../proto/gen/godwit/v1/failover.ts";
 import { whatIf } from "../resources/failover/what-if.ts";
+import { tooOld } from "../../proto/contract/speaks.ts";
+import { GodwitError } from "../../shared/error.ts";
+import { outdatedAgents } from "./hosts/outdated-agents.ts";
+import { commandDuringUpgrade } from "../state/upgrade.ts";
 
 /** Schedulers announce the entries that they append. This interval finds entries whose announcement was lost. */
 const LOOK_AT_LOG_MS = 5_000;
@@ -138,7 +141,8 @@ export class RunningScheduler implements Scheduler {
       onAppended: options.onAppended,
       reload: opened.reload,
       together: (commands) => this.#leader?.placeAtOnce(commands) ?? [],
-      settings: () => initialSettings(this.#membership.logVersion),
+      settings: initialSettings,
+      shape: (command) => (this.#membership.isUpgrading ? commandDuringUpgrade(command) : command),
       onCommand: (command) =>
         this.#drafts.push(
           isRepeated(replica.cluster, command)
@@ -154,9 +158,8 @@ export class RunningScheduler implements Scheduler {
     });
     const context: OperationsContext = {
       cluster: replica.cluster,
-      append: (command) =>
-        this.#committer.propose(withItsAuthor(commandForAll(command, this.#membership.logVersion))),
-      logVersion: () => this.#membership.logVersion,
+      append: (command) => this.#committer.propose(withItsAuthor(command)),
+      isUpgrading: () => this.#membership.isUpgrading,
       reports: () => this.#leader?.reports,
       requestId,
       takeRequestId,
@@ -180,7 +183,11 @@ export class RunningScheduler implements Scheduler {
   async begin(): Promise<void> {
     await this.#committer.synchronize();
     this.#hasReplayed = true;
+    const [agent] = await outdatedAgents(this.#cluster, this.#options.link);
+    if (agent !== undefined) throw new GodwitError("refused", tooOld(`the agent of ${agent}`));
     await this.#membership.begin();
+    const [scheduler] = this.#membership.outdated();
+    if (scheduler !== undefined) throw new GodwitError("refused", tooOld(`the scheduler ${scheduler}`));
   }
 
   async lead(): Promise<void> {
@@ -196,7 +203,7 @@ export class RunningScheduler implements Scheduler {
     this.#stepDownIfOvertaken();
     if (this.#leader !== undefined) return this.#followLease(this.#leader);
     if (this.#disposed !== undefined) return;
-    opened.events.start(() => this.#membership.logVersion >= SINCE.v0_3);
+    opened.events.start();
     this.#leader = new Leader({
       link,
       machine,
@@ -205,7 +212,7 @@ export class RunningScheduler implements Scheduler {
       outage: this.#lastHeard.outage(),
       leaderLeaseMs,
       logger,
-      logVersion: () => this.#membership.logVersion,
+      isUpgrading: () => this.#membership.isUpgrading,
       power: this.#options.power,
       controlHosts: () => controlHostsOf(this.schedulers(), this.#options.controlHosts),
       history: () => opened.events.history(),
@@ -397,10 +404,11 @@ export class RunningScheduler implements Scheduler {
     if (this.#leader !== undefined)
       warnings.push(...volumeWarnings(this.#cluster, this.#seen, Date.now(), explained));
     warnings.push(...storageWarnings(this.#cluster, this.#seen));
-    warnings.push(...auditWarnings(this.#cluster, this.#membership.logVersion));
+    warnings.push(...auditWarnings(this.#cluster));
     warnings.push(...backupWarnings(this.#cluster), ...definitionsWarnings(this.#cluster));
     warnings.push(
-      ...limitsWarning(this.#cluster, this.#membership.logVersion),
+      ...limitsWarning(this.#cluster),
+      ...this.#membership.outdated().map((id) => tooOld(`the scheduler ${id}`)),
       ...entryWarnings(this.#cluster),
       ...encryptionWarnings(this.#cluster, this.#seen),
     );

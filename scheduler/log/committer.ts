@@ -54,6 +54,8 @@ export interface CommitterOptions {
   readonly together?: (commands: readonly Command[]) => readonly Command[];
   /** Returns the commands that set the initial settings of a new cluster. */
   readonly settings?: () => readonly Command[];
+  /** Returns a command as the log is to have it. */
+  readonly shape?: (command: Command) => Command;
   /** Called with each command before it is applied. */
   readonly onCommand?: (command: Command) => void;
   readonly onApplied?: (applied: Applied) => void;
@@ -162,7 +164,7 @@ export class Committer implements AsyncDisposable {
    */
   async propose(proposed: Command): Promise<Outcome> {
     if (!this.leading) throw this.#notLeading();
-    return this.#enqueue(proposed);
+    return this.#enqueue(this.#shaped(proposed));
   }
 
   /** Makes the loop look for entries of other schedulers soon. */
@@ -340,12 +342,16 @@ export class Committer implements AsyncDisposable {
     return applied;
   }
 
+  #shaped(command: Command): Command {
+    return this.#options.shape?.(command) ?? command;
+  }
+
   #together(members: readonly Proposal[]): readonly Uint8Array[] {
     const { logger, together } = this.#options;
     if (members.length === 0) return [];
     try {
       const commands = together?.(members.map((proposal) => proposal.command)) ?? [];
-      return commands.map((one) => encoded(Command, one));
+      return commands.map((one) => encoded(Command, this.#shaped(one)));
     } catch (error) {
       // A failure to plan what follows must not keep the proposed commands out of the log.
       logger.error(

@@ -42,31 +42,28 @@ async function afterSnapshot(sequence: number, sizes = {}): Promise<Event[]> {
   return await listed(log);
 }
 
-test.for([false, true])(
-  "a later leader adds what is missing and repeats nothing; batches: %s",
-  async (may) => {
-    {
-      await using first = await open();
-      add(first, 1, "a");
-      add(first, 2, "b", "c");
-      first.start(() => may);
-      await first.flush(2, never);
-    }
-    await using second = await open();
-    add(second, 1, "a");
-    add(second, 2, "b", "c");
-    add(second, 3, "d", "e");
-    second.start(() => may);
-    expect(await kindsOf(second)).toBe("a b c d e");
-    await second.flush(3, never);
-    expect((await stateOf()).messages).toBe(may ? 2 : 5);
-    expect(await afterSnapshot(3)).toEqual(await listed(second));
-    expect([await kindsOf(second, { sinceMs: 3 }), await kindsOf(second, { last: 3 })]).toEqual([
-      "d e",
-      "c d e",
-    ]);
-  },
-);
+test("a later leader adds what is missing and repeats nothing", async () => {
+  {
+    await using first = await open();
+    add(first, 1, "a");
+    add(first, 2, "b", "c");
+    first.start();
+    await first.flush(2, never);
+  }
+  await using second = await open();
+  add(second, 1, "a");
+  add(second, 2, "b", "c");
+  add(second, 3, "d", "e");
+  second.start();
+  expect(await kindsOf(second)).toBe("a b c d e");
+  await second.flush(3, never);
+  expect((await stateOf()).messages).toBe(2);
+  expect(await afterSnapshot(3)).toEqual(await listed(second));
+  expect([await kindsOf(second, { sinceMs: 3 }), await kindsOf(second, { last: 3 })]).toEqual([
+    "d e",
+    "c d e",
+  ]);
+});
 
 test("the events of an earlier version are continued, and a gap stands for those that it dropped", async () => {
   await using log = await open();
@@ -76,7 +73,7 @@ test("the events of an earlier version are continued, and a gap stands for those
   }
   await streams.deleteMessage(EVENT_STREAM, 1);
   add(log, 7, "a", "b", "c", "d");
-  log.start(() => true);
+  log.start();
   await log.flush(7, never);
   expect((await afterSnapshot(7)).map(({ kind }) => kind)).toEqual(["events.gap", "b", "c", "d"]);
 });
@@ -85,7 +82,7 @@ test("events that cannot be stored are listed and counted, and are a gap once th
   await using log = await open();
   add(log, 1, "a");
   add(log, 2);
-  log.start(() => true);
+  log.start();
   await log.flush(2, never);
   add(log, 3);
   await log.flush(3, never);
@@ -106,7 +103,7 @@ test("a compaction keeps a quiet project's events and the gap of a loud one", as
   const sizes = { room: 20, compactAfter: { messages: 3, bytes: Infinity } };
   await using log = await open(sizes);
   add(log, 1, "quiet");
-  log.start(() => true);
+  log.start();
   for (let sequence = 2; sequence <= 7; sequence += 1) {
     add(log, sequence, ...Array.from({ length: 30 }, () => "loud"));
     await log.flush(sequence, never);
@@ -123,10 +120,10 @@ test("a deposed leader that writes on loses nothing of the new one", async () =>
   await using next = await open();
   for (const log of [deposed, next]) add(log, 1, "a");
   add(next, 2, "b");
-  next.start(() => true);
+  next.start();
   await next.flush(2, never);
   await listed(deposed);
-  deposed.start(() => true);
+  deposed.start();
   add(next, 3, "c");
   await next.flush(3, never);
   expect((await afterSnapshot(3)).map(({ kind }) => kind)).toEqual(["a", "b", "c"]);

@@ -52,8 +52,8 @@ interface Entry {
 export interface EventStore extends AsyncDisposable {
   /** Call this for every entry of the log, also for those without events. */
   add(entry: Entry, events: readonly EventDraft[]): void;
-  /** Starts storing; only the leader may call this. `mayBatch` tells whether all schedulers can read batches. */
-  start(mayBatch: () => boolean): void;
+  /** Starts storing; only the leader may call this. */
+  start(): void;
   stop(): void;
   backlog(): EventBacklog;
   /** Returns all events that are kept; undefined until the stored ones are loaded. */
@@ -63,7 +63,6 @@ export interface EventStore extends AsyncDisposable {
 
 /** State of the stream's writer during one term as leader. */
 interface Term {
-  readonly mayBatch: () => boolean;
   readonly beganMs: number;
   /** The cached end of the stream; undefined means that it must be read again. */
   tail?: Tail | undefined;
@@ -116,8 +115,8 @@ export class EventLog implements EventStore {
     if (events.length > 0 || this.#loadBefore !== undefined) this.#news.emit("news");
   }
 
-  start(mayBatch: () => boolean): void {
-    this.#term = { mayBatch, beganMs: machine.nowMs(), compacted: { messages: 0, bytes: 0 } };
+  start(): void {
+    this.#term = { beganMs: machine.nowMs(), compacted: { messages: 0, bytes: 0 } };
     this.#news.emit("news");
   }
   stop(): void {
@@ -146,13 +145,12 @@ export class EventLog implements EventStore {
     const place = (this.#promised = endOf(sequence));
     this.#news.emit("news");
     const waiting = AbortSignal.any([signal, this.#stop.signal, AbortSignal.timeout(FLUSH_MS)]);
-    while (this.#term !== undefined && this.#owes(this.#term, place) && !waiting.aborted)
+    while (this.#term !== undefined && this.#owes(place) && !waiting.aborted)
       await this.#next("stored", waiting);
   }
 
-  #owes(term: Term, place: Place): boolean {
-    if (term.mayBatch()) return isAfter(place, this.#stored);
-    return this.#history.positionAfter(place) > this.#history.positionAfter(this.#stored);
+  #owes(place: Place): boolean {
+    return isAfter(place, this.#stored);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -169,7 +167,7 @@ export class EventLog implements EventStore {
     if (term.tail === undefined) return true;
     // Another leader has stored events that this scheduler has not seen yet, and that a compaction would lose.
     if (this.#stored.sequence > this.#applied.sequence) return false;
-    return this.#hasNew(term) || this.#isLong(term, term.tail);
+    return this.#hasNew() || this.#isLong(term, term.tail);
   }
 
   async #run(): Promise<void> {
@@ -211,15 +209,13 @@ export class EventLog implements EventStore {
     this.#news.emit("news");
   }
 
-  #hasNew(term: Term): boolean {
-    return this.#owes(term, this.#history.events.at(-1) ?? START) || this.#owes(term, this.#promised);
+  #hasNew(): boolean {
+    return this.#owes(this.#history.events.at(-1) ?? START) || this.#owes(this.#promised);
   }
 
-  #isLong({ compacted, mayBatch }: Term, { bytes, messages }: Tail): boolean {
+  #isLong({ compacted }: Term, { bytes, messages }: Tail): boolean {
     const more = this.#compactAfter;
-    return (
-      mayBatch() && (messages > compacted.messages + more.messages || bytes > compacted.bytes + more.bytes)
-    );
+    return messages > compacted.messages + more.messages || bytes > compacted.bytes + more.bytes;
   }
 
   #reached(term: Term, tail: Tail): Tail {
@@ -233,17 +229,14 @@ export class EventLog implements EventStore {
   async #store(term: Term): Promise<void> {
     let { tail } = term;
     if (tail === undefined) return void this.#reached(term, await this.#stream.tail());
-    if (this.#hasNew(term)) tail = this.#reached(term, await this.#appendNew(term, tail));
+    if (this.#hasNew()) tail = this.#reached(term, await this.#appendNew(tail));
     if (this.#isLong(term, tail)) await this.#compact(term, tail);
-    else if (term.mayBatch() && this.backlog().lagMs < GATHER_MS)
-      await pauseOn(machine, GATHER_MS, this.#stop.signal);
+    else if (this.backlog().lagMs < GATHER_MS) await pauseOn(machine, GATHER_MS, this.#stop.signal);
   }
 
-  #appendNew(term: Term, tail: Tail): Promise<Tail> {
+  #appendNew(tail: Tail): Promise<Tail> {
     const { events } = this.#history;
     const from = this.#history.positionAfter(tail.through);
-    const first = events[from];
-    if (first !== undefined && !term.mayBatch()) return this.#stream.appendSingle(tail, first);
     const [batch = []] = batchesOf(events, { from });
     const last = batch.at(-1);
     return last === undefined || last === events.at(-1)

@@ -1,6 +1,6 @@
 /**
- * The JetStream stream that stores the events. Each message is an `Event`: a single one, which is all that
- * schedulers before 0.3 know, or a batch. A batch's own place says up to where the stream is complete.
+ * The JetStream stream that stores the events. Each message is an `Event` with a batch, whose own place says up to
+ * where the stream is complete. An old stream also has single events, until it is compacted.
  */
 
 import {
@@ -13,7 +13,7 @@ import {
   type JetStreamClient,
   type JetStreamManager,
 } from "@nats-io/jetstream";
-import { nanos, type NatsConnection } from "@nats-io/transport-node";
+import { type NatsConnection } from "@nats-io/transport-node";
 import { EVENT_STREAM, EVENT_SUBJECT } from "../../proto/contract/subjects.ts";
 import { encoded } from "../../proto/encoded.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
@@ -25,8 +25,6 @@ import { keepReplicas } from "./replicas.ts";
 /** Only single events reach this limit, because a stream of batches is compacted long before. */
 const KEPT_MESSAGES = 10_000;
 const ATTEMPT_MS = 2_000;
-/** JetStream recognises a single event that two leaders publish within this time. */
-const REPEAT_WINDOW_MS = 24 * 3_600_000;
 const READ_AHEAD = 32;
 
 /** The end of the stream. */
@@ -77,7 +75,6 @@ export class EventStream {
         discard: DiscardPolicy.Old,
         max_msgs: KEPT_MESSAGES,
         num_replicas: replicas,
-        duplicate_window: nanos(REPEAT_WINDOW_MS),
       });
     }
     await keepReplicas(connection, EVENT_STREAM, replicas);
@@ -93,7 +90,7 @@ export class EventStream {
     if (stored === null) return undefined;
     try {
       const event = Event.decode(stored.data);
-      // Earlier versions have the index only in the id of the message.
+      // An old single event has its index only in the id of its message.
       event.index ??= Number(/^\d+\.(\d+)$/.exec(stored.header.get("Nats-Msg-Id"))?.[1] ?? 0);
       return event as Placed;
     } catch {
@@ -127,35 +124,26 @@ export class EventStream {
   }
 
   /** Fails unless the stream still ends at `tail`, so that two leaders cannot both write. */
-  async #append(tail: Tail, message: Placed, id?: { msgID: string }): Promise<Tail> {
-    const bytes = encoded(Event, message);
-    const { duplicate, seq } = await this.#client.publish(EVENT_SUBJECT, bytes, {
-      ...id,
-      expect: { lastSequence: tail.last },
-      timeout: ATTEMPT_MS,
-    });
-    const through = { sequence: message.sequence, index: message.index };
-    if (duplicate) return { ...tail, through };
-    return { through, last: seq, messages: tail.messages + 1, bytes: tail.bytes + bytes.length };
-  }
-
-  appendSingle(tail: Tail, event: Placed): Promise<Tail> {
-    return this.#append(tail, event, { msgID: `${event.sequence}.${event.index}` });
-  }
-
-  /** Appends a batch. Its `message` is for schedulers before 0.3, which show it as a single event. */
-  appendBatch(tail: Tail, events: Placed[], through: Place, atMs: number): Promise<Tail> {
-    const { index, sequence } = through;
-    const message = `${events.length} events that only Godwit 0.3 and later can show`;
-    return this.#append(tail, {
+  async appendBatch(tail: Tail, events: Placed[], { index, sequence }: Place, atMs: number): Promise<Tail> {
+    const bytes = encoded(Event, {
       atMs,
       sequence,
       index,
       kind: "batch",
       subject: "",
-      message,
+      message: "",
       batch: { events },
     });
+    const { seq } = await this.#client.publish(EVENT_SUBJECT, bytes, {
+      expect: { lastSequence: tail.last },
+      timeout: ATTEMPT_MS,
+    });
+    return {
+      through: { sequence, index },
+      last: seq,
+      messages: tail.messages + 1,
+      bytes: tail.bytes + bytes.length,
+    };
   }
 
   async purgeThrough(last: number): Promise<void> {

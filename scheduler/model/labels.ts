@@ -11,12 +11,6 @@ export const labelText = (key: string, value: string): string => `${key}=${value
 const OCI_ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386", ppc64: "ppc64le" };
 export const ociArchitecture = (arch: string): string => OCI_ARCHITECTURES[arch] ?? arch;
 
-/**
- * Whether only operators can set what the constraint refers to. Earlier versions do not know such
- * constraints.
- */
-export const needsOperatorLabel = ({ key }: Constraint): boolean => key === ZONE || key.startsWith(OPERATOR);
-
 type Attribute = (name: string, node: Node) => string;
 const BUILTIN: Readonly<Record<string, Attribute>> = {
   "node.name": (name) => name,

@@ -95,14 +95,13 @@ const checkVolumes = (
 /**
  * Returns the specification as it goes into the log.
  *
- * @param hasSandboxes whether all schedulers and agents know sandboxes. Until they do, a container that asks
- * for none gets none, so that it can run on every host.
+ * @param getsSandbox false keeps a service as it is whose containers have none
  */
-export const resolveSpec = (given: ContainerSpec, image: Image, hasSandboxes: boolean): ContainerSpec => {
+export const resolveSpec = (given: ContainerSpec, image: Image, getsSandbox = true): ContainerSpec => {
   const { volumes = [] } = image.config ?? {};
   const spec = { ...withImage(given, image), routing: resolveRouting(given, image) };
   const { command } = spec;
-  if (given.sandbox === undefined && !hasSandboxes) return spec;
+  if (given.sandbox === undefined && !getsSandbox) return spec;
 
   const sandbox = given.sandbox ?? Sandbox.create();
   checkVolumes(sandbox, given, volumes);

@@ -70,8 +70,7 @@ const orderOf = (
     pageSession: role === Role.SOURCE ? pageSession : 0,
     verify: migration.verify === true,
     ...(role === Role.SOURCE && stopTermsOf(cluster, migration)),
-    ...(role === Role.TARGET &&
-      state.nodes[peerNode]?.info?.features.includes(Feature.filesFirst) && { sourceWaits: true }),
+    ...(role === Role.TARGET && { sourceWaits: true }),
     ...(migration.direct === true && peerAddress !== "" && { peerAddress }),
     ...(migration.stoppedWith === undefined ? {} : { stoppedWith: migration.stoppedWith }),
     ...(migration.group && {
@@ -191,7 +190,7 @@ const discardedAllocation = (
   const { allocation, id, retiring, service } = container;
   const isReplaced = retiring && cluster.state.services[service]?.removing === false;
   const holds = allocation?.node === node || cluster.index.leaving.get(node)?.has(id) === true;
-  if (!holds || isReplaced || cluster.state.nodes[node]?.info?.keepsCopies !== true) return undefined;
+  if (!holds || isReplaced) return undefined;
   return {
     ...allocationFor(cluster, container, Role.OWNER, allocation?.epoch ?? 0),
     discard: true,
@@ -236,14 +235,14 @@ const NOBODY = NodeInfo.fromPartial({});
 /** Describes a node to the other nodes. A peer without an address is no longer a member of the cluster. */
 export const knownPeer = ({ state }: Cluster, node: string): Peer => {
   const info = isStolen(state, node) ? undefined : state.nodes[node]?.info;
-  const { features, leasePort, streamKey, tunnelKey, underlayAddress } = info ?? NOBODY;
+  const { leasePort, streamKey, tunnelKey, underlayAddress } = info ?? NOBODY;
   return {
     node,
     underlayAddress,
     streamKey,
     leasePort,
     ...(tunnelKey && { tunnelKey }),
-    ...(features.includes(Feature.bootId) && { takesBootIds: true }),
+    takesBootIds: true,
   };
 };
 
@@ -271,7 +270,7 @@ export const desiredAllocation = (
   if (container === undefined || cluster.state.nodes[node] === undefined) return undefined;
   if (container.removing) return discardedAllocation(cluster, node, container);
   const order = allocationByRole(cluster, observed, node, container);
-  return order && withSleepOrder(cluster, node, container, order);
+  return order && withSleepOrder(cluster, container, order);
 };
 
 const allocationByRole = (

@@ -6,12 +6,12 @@ import { Report } from "../../proto/gen/godwit/v1/agent.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { EncryptionStage, type EncryptionTrial } from "../../proto/gen/godwit/v1/network.ts";
 import { eventsOf } from "../resources/events.ts";
-import { commandForAll, SINCE } from "../state/log-version.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { digestOf, sampleImage, sampleNode, sampleSpec } from "../testing/sample.ts";
 import { command } from "./command.ts";
 import { encryptionWarnings, planEncryption } from "./encryption.ts";
 import { NodePicture } from "./node-seen.ts";
+import { commandDuringUpgrade } from "../state/upgrade.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 const OFF = command("connectivitySet", { encryption: false, declines: true, entry: undefined });
@@ -92,7 +92,7 @@ test("an operator's off lasts, also against a stage that was planned before it",
 test("an off from before the upgrade is found among the events, once they are loaded", () => {
   const world = new World();
   world.drive.cluster.state.lastSequence = 1;
-  const old = commandForAll(OFF, SINCE.v0_4);
+  const old = commandDuringUpgrade(OFF);
   const events = eventsOf(world.drive.cluster, old).map((one) => Event.fromPartial(one));
   world.drive.must(old);
   world.history = undefined;

@@ -1,7 +1,6 @@
 /** Keeps the entry address on a node that is up and is not being drained. Pure functions. */
 
 import { featuresOfAddresses, featuresOfConnectivity } from "../../proto/contract/network.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { command } from "./command.ts";
@@ -10,11 +9,9 @@ import { isDown } from "../state/power.ts";
 const canHold = (node: Node | undefined, { connectivity }: Cluster["state"]): boolean =>
   node?.state === NodeState.READY &&
   !isDown(node) &&
-  [
-    Feature.networks,
-    ...featuresOfAddresses({ lan: connectivity?.entry?.lan }),
-    ...featuresOfConnectivity(connectivity),
-  ].every((need) => node.info?.features.includes(need));
+  [...featuresOfAddresses({ lan: connectivity?.entry?.lan }), ...featuresOfConnectivity(connectivity)].every(
+    (need) => node.info?.features.includes(need),
+  );
 
 /** A lost node answers at the address until its fence closes. Without a fence there is nothing to wait for. */
 const mayStillAnswer = (node: Node | undefined): boolean =>

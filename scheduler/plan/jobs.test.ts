@@ -9,7 +9,6 @@ import { JobOperations } from "../resources/jobs/resource.ts";
 import { decodeCluster } from "../state/decode.ts";
 import { canonicalPieces } from "../state/hash.ts";
 import { isOpen, liveAttempt } from "../state/jobs.ts";
-import { SINCE } from "../state/log-version.ts";
 import { idOf } from "../testing/drive.ts";
 import { jobSpec, JobWorld } from "../testing/job-world.ts";
 import { contextOf } from "../testing/operations-context.ts";
@@ -352,15 +351,10 @@ describe("the operations", () => {
 
   test("spell a schedule so that a scheduler of 0.4 reads it as cron does", async () => {
     const world = new JobWorld();
-    const jobs = new JobOperations(contextOf(world.drive, { logVersion: () => SINCE.v0_4 }));
+    const jobs = new JobOperations(contextOf(world.drive, { isUpgrading: () => true }));
     await jobs.apply([{ spec: jobSpec("j", { schedule: "0 12 */2 * fri" }) }]);
     expect(world.job("j")).toMatchObject({ spec: { schedule: "0 12 */2 * +fri" }, followsCron: undefined });
     expect(planScheduleRewrites(world.cluster)).toEqual([]);
-  });
-
-  test("refuse jobs while a scheduler of 0.2 runs", () => {
-    const jobs = new JobOperations(contextOf(new JobWorld().drive, { logVersion: () => SINCE.v0_2 }));
-    expect(() => jobs.plan([{ spec: jobSpec("j") }])).toThrow("a scheduler of an earlier version");
   });
 });
 

@@ -1,7 +1,6 @@
 /** Decides about the containers that cannot move off a leaving node. Pure functions. */
 
 import { LEAVING_CHECKPOINT, cannotBeSaved } from "../../proto/contract/leaving.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { type Checkpoint, CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { AllocationState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { STOP_AND_COPY } from "../../proto/contract/stop-and-copy.ts";
@@ -49,16 +48,7 @@ export function bookCheckpoint(
   return isPossible || (begun !== undefined && begun !== CheckpointState.FAILED);
 }
 
-/** Whether the node's agent saves or stops its containers before the host goes down. */
-export const savesContainers = ({ state }: Cluster, node: string): boolean =>
-  state.nodes[node]?.info?.features.includes(Feature.leaving) === true;
-
 /** Predicts what the host does with a container that is still running there at the end. */
-export function lastWayOf(
-  cluster: Cluster,
-  seen: ObservedMoves,
-  container: Container,
-): "save" | "stop" | "lost" {
-  if (!savesContainers(cluster, container.allocation?.node ?? "")) return "lost";
+export function lastWayOf(seen: ObservedMoves, container: Container): "save" | "stop" {
   return cannotBeSaved(container.spec, blockersOf(seen, container)) ? "stop" : "save";
 }

@@ -2,7 +2,6 @@
 
 import { describe, expect, test } from "vitest";
 import { BOOT_GRACE_MS } from "../../proto/contract/leaving.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import {
   LeavingReport,
   LeavingStage,
@@ -25,7 +24,7 @@ import { MoveLimits } from "./move-limits.ts";
 import { planReturns } from "./return.ts";
 import { ADD_AFTER_MS, VoterPlanner } from "./voters.ts";
 
-const infoOf = (name: string) => sampleVoter(name, { features: [Feature.leaving] });
+const infoOf = (name: string) => sampleVoter(name);
 
 class World {
   readonly drive = new Drive();

@@ -194,7 +194,6 @@ const mergeFigures = (
     reusedBytes: source.reusedBytes,
     ...(source.connections && { connections: source.connections }),
     ...(migration.direct === true && { direct: source.direct === true }),
-    // Earlier schedulers would drop these two from the log. No move is verified while one of them runs.
     verifyMs: migration.verify ? source.verifyMs + target.verifyMs : 0,
     verified: migration.verify === true && target.verified,
   };

@@ -10,7 +10,7 @@ import { nameOf, type Cluster } from "../state/cluster.ts";
 import { obstaclesOf, spotOf } from "../state/fit/fit.ts";
 import { groupDemandOf } from "../state/fit/group-demand.ts";
 import { companionsCheck, companionsOf, heldBy } from "../state/group-move.ts";
-import { leaveCheck, modeCheck, modeFor, stoppedMoveCheck, targetReasons } from "../state/move-check.ts";
+import { leaveCheck, modeCheck, modeFor, targetReasons } from "../state/move-check.ts";
 import { reject, type Outcome, type Rejection } from "../state/rejection.ts";
 import { repeatCheck } from "../state/run-once.ts";
 import { volumesOf } from "../state/sharing.ts";
@@ -190,15 +190,7 @@ export const chooseStoppedTarget = (
   seen: ObservedMoves,
   container: Container,
   options: Omit<TargetOptions, "mode" | "among"> = {},
-): Placement => {
-  const old = Object.keys(cluster.state.nodes).filter(
-    (node) => stoppedMoveCheck(cluster, node) !== undefined,
-  );
-  const avoid = new Set([...(options.avoid ?? []), ...old]);
-  const placement = chooseTarget(cluster, seen, container, { ...options, avoid, mode: MigrationMode.COLD });
-  const refused = placement.node === undefined ? undefined : stoppedMoveCheck(cluster, placement.node);
-  return refused === undefined ? placement : { failure: refused.message };
-};
+): Placement => chooseTarget(cluster, seen, container, { ...options, mode: MigrationMode.COLD });
 
 /** Like `chooseTarget`, but without a reason when there is no target. */
 export const findTarget = (

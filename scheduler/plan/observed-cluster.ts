@@ -60,7 +60,6 @@ interface RoundPlanner {
       readonly cluster: Cluster;
       readonly seen: ObservedMoves;
       readonly nowMs: number;
-      readonly movesGroups: boolean;
     },
     newId: () => string,
   ): Command[];

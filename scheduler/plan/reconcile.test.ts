@@ -23,7 +23,6 @@ const setup = (
       reconcile(drive.cluster, observed, {
         leaseMs: 15_000,
         nowMs,
-        settlesPorts: { withinProjects: true },
         newId: () => idOf((next += 1)),
         newKey: () => Buffer.alloc(32, 1),
       }).map((one) => one.command),

@@ -3,7 +3,7 @@
  * log. Pure functions.
  */
 
-import type { Command, PortsSettled } from "../../proto/gen/godwit/v1/log.ts";
+import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { arePortsSettled } from "../state/port-owners.ts";
@@ -48,18 +48,13 @@ export interface ReconcileOptions {
   readonly newId: () => string;
   /** Remembers containers that no node has room for. Without it, all of them are tried. */
   readonly waiting?: WaitingRoom;
-  /** Absent while some scheduler is too old to read log entries about voters and frozen containers. */
   readonly voters?: VoterPlanner;
-  /** Returns the events, once they are loaded. Absent while some scheduler is too old for the stages of encryption. */
+  /** Returns the events, once they are loaded. */
   readonly history?: () => readonly Event[] | undefined;
   /** Plans the steps of saving power. */
   readonly planPower?: () => Command[];
-  /** False while some scheduler is too old to read schedules by cron's rule. */
-  readonly rewritesSchedules?: boolean;
-  /** Undefined while some scheduler is too old to read log entries about the owners of ports. */
-  readonly settlesPorts?: PortsSettled | undefined;
-  /** False while some scheduler is too old to accept the balancer's moves of containers that share volumes. */
-  readonly movesGroups?: boolean;
+  /** Whether a scheduler of the release before is still running. What that one does not know has to wait. */
+  readonly isUpgrading?: boolean;
   /** Creates an AES-256 key, for a checkpoint or as the secret of sleep. */
   readonly newKey: () => Uint8Array;
 }
@@ -107,7 +102,8 @@ export const reconcile = (
   options: ReconcileOptions,
 ): Command[] => {
   const disruptions = new PlannedDisruptions(cluster);
-  const { isTick = true, leaseMs, movesGroups = false, nowMs } = options;
+  const { isTick = true, isUpgrading = false, leaseMs, nowMs } = options;
+  const settlement = isUpgrading ? {} : { withinProjects: true };
   const names = isTick ? Object.keys(cluster.state.nodes) : observed.fresh;
   return [
     ...planMigrations(cluster, observed, nowMs),
@@ -122,20 +118,18 @@ export const reconcile = (
           ...planStandstills(cluster, observed),
         ]),
     ...planObserved(cluster, observed),
-    ...planSleepSecret(cluster, observed.fresh, options.newKey),
+    ...planSleepSecret(cluster, options.newKey),
     ...planCheckpoints(cluster, observed, options),
     ...(isTick ? planReplicas(cluster, observed, nowMs) : []),
     ...planEntry(cluster, options.newId),
-    ...(options.settlesPorts && !arePortsSettled(cluster, options.settlesPorts)
-      ? [command("portsSettled", options.settlesPorts)]
-      : []),
-    ...(isTick && options.history ? planEncryption(cluster, observed, options.history) : []),
+    ...(arePortsSettled(cluster, settlement) ? [] : [command("portsSettled", settlement)]),
+    ...(isTick && !isUpgrading && options.history ? planEncryption(cluster, observed, options.history) : []),
     ...planJobs(
       cluster,
       { nowMs: options.timeOfDayMs ?? nowMs, leaderSinceMs: observed.leaderSinceMs },
       options.newId,
     ),
-    ...(isTick && options.rewritesSchedules === true ? planScheduleRewrites(cluster) : []),
+    ...(isTick && !isUpgrading ? planScheduleRewrites(cluster) : []),
     ...planAutoRemovals(cluster, observed, nowMs),
     ...planRemovals(cluster, observed),
     ...planServices(cluster, {
@@ -146,7 +140,7 @@ export const reconcile = (
     }),
     ...planNodes(cluster, observed, disruptions, options),
     ...planMaintenance(cluster, observed, { ...options, disruptions }),
-    ...(observed.balancer?.round({ cluster, seen: observed, nowMs, movesGroups }, options.newId) ?? []),
+    ...(observed.balancer?.round({ cluster, seen: observed, nowMs }, options.newId) ?? []),
     ...(isTick ? (options.planPower?.() ?? []) : []),
   ];
 };

@@ -13,7 +13,6 @@ import {
 import { eventsOf } from "../resources/events.ts";
 import { lossWarnings } from "../resources/failover/losses.ts";
 import { checkpointDueAtMs } from "../state/checkpoint-schedule.ts";
-import { commandForAll, SINCE } from "../state/log-version.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { checkpointWarnings } from "./checkpoint-warnings.ts";
@@ -23,6 +22,7 @@ import { PlannedUse } from "./placement/choose-node.ts";
 import { planPlacements } from "./placement/unplaced.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { strandingOf } from "./stranded.ts";
+import { commandDuringUpgrade } from "../state/upgrade.ts";
 
 const WEB = idOf(1);
 const MINUTE_MS = 60_000;
@@ -36,11 +36,11 @@ class Scene {
   readonly seen = new FakeObservedCluster();
   readonly events: string[] = [];
   readonly #room = new WaitingRoom();
-  readonly #logVersion: number;
+  readonly #isUpgrading: boolean;
   #ids = 50;
 
-  constructor(spec: Partial<ContainerSpec> = {}, logVersion: number = SINCE.v0_5) {
-    this.#logVersion = logVersion;
+  constructor(spec: Partial<ContainerSpec> = {}, isUpgrading = false) {
+    this.#isUpgrading = isUpgrading;
     this.drive.run(1, "web", "n1", spec);
   }
 
@@ -55,7 +55,7 @@ class Scene {
   }
 
   must(given: Command): void {
-    const one = commandForAll(given, this.#logVersion);
+    const one = this.#isUpgrading ? commandDuringUpgrade(given) : given;
     this.events.push(...eventsOf(this.drive.cluster, one).map(({ message }) => message));
     this.drive.must(one);
   }
@@ -157,7 +157,6 @@ describe("a failover", () => {
     "never runs a paused container with %j when its node is removed",
     (spec) => {
       const scene = new Scene(spec);
-      scene.drive.cluster.state.nodes["n1"]?.info?.features.push("signals");
       scene.checkpoint();
       scene.must(command("containerPauseSet", { id: WEB, paused: true }));
       scene.lose();
@@ -168,10 +167,10 @@ describe("a failover", () => {
   );
 
   test.each([
-    [SINCE.v0_4, 0, true],
-    [SINCE.v0_4, DAY_MS, false],
-  ])("goes by the present time while the log has version %i: %i ms", (version, ageMs, isRestored) => {
-    const scene = new Scene(PERIODIC, version);
+    [0, true],
+    [DAY_MS, false],
+  ])("goes by the present time during an upgrade: %i ms", (ageMs, isRestored) => {
+    const scene = new Scene(PERIODIC, true);
     const id = scene.checkpoint();
     scene.pass(ageMs);
     scene.lose();

@@ -3,7 +3,6 @@
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { utf8ToBytes } from "@noble/hashes/utils.js";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { type DesiredAllocation, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { type Command, type Container, DesiredState, type Migration } from "../../proto/gen/godwit/v1/log.ts";
 import { isHeldBySource } from "../resources/migrations/commands.ts";
@@ -11,18 +10,8 @@ import { type Cluster, limitsOf } from "../state/cluster.ts";
 import { isDormant, openRequestOf } from "../state/sleep.ts";
 import { command } from "./command.ts";
 
-const knowsSleep = ({ state }: Cluster, node: string): boolean =>
-  state.nodes[node]?.info?.features.includes(Feature.sleep) === true;
-
-/** Plans the cluster's secret once a node can use it. The log lists that feature only when all schedulers know it. */
-export const planSleepSecret = (
-  cluster: Cluster,
-  reporting: Iterable<string>,
-  newKey: () => Uint8Array,
-): Command[] =>
-  cluster.state.sleepSecret === undefined && [...reporting].some((node) => knowsSleep(cluster, node))
-    ? [command("sleepSecretSet", { secret: Buffer.from(newKey()) })]
-    : [];
+export const planSleepSecret = ({ state }: Cluster, newKey: () => Uint8Array): Command[] =>
+  state.sleepSecret === undefined ? [command("sleepSecretSet", { secret: Buffer.from(newKey()) })] : [];
 
 /** Whether the log may still give a sleeper back to its source. Until then the source keeps it, and it does not wake. */
 export const mayReturnAsleep = (cluster: Cluster, migration: Migration | undefined): boolean =>
@@ -30,12 +19,11 @@ export const mayReturnAsleep = (cluster: Cluster, migration: Migration | undefin
 
 export function withSleepOrder(
   cluster: Cluster,
-  node: string,
   container: Container,
   order: DesiredAllocation,
 ): DesiredAllocation {
   const secret = cluster.state.sleepSecret;
-  if (secret === undefined || !knowsSleep(cluster, node)) return order;
+  if (secret === undefined) return order;
   const { desired, role } = order;
   const isOwner = role === Role.OWNER;
   // A wake may use the room of stopped containers, or a few stops would keep all sleepers of a full host from waking.

@@ -10,7 +10,7 @@ import {
 } from "../../proto/gen/godwit/v1/volume.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { migrationOf, moveIdOf, volumesOf, usersOf } from "../state/sharing.ts";
-import { groupIdsOf, knowsGroups } from "../state/volumes.ts";
+import { groupIdsOf } from "../state/volumes.ts";
 import { keyOf, orderedImage } from "./desired.ts";
 
 const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder => {
@@ -20,12 +20,9 @@ const orderFor = (cluster: Cluster, volume: Volume, node: string): VolumeOrder =
   let role: VolumeRole = isHome ? VolumeRole.HOME : VolumeRole.REPLICA;
   if (migration?.state === MigrationState.RUNNING && migration.to === node) role = VolumeRole.ARRIVING;
   if (migration?.state === MigrationState.SWITCHED && migration.from === node) role = VolumeRole.LEAVING;
-  // Replication pauses during a move if an agent is too old for it, or while the replica's node is the move's
-  // source and must keep its files unchanged in case the container is returned.
-  const isPaused =
-    migration !== undefined &&
-    ((migration.state === MigrationState.SWITCHED && migration.from === replicaNode) ||
-      ![migration.from, migration.to, replicaNode].every((one) => knowsGroups(cluster, one)));
+  // Replication pauses while the replica's node is a move's source, and must keep its files unchanged in case the
+  // container is returned.
+  const isPaused = migration?.state === MigrationState.SWITCHED && migration.from === replicaNode;
   const other = isHome ? replicaNode : node === replicaNode ? volume.node : "";
   const peerNode = isPaused ? "" : other;
   const peerKey = keyOf(cluster.state, peerNode);

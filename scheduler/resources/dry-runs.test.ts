@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { NodeState, Project } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../plan/command.ts";
-import { SINCE } from "../state/log-version.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { contextOf } from "../testing/operations-context.ts";
 import { memoryLimit, MIB } from "../testing/sample.ts";
@@ -25,10 +24,8 @@ test.each<[Parameters<typeof ContainerSpec.fromPartial>[0], RegExp]>([
   [{ volumes: [{ name: "data", path: "/data" }] }, /there is no volume data/],
   [{ secrets: [{ name: "key", path: "/key" }] }, /key/],
   [memoryLimit(5_000), /more than any node has/],
-  [{ verifyMoves: true }, /earlier version/],
-  [{ sleepAfterSeconds: 60 }, /earlier version/],
 ])("run with %j", async (given, refusal) => {
-  const { containers } = operations(new Drive("n1"), { logVersion: () => SINCE.v0_2 });
+  const { containers } = operations(new Drive("n1"));
   const spec = ContainerSpec.fromPartial({ name: "a", image: "redis", ...given });
   await expectBoth(
     refusal,

@@ -6,7 +6,6 @@ import type { Balancer } from "../plan/balance/balancer.ts";
 import { UNSEEN } from "../plan/movable.ts";
 import type { ObservedCluster, ObservedMoves } from "../plan/observed-cluster.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { checkUpgraded } from "../state/log-version.ts";
 import type { Outcome } from "../state/rejection.ts";
 
 export type LeaderReports = ObservedCluster & {
@@ -19,8 +18,8 @@ export interface OperationsContext {
   readonly cluster: Cluster;
   /** Appends a command to the log, and resolves with the result of applying it. */
   readonly append: (command: Command) => Promise<Outcome>;
-  /** Returns the version of the log that all schedulers know. */
-  readonly logVersion: () => number;
+  /** Returns whether a scheduler of the release before is still running. */
+  readonly isUpgrading: () => boolean;
   /** Returns undefined while this scheduler does not lead. */
   readonly reports: () => LeaderReports | undefined;
   readonly requestId: () => string | undefined;
@@ -45,8 +44,6 @@ export const allow = (outcome: Outcome): void => {
 export abstract class Operations {
   protected readonly context: OperationsContext;
   protected readonly cluster: Cluster;
-  /** The version of the log that introduced the resource. Nothing is appended until all schedulers have it. */
-  protected readonly since: number = 0;
 
   constructor(context: OperationsContext) {
     this.context = context;
@@ -57,8 +54,8 @@ export abstract class Operations {
     return this.context.reports() ?? UNSEEN;
   }
 
-  protected get logVersion(): number {
-    return this.context.logVersion();
+  protected get isUpgrading(): boolean {
+    return this.context.isUpgrading();
   }
 
   /** True when the request was carried out before and only its answer was lost. */
@@ -66,9 +63,13 @@ export abstract class Operations {
     return this.cluster.index.requests.has(this.context.requestId() ?? "");
   }
 
-  /** Throws unless all schedulers have this version of the log. */
-  protected requires(since: number, instead?: string): void {
-    checkUpgraded(this.logVersion, since, instead);
+  /** Call this before anything that the release before does not know; see ../state/upgrade.ts. */
+  protected requireUpgrade(): void {
+    if (this.isUpgrading)
+      throw new GodwitError(
+        "unavailable",
+        'a scheduler of an earlier version is still running and does not support this: upgrade it first ("godwit status" lists them)',
+      );
   }
 
   /** Appends the change that the client asked for. It is applied once, however often the client retries. */
@@ -78,7 +79,6 @@ export abstract class Operations {
 
   /** Appends a command without the request's id, which is left for the change that the client asked for. */
   protected async record(command: Command): Promise<void> {
-    this.requires(this.since);
     allow(await this.context.append(command));
   }
 }

@@ -5,7 +5,6 @@
  * change, so no copy is needed to undo one, and the cost of a command does not grow with the number of containers.
  */
 
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { isVolume, volumeNameOf } from "../../proto/contract/volumes.ts";
 import { CheckpointState, type Checkpoint } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import {
@@ -84,10 +83,6 @@ interface ClusterIndex {
   readonly moving: Set<string>;
   /** Ids of ended migrations, oldest end first (by time, then id). */
   readonly ended: string[];
-  /** Nodes whose agents are too old for ContainerSpec.sandbox. */
-  readonly nodesWithoutSandboxes: Set<string>;
-  /** Nodes whose agents are too old for ContainerSpec.networking. */
-  readonly nodesWithoutNetworks: Set<string>;
   /** The ids of the containers that have each slot of user ids. */
   readonly idSlots: Map<string, Set<string>>;
   readonly draining: Set<string>;
@@ -359,18 +354,7 @@ export const reindexNode = (cluster: Cluster, name: string, change: () => void):
   change();
   cluster.altered.add(name);
   cluster.relisted.nodes.add(name);
-  indexFeatures(cluster, name);
   for (const container of containers) enter(cluster, container);
-};
-
-/** Call this when a node has joined, has described itself anew, or was removed. */
-export const indexFeatures = ({ index, state }: Cluster, name: string): void => {
-  for (const [feature, nodes] of [
-    [Feature.sandbox, index.nodesWithoutSandboxes],
-    [Feature.networks, index.nodesWithoutNetworks],
-  ] as const)
-    if (state.nodes[name]?.info?.features.includes(feature) === false) nodes.add(name);
-    else nodes.delete(name);
 };
 
 /**
@@ -508,8 +492,6 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
       removing: new Set(),
       moving: new Set(),
       ended: [],
-      nodesWithoutSandboxes: new Set(),
-      nodesWithoutNetworks: new Set(),
       draining: new Set(),
       returning: new Set(),
       goingDown: new Set(),
@@ -563,7 +545,6 @@ export const clusterOf = (given: State, templates = new Templates()): Cluster =>
   ended.sort((a, b) => (before(a, b) ? -1 : 1));
   for (const migration of ended) cluster.index.ended.push(migration.id);
   for (const [name, node] of Object.entries(state.nodes)) {
-    indexFeatures(cluster, name);
     if (node.drain?.outcome === "") cluster.index.draining.add(name);
     if (node.return?.outcome === "") cluster.index.returning.add(name);
     if (node.leaving !== undefined) cluster.index.goingDown.add(name);

@@ -1,8 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { Platform } from "../../proto/gen/godwit/v1/spec.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
-import { infoForAll, SINCE } from "./log-version.ts";
 import { unfitFor } from "./checkpoint-fit.ts";
 import { hostDifferences, isAlike, missingFeatures } from "./host-match.ts";
 
@@ -71,11 +69,10 @@ describe("what differs between two hosts", () => {
     [
       "an older CRIU",
       {},
-      { criuVersion: "4.1.1", features: [Feature.olderDumps] },
+      { criuVersion: "4.1.1" },
       /n2 has CRIU 4.1.1, but n1 has 4.2.1, and dumps go only to the same or a newer release/,
     ],
-    ["a newer CRIU", { criuVersion: "4.1.1" }, { features: [Feature.olderDumps] }, undefined],
-    ["a newer CRIU with an earlier agent", { criuVersion: "4.1.1" }, {}, /need this version of Godwit on n2/],
+    ["a newer CRIU", { criuVersion: "4.1.1" }, {}, undefined],
     ["a kernel that CRIU cannot use", {}, { checkpointFault: "kcmp is not supported" }, /n2 .*kcmp is not/],
     ["the same on the source", { checkpointFault: "no /proc/self/map_files" }, {}, /n1 .*map_files/],
   ])("%s", (_, from, to, expected) => {
@@ -95,13 +92,6 @@ describe("what differs between two hosts", () => {
     expect(unfitFor({ ...checkpoint, platform: undefined }, info("n2", { ...on(), ...AVX512 }))[0]).toMatch(
       /more registers/,
     );
-  });
-
-  test("a checkpoint goes to a newer CRIU only when all schedulers know that rule", () => {
-    const checkpoint = { ...info("n1", { criuVersion: "4.1.1" }), source: "n1" };
-    const newer = info("n2", { features: [Feature.olderDumps] });
-    expect(unfitFor(checkpoint, infoForAll(newer, SINCE.v0_3))).toEqual([]);
-    expect(unfitFor(checkpoint, infoForAll(newer, SINCE.v0_2))[0]).toMatch(/on all schedulers/);
   });
 
   test("missing kernel features that a container needs", () => {

@@ -64,19 +64,11 @@ const otherPlatform = (from: NodeInfo, to: NodeInfo): string | undefined => {
   return difference && `unlike ${from.name}, node ${to.name} ${difference}: ${RESTART}`;
 };
 
-/**
- * Returns why `to` cannot restore the dumps of `from`. Entries of the log from before there was the feature
- * `olderDumps` needed the same version on both.
- */
-export const otherCriu = (from: Pick<NodeInfo, "criuVersion" | "name">, to: NodeInfo): string | undefined => {
-  if (from.criuVersion === to.criuVersion) return undefined;
-  const both = `node ${to.name} has CRIU ${to.criuVersion}, but ${from.name} has ${from.criuVersion}`;
-  if (!canRestore(to.criuVersion, from.criuVersion))
-    return `${both}, and dumps go only to the same or a newer release: upgrade ${to.name}`;
-  return to.features.includes(Feature.olderDumps)
+/** Returns why `to` cannot restore the dumps of `from`. */
+export const otherCriu = (from: Pick<NodeInfo, "criuVersion" | "name">, to: NodeInfo): string | undefined =>
+  from.criuVersion === to.criuVersion || canRestore(to.criuVersion, from.criuVersion)
     ? undefined
-    : `${both}: moves to a newer CRIU need ${UPGRADED} on ${to.name} and on all schedulers`;
-};
+    : `node ${to.name} has CRIU ${to.criuVersion}, but ${from.name} has ${from.criuVersion}, and dumps go only to the same or a newer release: upgrade ${to.name}`;
 
 /** Returns why a program that ran on `from` cannot even be started on `to`; undefined means that it can. */
 export const otherArchitecture = (from: NodeInfo, to: NodeInfo): string | undefined =>
@@ -136,49 +128,27 @@ export const missingFeatures = (needs: readonly string[], to: NodeInfo): string[
   needs.filter((need) => !provides(to, need)).map((need) => `node ${to.name} ${lackOf(to, need)}`);
 
 const OTHER_CGROUPS = "has another version of cgroups than the container sees: move it with --mode cold";
-const UPGRADED = "this version of Godwit";
 const LACKS: ReadonlyMap<string, string> = new Map([
-  [Feature.nameServers, `cannot follow --dns, which needs ${UPGRADED}`],
-  [Feature.keepUnhealthy, `cannot follow --keep-unhealthy, which needs ${UPGRADED}`],
-  [Feature.sharedSleep, `cannot have sleepers with shared volumes, which needs ${UPGRADED}`],
-  [Feature.sleep, `cannot have containers that sleep, which needs ${UPGRADED} on it and on all schedulers`],
-  [Feature.compose, `cannot give it all of its mounts, hosts and groups, which needs ${UPGRADED}`],
-  [Feature.subpaths, `cannot mount a subpath of a volume, which needs ${UPGRADED}`],
-  [Feature.unconfined, `cannot follow seccomp=unconfined, which needs ${UPGRADED}`],
-  [Feature.loopbackPorts, `cannot publish ports at 127.0.0.1, which needs ${UPGRADED}`],
-  [Feature.networks, `cannot follow the container's network settings, which need ${UPGRADED}`],
-  [Feature.encryption, `cannot encrypt the container network, which needs ${UPGRADED} and WireGuard`],
-  [Feature.lan6, `cannot give IPv6 addresses of a LAN, which need ${UPGRADED} and IPv6`],
-  [Feature.volumes, `cannot have volumes, which need ${UPGRADED}, btrfs-progs and loop devices`],
-  [Feature.xfsVolumes, `cannot have volumes with XFS, which need ${UPGRADED}, xfsprogs and loop devices`],
-  [Feature.rootVolumes, `cannot mount a volume at /, which needs ${UPGRADED}, btrfs-progs and loop devices`],
-  [Feature.diskQuota, `cannot enforce --disk, which needs ${UPGRADED}, btrfs-progs and loop devices`],
-  [Feature.ioRates, `cannot limit I/O, which needs ${UPGRADED} and a data folder on a block device`],
-  [
-    Feature.ioWeight,
-    `cannot follow --io-weight, which needs ${UPGRADED} and BFQ or io.cost on its data disk`,
-  ],
-  [Feature.netRate, `cannot enforce --net-rate, which needs ${UPGRADED} and tc`],
-  [
-    Feature.cpuShares,
-    `cannot follow --cpu-weight and --cpuset, which need ${UPGRADED} and their controllers`,
-  ],
-  [Feature.swap, `cannot enforce --swap, which needs ${UPGRADED} and a kernel that accounts for swap`],
+  [Feature.encryption, "cannot encrypt the container network, which needs WireGuard"],
+  [Feature.lan6, "cannot give IPv6 addresses of a LAN, which need IPv6"],
+  [Feature.volumes, "cannot have volumes, which need btrfs-progs and loop devices"],
+  [Feature.xfsVolumes, "cannot have volumes with XFS, which need xfsprogs and loop devices"],
+  [Feature.diskQuota, "cannot enforce --disk, which needs btrfs-progs and loop devices"],
+  [Feature.ioRates, "cannot limit I/O, which needs a data folder on a block device"],
+  [Feature.ioWeight, "cannot follow --io-weight, which needs BFQ or io.cost on its data disk"],
+  [Feature.netRate, "cannot enforce --net-rate, which needs tc"],
+  [Feature.cpuShares, "cannot follow --cpu-weight and --cpuset, which need their controllers"],
+  [Feature.swap, "cannot enforce --swap, which needs a kernel that accounts for swap"],
   [
     "ipv6",
     "has no IPv6, and a process has an IPv6 socket open: enable IPv6 there, or let the program listen only on IPv4",
   ],
   [
-    Feature.sandbox,
-    "runs an earlier version of Godwit than the container needs: upgrade it, and run deploy/setup.sh there",
-  ],
-  [
     Feature.system,
     "cannot run system containers: they need Linux 6.1, user namespaces and a mounted cgroup v2 hierarchy",
   ],
-  [Feature.isolated, `cannot isolate containers, which needs Linux 6.1, user namespaces and ${UPGRADED}`],
+  [Feature.isolated, "cannot isolate containers, which needs Linux 6.1 and user namespaces"],
   [Feature.lxcfs, "has no lxcfs, which the container needs: start that service there, and restart the agent"],
-  [Feature.bootId, `cannot keep the container's boot id, which needs ${UPGRADED}: upgrade it, or ${RESTART}`],
   [Feature.cgroupV1, OTHER_CGROUPS],
   [Feature.cgroupV2, OTHER_CGROUPS],
 ]);

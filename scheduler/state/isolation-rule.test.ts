@@ -12,7 +12,6 @@ import { idOf } from "../testing/drive.ts";
 import { contextOf } from "../testing/operations-context.ts";
 import { digestOf, MIB, sampleImage, sampleNode } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
-import { SINCE } from "./log-version.ts";
 
 const RULE = {
   isolated: true,
@@ -256,12 +255,10 @@ test("a kept copy comes back under the rule, without the slot that its host reme
   expect(drive.container(500).idSlot).not.toBe(4_000);
 });
 
-test("the rule outlasts other changes of the project, counts against its quota, and needs limits and new schedulers", async () => {
-  const { containers, drive, isolate, placement } = scene();
+test("the rule outlasts other changes of the project, counts against its quota, and needs limits", async () => {
+  const { containers, isolate, placement } = scene();
   await expect(placement.setProject("default", { containerPids: 9 })).rejects.toThrow("add --isolated");
   await expect(isolate({ containerDiskBytes: 0 })).rejects.toThrow("none can be 0");
-  const mixed = operationsOf(contextOf(drive, { logVersion: () => SINCE.v0_3 }));
-  await expect(mixed.placement.setProject("default", RULE)).rejects.toThrow("earlier version");
   await isolate();
   await placement.setProject("default", { memoryBytes: 32 * MIB });
   expect(() => containers.plan(specOf({}))).toThrow("no room for 64 MiB");

@@ -1,6 +1,5 @@
 /** Decides which container may be moved where. The API, drains and `apply` all use these checks. */
 
-import { Feature } from "../../proto/contract/sandbox.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { STOP_AND_COPY } from "../../proto/contract/stop-and-copy.ts";
@@ -11,18 +10,10 @@ import { noSuchNode, reject, type Outcome, type Rejection } from "./rejection.ts
 import { isAsleep } from "./sleep.ts";
 import { conditionCheck } from "./conditions.ts";
 
-/** Returns why the node cannot take part in the move of a stopped container. */
-export const stoppedMoveCheck = ({ state }: Cluster, node: string): Outcome =>
-  state.nodes[node]?.info?.features.includes(Feature.stoppedMoves) === true
+const stoppedCheck = (container: Container): Outcome =>
+  container.allocation?.restoreFrom === undefined
     ? undefined
-    : reject("refused", `the agent of ${node} is too old to move stopped containers: upgrade it`);
-
-const stoppedCheck = (cluster: Cluster, container: Container): Outcome => {
-  const name = nameOf(container);
-  if (container.allocation?.restoreFrom !== undefined)
-    return reject("refused", `${name} has yet to be restored from its checkpoint: start it first`);
-  return stoppedMoveCheck(cluster, container.allocation?.node ?? "");
-};
+    : reject("refused", `${nameOf(container)} has yet to be restored from its checkpoint: start it first`);
 
 /**
  * Returns why the container cannot leave its node, whatever the target; undefined means that it can.
@@ -37,7 +28,7 @@ export const leaveCheck = (
 ): Outcome => {
   const name = nameOf(container);
   const refused = isStopped
-    ? (conditionCheck(cluster, container, "move --stopped") ?? stoppedCheck(cluster, container))
+    ? (conditionCheck(cluster, container, "move --stopped") ?? stoppedCheck(container))
     : conditionCheck(cluster, container, "move");
   if (refused !== undefined) return refused;
   const policy = container.spec?.migration;

@@ -12,8 +12,8 @@ import { digestOf, sampleImage, sampleSpec } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
 import { decodeCluster } from "./decode.ts";
 import { canonicalPieces } from "./hash.ts";
-import { commandForAll, LOG_VERSION, SINCE } from "./log-version.ts";
 import { arePortsSettled, portsToWithhold } from "./port-owners.ts";
+import { commandDuringUpgrade } from "./upgrade.ts";
 
 /** Reads "80", "80-90", "53/udp" or "192.0.2.1:80". */
 function port(text: string): PublishedPort {
@@ -35,12 +35,12 @@ const service = (name: string, project: string, ...ports: string[]) => ({
 
 let ids = 1_000;
 /** As in the log, a command takes effect only after the operation has checked it. */
-const operations = (drive: Drive, logVersion: number = LOG_VERSION) =>
+const operations = (drive: Drive, isUpgrading = false) =>
   operationsOf(
     contextOf(drive, {
       newId: () => idOf((ids += 1)),
-      logVersion: () => logVersion,
-      append: (one) => Promise.resolve().then(() => drive.try(commandForAll(one, logVersion))),
+      isUpgrading: () => isUpgrading,
+      append: (one) => Promise.resolve().then(() => drive.try(isUpgrading ? commandDuringUpgrade(one) : one)),
     }),
   );
 const run = (drive: Drive, name: string, project: string, ...ports: string[]) =>
@@ -67,9 +67,9 @@ describe("a port of another project", () => {
     expect(refusal).toBe(common && `port ${common} belongs to the project shop: publish another one`);
   });
 
-  test.each([LOG_VERSION, SINCE.v0_2])("is refused on every way, with log version %i", async (version) => {
+  test.each([false, true])("is refused on every way; during an upgrade: %s", async (isUpgrading) => {
     const drive = new Drive("n1");
-    const { containers, kept, services } = operations(drive, version);
+    const { containers, kept, services } = operations(drive, isUpgrading);
     const config = { exposedPorts: ["8080/tcp"] };
     drive.must(command("imageAdded", { image: Image.fromPartial({ ...sampleImage("open", "b"), config }) }));
     await services.apply([service("old", "blog", "8080")]);
@@ -141,9 +141,9 @@ const settle = (drive: Drive, settled: PortsSettled = { withinProjects: true }):
 };
 
 describe("a port of the same project", () => {
-  test.each([LOG_VERSION, SINCE.v0_4])("is refused on every way, with log version %i", async (version) => {
+  test.each([false, true])("is refused on every way; during an upgrade: %s", async (isUpgrading) => {
     const drive = new Drive("n1");
-    const { containers, kept, services } = operations(drive, version);
+    const { containers, kept, services } = operations(drive, isUpgrading);
     await services.apply([service("old", "shop", "80")]);
     await services.apply([service("old", "shop", "81")]);
     await containers.setDesired((await run(drive, "prod", "shop", "80")).id, "stop");

@@ -166,7 +166,7 @@ class Walk {
   constructor() {
     const volumes = [VolumeMount.fromPartial({ name: "v", path: "/data", sizeBytes: 64 * MIB, copies: 2 })];
     for (const [at, name] of ["a", "b", "c"].entries()) {
-      const info = sampleNode(`n${at + 1}`, { features: [Feature.volumes, Feature.sharedVolumes] });
+      const info = sampleNode(`n${at + 1}`, { features: [Feature.volumes] });
       this.drive.must(command("nodeJoined", { info, incarnation: `i-${info.name}` }));
       this.drive.run(at + 1, name, info.name, { ...memoryLimit(300), volumes: at === 0 ? volumes : [] });
     }

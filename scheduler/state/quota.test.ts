@@ -6,7 +6,6 @@ import { command } from "../plan/command.ts";
 import { operationsOf } from "../resources/all.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { contextOf } from "../testing/operations-context.ts";
-import { SINCE } from "./log-version.ts";
 import { digestOf, memoryLimit, MIB, sampleImage, sampleSpec } from "../testing/sample.ts";
 import type { Outcome } from "./rejection.ts";
 
@@ -105,10 +104,4 @@ test("a project's layers count once, and those of shared images not at all", () 
   expect(operationsOf(contextOf(drive)).placement.projects()).toMatchObject([
     { name: "team", used: { images: 2, imageBytes: 20 * MIB } },
   ]);
-});
-
-test("limits of images and volumes wait until all schedulers know them", async () => {
-  const { placement } = operationsOf(contextOf(new Drive("n1"), { logVersion: () => SINCE.v0_2 }));
-  await expect(placement.setProject("team", { images: 1 })).rejects.toThrow(/earlier version/);
-  await placement.setProject("team", { containers: 1, images: 0 });
 });

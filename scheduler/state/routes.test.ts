@@ -13,7 +13,6 @@ import { idOf } from "../testing/drive.ts";
 import { contextOf } from "../testing/operations-context.ts";
 import { sampleSpec } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
-import { LOG_VERSION, SINCE } from "./log-version.ts";
 import { declaredRoutesOf } from "./routes.ts";
 
 const SHOP = { host: "shop.example.org" };
@@ -26,15 +25,13 @@ const service = (name: string, template: Partial<ContainerSpec>, value = "a") =>
   spec: webSpec(value, { name, replicas: 1, template }),
 });
 
-function setUp(logVersion: number = LOG_VERSION) {
+function setUp() {
   const world = new ServiceWorld("n1");
   const { cluster, drive } = world;
-  cluster.state.nodes["n1"]?.info?.features.push("networks");
   let ids = 1_000;
   const operations = operationsOf(
     contextOf(drive, {
       newId: () => idOf((ids += 1)),
-      logVersion: () => logVersion,
       append: (one) => Promise.resolve().then(() => drive.try(one)),
     }),
   );
@@ -180,12 +177,8 @@ test("a client that does not know routes updates a container and keeps them", as
 
 const LABELLED = { ...routed("shop"), routing: { routes: [Route.create(SHOP)], fromLabels: true } };
 
-test("beside an earlier scheduler, routes and domains are refused, and labels change nothing", async () => {
-  const { placement, run, services } = setUp(SINCE.v0_3);
-  await expect(run("a", routed("shop", SHOP))).rejects.toThrow("earlier version");
-  await expect(placement.setProject("shop", { domains: { list: ["a.org"] } })).rejects.toThrow(
-    "earlier version",
-  );
+test("without the ingress, labels change nothing", async () => {
+  const { services } = setUp();
   await services.apply([service("web", routed("shop"))]);
   expect(await services.apply([service("web", LABELLED)])).toMatchObject([
     { action: "none", notices: [expect.stringContaining("ingress on")] },

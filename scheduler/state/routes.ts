@@ -32,8 +32,7 @@ export function domainFault(state: DeepReadonlyState, project: string, host: str
     : `${host} is outside the domains of the project ${project} (${someOf(domains)})`;
 }
 
-const NO_ADDRESS =
-  "its service is from version 0.1, and gets an address when a change replaces its containers";
+const NO_ADDRESS = "its service has no address yet, and gets one when a change replaces its containers";
 
 /**
  * Returns all routes, sorted by host and path. A route that goes from one service to another is held by both between

@@ -30,7 +30,7 @@ import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { digestOf, memoryLimit, MIB, sampleNode, sampleSpec } from "../testing/sample.ts";
 import { reindexNode } from "./cluster.ts";
 
-const FEATURES = [Feature.volumes, Feature.sharedVolumes, Feature.keptVolumes, Feature.stoppedMoves];
+const FEATURES = [Feature.volumes];
 const MOVE = idOf(70);
 
 const mount = (name: string, shared = true): VolumeMount =>

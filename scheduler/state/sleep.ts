@@ -1,10 +1,8 @@
 /** Says which containers sleep, and what they reserve meanwhile. Pure. */
 
-import { Feature } from "../../proto/contract/sandbox.ts";
-import { hasSharedVolume } from "../../proto/contract/volumes.ts";
 import type { Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Asleep, SleepRequest } from "../../proto/gen/godwit/v1/sleep.ts";
-import type { ContainerSpec, Resources } from "../../proto/gen/godwit/v1/spec.ts";
+import type { Resources } from "../../proto/gen/godwit/v1/spec.ts";
 
 interface Sleeper {
   readonly allocation?: { readonly asleep?: Readonly<Asleep> | undefined } | undefined;
@@ -13,10 +11,6 @@ interface Sleeper {
 
 /** Whether the container's memory is on its host's disk, and nowhere else. */
 export const isAsleep = ({ allocation }: Sleeper): boolean => allocation?.asleep !== undefined;
-
-/** Returns the features that a node needs for this container to sleep there. */
-export const featuresOfSleep = (spec: ContainerSpec | undefined): string[] =>
-  hasSharedVolume(spec) ? [Feature.sleep, Feature.sharedSleep] : [Feature.sleep];
 
 /** Returns the request that the container's host has yet to answer. */
 export const openRequestOf = ({ sleepRequests }: Sleeper): SleepRequest | undefined =>

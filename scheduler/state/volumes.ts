@@ -1,7 +1,6 @@
 /** Relates volumes to the containers that use them. A volume is always on the node that its container is on. */
 
 import { DEFAULT_PROJECT } from "../../proto/contract/rights.ts";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import {
   hasSharedVolume,
   isVolume,
@@ -19,6 +18,7 @@ import { migrationOf, moveIdOf, type User, userOf, usersOf, volumesBeside, volum
 import { touchVolume } from "./touched.ts";
 import { defaultFileSystem } from "./default-file-system.ts";
 import { defaultCopies } from "./protection.ts";
+import { oldReplicaCheck } from "./old-rules.ts";
 
 const MAX_FORMER_NODES = 4;
 
@@ -79,10 +79,6 @@ export const volumesToCreate = ({ state }: Cluster, user: User): Volume[] =>
     });
   });
 
-/** Whether the node's agent knows kept volumes and groups. The log says so only once all schedulers know them. */
-export const knowsGroups = ({ state }: Pick<Cluster, "state">, node: string): boolean =>
-  state.nodes[node]?.info?.features.includes(Feature.keptVolumes) === true;
-
 /** Returns the volumes that are replicated together with this one, and itself, in the order of their ids. */
 export const groupOf = (cluster: Cluster, volume: Volume): readonly Volume[] => {
   if (volume.copies < 2) return [volume];
@@ -99,22 +95,6 @@ export const groupOf = (cluster: Cluster, volume: Volume): readonly Volume[] => 
 export const groupIdsOf = (cluster: Cluster, volume: Volume): string[] => {
   const group = groupOf(cluster, volume);
   return group.length > 1 ? group.map(({ id }) => id) : [];
-};
-
-/** Older agents would replicate a container's volumes at different moments, which breaks the order of writes across them. */
-export const replicaCheck = (
-  cluster: Cluster,
-  volumes: readonly Pick<Volume, "copies" | "name">[],
-): Outcome => {
-  const replicated = volumes.find(({ copies }) => copies > 1);
-  if (replicated === undefined || volumes.length === 1) return undefined;
-  const nodes = Object.keys(cluster.state.nodes);
-  return nodes.length > 0 && nodes.every((node) => knowsGroups(cluster, node))
-    ? undefined
-    : reject(
-        "refused",
-        `${replicated.name} can have a replica only if it is its container's only volume, until all hosts and schedulers are upgraded`,
-      );
 };
 
 export const movingCheck = ({ move, name }: Volume): Outcome =>
@@ -198,7 +178,7 @@ export const mountsCheck = (cluster: Cluster, spec: ContainerSpec, service: stri
   const bytes = created.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const more = { bytes, volumes: created.length, diskBytes: spec.limits?.diskBytes };
   return (
-    replicaCheck(cluster, [...existing, ...created]) ??
+    oldReplicaCheck(cluster, [...existing, ...created]) ??
     volumeQuotaCheck(cluster, spec.project || DEFAULT_PROJECT, more) ??
     writerCheck(cluster, spec)
   );

@@ -109,7 +109,7 @@ const plainCommand = fc.oneof(
       .record({
         info: node.map((name) =>
           sampleVoter(name, {
-            features: [Feature.volumes, Feature.sharedVolumes, Feature.verify, Feature.sleep],
+            features: [Feature.volumes],
           }),
         ),
         incarnation: fc.constantFrom("a", "b"),

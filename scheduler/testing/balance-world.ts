@@ -51,7 +51,6 @@ export class BalanceWorld {
   /** Largest number of moves under way at any time, in all and on one node. */
   most = 0;
   mostOfNode = 0;
-  movesGroups = true;
   moveMs = 3_000;
   blackoutMs = 100;
   /** Returns why a move to the node fails; undefined when it does not. */
@@ -193,7 +192,6 @@ export class BalanceWorld {
       cluster: this.cluster,
       seen: this.observed,
       nowMs: this.drive.atMs,
-      movesGroups: this.movesGroups,
     };
     for (const one of this.balancer.round(terms, () => idOf((this.#nextId += 1)))) {
       this.drive.must(one);

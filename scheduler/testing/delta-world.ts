@@ -18,7 +18,6 @@ import { CheckpointPhase, CheckpointReport } from "../../proto/gen/godwit/v1/che
 import { AllocationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { DesiredSender } from "../leader/hosts/desired-sender.ts";
 import { DirectorySender } from "../leader/hosts/directory-sender.ts";
-import { LOG_VERSION } from "../state/log-version.ts";
 import { ReportService } from "../leader/hosts/report-service.ts";
 import { Reports } from "../leader/hosts/reports.ts";
 import type { Incoming } from "../log/link.ts";
@@ -153,7 +152,7 @@ class Leader {
       directory: new DirectorySender({ publish: () => undefined }, 1),
       propose: (command) => Promise.resolve(world.drive.try(command)),
       leading: () => world.leader === this,
-      logVersion: () => LOG_VERSION,
+      isUpgrading: () => false,
       leaseMs: LEASE_MS,
       nowMs: () => world.nowMs,
       machine: { monotonicMs: () => 0, soon: () => ({ [Symbol.dispose]: () => undefined }) },

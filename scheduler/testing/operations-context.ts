@@ -3,13 +3,12 @@
 import { expect } from "vitest";
 import { requestId, takeRequestId } from "../leader/requests/request.ts";
 import type { OperationsContext } from "../resources/operations.ts";
-import { LOG_VERSION } from "../state/log-version.ts";
 import type { Drive } from "./drive.ts";
 
 export const contextOf = (drive: Drive, given: Partial<OperationsContext> = {}): OperationsContext => ({
   cluster: drive.cluster,
   append: async (command) => drive.try(command),
-  logVersion: () => LOG_VERSION,
+  isUpgrading: () => false,
   reports: () => undefined,
   requestId,
   takeRequestId,

@@ -63,7 +63,7 @@ export class PowerWorld {
 
   constructor(hosts: number, settings: Partial<BalanceSettings> = {}, { hasVoters = false } = {}) {
     for (let at = 1; at <= hosts; at += 1) {
-      const features = [Feature.stoppedMoves, Feature.volumes];
+      const features = [Feature.volumes];
       const info = (hasVoters ? sampleVoter : sampleNode)(`n${at}`, { features });
       this.drive.must(command("nodeJoined", { info, incarnation: "i" }));
     }

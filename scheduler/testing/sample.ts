@@ -4,6 +4,7 @@ import { pino, type Logger } from "pino";
 import type { Seen, Sight } from "../../proto/contract/report-book.ts";
 import { NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, HealthState, Image, type Resources } from "../../proto/gen/godwit/v1/spec.ts";
+import { announced } from "../../proto/contract/speaks.ts";
 
 export const MIB = 1024 * 1024;
 
@@ -20,6 +21,7 @@ export const sampleNode = (name: string, rest: Partial<NodeInfo> = {}): NodeInfo
     kernel: "6.1.0",
     criuVersion: "4.2",
     ...rest,
+    features: announced(rest.features ?? []),
   });
 
 /** Describes a node that other hosts can ask, so that it may be a voter. */

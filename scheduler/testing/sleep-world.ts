@@ -1,6 +1,5 @@
 /** A cluster whose nodes know sleep. Tests say what hosts report, and run the leader's rounds. */
 
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { type DesiredAllocation, ObservedAllocation } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { Asleep, type SleepReport } from "../../proto/gen/godwit/v1/sleep.ts";
@@ -24,7 +23,7 @@ export class SleepWorld extends Drive {
   constructor(...nodes: string[]) {
     super();
     for (const name of nodes) {
-      const info = sampleNode(name, { features: [Feature.sleep, Feature.sandbox] });
+      const info = sampleNode(name);
       this.must(command("nodeJoined", { info, incarnation: "i" }));
       this.observed.report(name, []);
     }

@@ -203,13 +203,3 @@ test("tags that differ in case are different images", async () => {
   expect(spec).toMatchObject({ image, imageDigest: upper.digest });
   expect(cluster.scheduler.state().images[lower.name]?.digest).toBe(lower.digest);
 });
-
-test("a tag that is stored in lower case for earlier schedulers is found, with a notice", async () => {
-  using _ = vi.spyOn(cluster.scheduler.images, "acceptsCapitals").mockReturnValue(false);
-  expect(await pullOne("old:V2")).toMatchObject({ name: `${repository}/old:v2` });
-  const ran = await runCommand(["run", "--detach", "old", `${repository}/old:V2`], {
-    api: cluster.unixAddress,
-    timeoutMs: 60_000,
-  });
-  expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining("old:v2 stands in for") });
-});

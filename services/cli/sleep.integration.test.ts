@@ -1,7 +1,6 @@
 /** `sleep`, `wake`, and what the other commands say about a sleeper. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { SimulatedAgent } from "../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { tarOf } from "../api/image/testing/archives.ts";
@@ -16,7 +15,6 @@ beforeAll(async () => {
     () => NatsServer.start(),
     (url, name) =>
       SimulatedAgent.start(url, name, {
-        info: { features: [Feature.sleep, Feature.sandbox] },
         script: { refusesSleep: (_, containerId) => refusals.get(containerId) },
       }),
   );

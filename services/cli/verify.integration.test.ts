@@ -1,7 +1,6 @@
 /** Runs the commands of verified moves against a real API with simulated agents. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Feature } from "../../proto/contract/sandbox.ts";
 import { forecastSubject } from "../../proto/contract/subjects.ts";
 import { VERIFICATION_FAILED } from "../../proto/contract/verification.ts";
 import { ForecastReply, ForecastRequest, MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
@@ -15,7 +14,6 @@ let cluster: ApiCluster;
 let server: NatsServer;
 let natsUrl: string;
 /** The agent of n3, which has an earlier version. */
-let older: SimulatedAgent;
 let difference: string | undefined;
 
 beforeAll(async () => {
@@ -27,17 +25,11 @@ beforeAll(async () => {
     (url, name) =>
       SimulatedAgent.start((natsUrl = url), name, {
         script,
-        info: { features: [Feature.sandbox, Feature.networks, Feature.verify] },
       }),
   );
-  older = await SimulatedAgent.start(natsUrl, "n3", {
-    info: { features: [Feature.sandbox, Feature.networks] },
-  });
-  await cluster.until("n3 to join", () => cluster.scheduler.state().nodes["n3"] !== undefined);
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
 });
 afterAll(async () => {
-  await older[Symbol.asyncDispose]();
   await cluster[Symbol.asyncDispose]();
 });
 
@@ -54,10 +46,6 @@ test("--verify verifies one move, and is refused where it cannot", async () => {
   await cluster.run("one", "n1");
   expect(await must("move one n2 --verify")).toMatch(/; verified, which added 30 ms to the blackout\n$/);
   expect(await json("move one n1")).toMatchObject({ verified: false, verifyMs: 0 });
-  expect(await godwit("move one n3 --verify")).toMatchObject({
-    code: 3,
-    stderr: expect.stringContaining("the agent of n3 has an earlier version"),
-  });
   expect(await godwit("move one n2 --verify --mode cold")).toMatchObject({
     code: 3,
     stderr: expect.stringContaining("a cold move cannot be verified"),

@@ -25,6 +25,7 @@ import { hasShutdowns } from "./seed-kind.ts";
 import { startLeaving } from "./shutdowns.ts";
 import { volumesPath } from "./storage/disks.ts";
 import { Process } from "./world.ts";
+import { announced, SPEAKS } from "../../proto/contract/speaks.ts";
 
 interface ExitTold {
   readonly container: string;
@@ -64,8 +65,6 @@ const done = async (): Promise<void> => {
 
 const noSuchCopy = (): Promise<void> => Promise.reject(new GodwitError("not-found", "there is no such copy"));
 
-const canLeave = ({ isOld }: Machine): boolean => !isOld && hasShutdowns(context().world.seed);
-
 export const infoOf = (machine: Machine): NodeInfo =>
   NodeInfo.fromPartial({
     name: machine.name,
@@ -75,15 +74,8 @@ export const infoOf = (machine: Machine): NodeInfo =>
     kernel: "6.1.0",
     criuVersion: "4.2",
     keepsCopies: true,
-    features: [
-      Feature.stoppedMoves,
-      ...(machine.canSleep ? [Feature.sleep, Feature.sharedSleep] : []),
-      ...(canLeave(machine) ? [Feature.leaving] : []),
-      ...(context().data === undefined
-        ? []
-        : [Feature.sandbox, Feature.volumes, Feature.keptVolumes, Feature.sharedVolumes]),
-      ...(machine.isOld ? [] : [Feature.shortLease, Feature.signals]),
-    ],
+    features: announced(context().data === undefined ? [] : [Feature.volumes]),
+    speaks: SPEAKS,
     streamKey: keyOf(machine),
     diskBytes: context().data === undefined ? 0 : 2 ** 30,
   });
@@ -214,15 +206,14 @@ export const startAgent = (machine: Machine, skewMs: number): Process => {
     const node = new CheckedNode(host, infoOf(machine), reporter.wake);
     if (context().data !== undefined) serveStorage(host, node);
     node.start();
-    reporter.start(node, canLeave(machine) ? startLeaving(machine, host, node, reporter.wake) : undefined);
+    reporter.start(
+      node,
+      hasShutdowns(world.seed) ? startLeaving(machine, host, node, reporter.wake) : undefined,
+    );
     void askForErrands(node);
     machine.saveAll = () =>
       Promise.allSettled([...node.containers].map((one) => one.sleep(SleepCause.SHUTDOWN)));
   };
-  if (machine.isOld) {
-    world.after(0, owner, () => begin(undefined));
-    return owner;
-  }
   const threadOwner = new Process(`${machine.name}/lease`, skewMs);
   machine.leaseThread = threadOwner;
   world.after(0, threadOwner, () => {

@@ -120,15 +120,11 @@ export class SimCluster {
     const nodes = (this.power === undefined ? 2 : 4) + random.below(4);
     const versions = world.random.fork("versions");
     this.#losesState = versions.chance(0.5);
-    // In most seeds, all hosts run the present version; in some, the cluster is being upgraded.
-    const olds = versions.pick([0, 0, 0, 0, 0, 0, 0.3, 1]);
     for (let at = 1; at <= nodes; at += 1) {
       const machine = new Machine(`n${at}`, this.#newIncarnation(), {
         memoryBytes: random.pick([512, 1_024, 2_048]) * MIB,
         cpuMillis: random.pick([1_000, 2_000, 4_000]),
       });
-      machine.isOld = this.kind !== "outage" && versions.chance(olds);
-      machine.canSleep = this.hasSleep && !machine.isOld;
       this.machines.push(machine);
       this.kernel.machines.set(machine.name, machine);
     }

@@ -92,9 +92,6 @@ export class Machine {
   peers: ReadonlySet<string> = new Set();
   /** Periods in which the fence had frozen containers, by id, until they are in the log. */
   readonly standstills = new Map<string, Standstill>();
-  /** True if the agent has an old version that does not know voters. */
-  isOld = false;
-  canSleep = false;
   /** The agent saves all containers for a shutdown. Undefined while none runs. */
   saveAll: (() => Promise<unknown>) | undefined;
   /** Called when the fence has closed, while an agent listens. */

@@ -124,7 +124,7 @@ export function scheduleShutdowns(cluster: SimCluster, operator: Operator, until
     if (world.seed % 10 === 9) pauseAll();
     const seconds = random.pick([10, 30]);
     operator.ask("shutdown deadline", () => silent(({ leaving }) => leaving.setShutdownDrain(true, seconds)));
-    const all = cluster.machines.filter(({ isOld, isUp }) => isUp && !isOld);
+    const all = cluster.machines.filter(({ isUp }) => isUp);
     const act = random.chance(0.6) ? shutDown : giveNotice;
     for (const machine of random.chance(0.2) ? all : [random.maybe(all) ?? []].flat())
       world.after(random.between(0, 4_000), undefined, () => act(machine));

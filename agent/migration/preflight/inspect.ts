@@ -227,10 +227,6 @@ class Look {
 
   mounts(): void {
     const provided = this.#provided;
-    const [file, folder] = [BOOT_ID, "/proc"].map(
-      (path) => statOf(`/proc/${this.#initPid}/root${path}`)?.dev ?? -1,
-    );
-    if (file !== -1 && file !== folder) this.needs.add(Feature.bootId);
     if (this.#mountNamespaces !== undefined)
       return this.add(ownMountsBlocker([this.#initPid, ...this.#mountNamespaces.values()], provided));
     for (const mount of parseMountinfo(readText(`/proc/${this.#initPid}/mountinfo`))) {

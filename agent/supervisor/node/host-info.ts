@@ -22,6 +22,7 @@ import { supportedLimits } from "../../runtime/limits/host-support.ts";
 import { HAS_IPV6 } from "../../runtime/network/ipv6.ts";
 import { BRIDGE, WIREGUARD } from "../../runtime/network/names.ts";
 import { hasWireGuard } from "../../runtime/network/wireguard.ts";
+import { announced, SPEAKS } from "../../../proto/contract/speaks.ts";
 
 const MAX_INTERFACES = 64;
 
@@ -44,7 +45,8 @@ export async function describeNode(host: AgentContext): Promise<NodeInfo> {
     platform: host.platform,
     keepsCopies: true,
     streamKey: Buffer.from(host.identity.publicKey),
-    features,
+    features: announced(features),
+    speaks: SPEAKS,
     prefersXfs: features.includes(Feature.xfsVolumes) || undefined,
     checkpointFault: host.criuFault,
     diskBytes: config.diskBytes ?? roomIn(config.dataDir).sizeBytes,
@@ -66,41 +68,17 @@ async function featuresOf(host: AgentContext): Promise<string[]> {
   const has = {
     ipv6: HAS_IPV6,
     [Feature.lan6]: HAS_IPV6,
-    [Feature.sandbox]: true,
     [Feature.system]: cgroups.mode !== "v1" && mapsIds,
     [Feature.isolated]: mapsIds,
     [Feature.lxcfs]: hasLxcfs(),
     [Feature.cgroupV1]: cgroups.mode !== "v2",
     [Feature.cgroupV2]: cgroups.mode === "v2",
-    [Feature.nameServers]: true,
-    [Feature.networks]: true,
-    [Feature.secrets]: true,
-    [Feature.secretFiles]: true,
-    [Feature.ownNames]: true,
-    [Feature.verify]: true,
-    [Feature.keepUnhealthy]: true,
-    [Feature.loopbackPorts]: true,
-    [Feature.bootId]: true,
-    [Feature.filesFirst]: true,
-    [Feature.olderDumps]: true,
     [Feature.segments]: segmentsProgram !== undefined,
-    [Feature.stoppedMoves]: true,
-    [Feature.leaving]: true,
-    [Feature.shortLease]: true,
-    [Feature.signals]: true,
-    [Feature.sleep]: true,
-    [Feature.sharedSleep]: true,
-    [Feature.subpaths]: true,
-    [Feature.compose]: true,
-    [Feature.unconfined]: true,
     [Feature.relay]: findOwnProgram("relay") !== undefined,
     [Feature.encryption]: await hasWireGuard(),
     ...Object.fromEntries(lanInterfaces().map((name) => [interfaceFeature(name), true])),
     ...limits,
-    [Feature.rootVolumes]: limits[Feature.diskQuota] === true,
-    [Feature.sharedVolumes]: limits[Feature.diskQuota] === true,
     [Feature.volumes]: limits[Feature.diskQuota] === true,
-    [Feature.keptVolumes]: true,
     ...Object.fromEntries(Object.keys(config.storage ?? {}).map((name) => [storageFeature(name), true])),
     ...Object.fromEntries((config.fencedStorage ?? []).map((name) => [fencedStorageFeature(name), true])),
   };

@@ -22,19 +22,12 @@ const mountsOf = (spec: ContainerSpec): string[] => [
   ...(spec.sandbox?.system === true ? ["/run", "/tmp"] : []),
 ];
 
-/** Whether the container asks for more than the symbolic links that hosts of version 0.2 make. */
-export const needsBoundFiles = (spec: ContainerSpec): boolean => {
-  const mounts = mountsOf({ ...spec, secrets: spec.secrets.map((one) => ({ ...one, bound: true })) });
-  const names = new Set(spec.secrets.map((one) => `${kindOf(one)} ${one.name}`));
-  return (
-    names.size < spec.secrets.length ||
-    spec.secrets.some(
-      ({ gid, mode, path, readOnly, uid }) =>
-        (mode ?? uid ?? gid ?? readOnly) !== undefined ||
-        (path !== "" && (!path.startsWith("/") || mounts.some((mount) => isWithin(path, mount)))),
-    )
+/** Whether the secrets need a mount each, because they are more than plain files in their usual folder. */
+export const needsBoundFiles = ({ secrets }: ContainerSpec): boolean =>
+  new Set(secrets.map((one) => `${kindOf(one)} ${one.name}`)).size < secrets.length ||
+  secrets.some(
+    ({ gid, mode, path, readOnly, uid }) => path !== "" || (mode ?? uid ?? gid ?? readOnly) !== undefined,
   );
-};
 
 const checkOwnership = ({ gid = 0, mode = 0, name, uid = 0 }: SecretMount): void => {
   if (mode > 0o777) throw invalid(`the mode ${mode.toString(8)} of ${name} is not between 0 and 777`);

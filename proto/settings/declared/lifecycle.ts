@@ -73,14 +73,12 @@ export const RESTARTING = {
     update: replacedBy(
       flag("--restart-policy <policy>", "when to restart it: always, on-failure or never", parseRestart),
     ),
-    since: "v0_1",
     change: READ_BY_HOST,
     json: (policy) => ({ restart: restartWord(policy) }),
     rows: (policy) => ({ Restart: restartWord(policy) }),
   },
   backoff: {
     ...UNWRITTEN,
-    since: "v0_1",
     change: READ_BY_HOST,
     check: ({ initialMs, maxMs, resetAfterMs }) => {
       for (const [what, ms] of Object.entries({ initial: initialMs, max: maxMs, reset: resetAfterMs }))
@@ -102,7 +100,6 @@ export const checkStopSignal = (text: string): void => {
 export const STOPPING = {
   stopGraceSeconds: {
     ...inSeconds("--stop-grace <duration>", "time between the stop signal and SIGKILL (default 10s)"),
-    since: "v0_1",
     change: READ_BY_HOST,
     check: (seconds) => {
       if (seconds > MAX_STOP_GRACE_SECONDS)
@@ -117,7 +114,6 @@ export const STOPPING = {
       "replace the image's stop signal, such as SIGINT",
       "a signal such as SIGINT",
     ),
-    since: "v0_1",
     change: READ_BY_HOST,
     check: checkStopSignal,
     json: (signal) => ({ stopSignal: signal || null }),
@@ -128,7 +124,6 @@ export const autoRemove: Settings["autoRemove"] = {
   flag: bareFlag("--rm", "remove it when it has ended, even if this command is gone by then", true),
   // The scheduler removes the containers of services itself.
   key: undefined,
-  since: "v0_3",
   change: FIXED,
   check: (isOn, { restart }) => {
     if (isOn && restart !== RestartPolicy.NEVER)

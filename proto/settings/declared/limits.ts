@@ -17,7 +17,16 @@ import { key, type KeyReader } from "../key.ts";
 import { isNone, NONE, orNone, parseOpenFiles, parseProcesses, parseSizeOrNone } from "../parse/limits.ts";
 import { type Plain, sizeText, unlessZero } from "../plain.ts";
 import { type Form, HIDDEN, type Members, SET_BY_HOST, type Settings, type Table } from "../setting.ts";
-import { checkFields, flagsOf, fromKeys, jsonOf, releasesOf, rowsOf, sectionOf, updateOf } from "../table.ts";
+import {
+  checkFields,
+  flagsOf,
+  fromKeys,
+  jsonOf,
+  hasNewField,
+  rowsOf,
+  sectionOf,
+  updateOf,
+} from "../table.ts";
 
 /** Smallest memory limit: runc refuses less, as it could not start its own init process. */
 const MIN_MEMORY_BYTES = 6 * 1024 ** 2;
@@ -93,7 +102,6 @@ function rate(name: keyof Rates, kind: LimitKind, help: string): (typeof LIMITS)
       ? limit(`${long} <rate>`, help, parseRateOrNone, sizeText)
       : limit(`${long} <number>`, help, parseIops, Number)),
     none: 0,
-    since: "v0_2",
     kind,
     check: (value) => {
       if (value !== 0 && !(value >= least && value <= most))
@@ -118,7 +126,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       parseSizeOrNone,
       sizeText,
     ),
-    since: "v0_1",
     kind: "memory",
     check: (memoryBytes) => {
       if (memoryBytes !== 0 && memoryBytes < MIN_MEMORY_BYTES)
@@ -127,7 +134,7 @@ export const LIMITS: Members<Resources, LimitChange> = {
         );
     },
   },
-  memoryUnlimited: { ...UNWRITTEN, since: "v0_1", kind: undefined, json: HIDDEN },
+  memoryUnlimited: { ...UNWRITTEN, kind: undefined, json: HIDDEN },
   pids: {
     ...liftable(
       ["pids", "pidsUnlimited"],
@@ -136,10 +143,9 @@ export const LIMITS: Members<Resources, LimitChange> = {
       parseProcesses,
       unlessZero,
     ),
-    since: "v0_1",
     kind: "pids",
   },
-  pidsUnlimited: { ...UNWRITTEN, since: "v0_1", kind: undefined, json: HIDDEN },
+  pidsUnlimited: { ...UNWRITTEN, kind: undefined, json: HIDDEN },
   cpuMillis: {
     flag: flag("--cpus <number>", "CPU limit in cores, such as 0.5", parseCpuMillis),
     key: key(
@@ -147,7 +153,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       (map, name) => map.cpuMillis(name),
       (millis) => (millis === 0 ? undefined : formatCpus(millis)),
     ),
-    since: "v0_1",
     kind: "cpus",
     check: (cpuMillis) => {
       if (cpuMillis !== 0 && cpuMillis < MIN_CPU_MILLIS)
@@ -162,7 +167,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
     flag: DISK,
     key: key("disk", (map, name) => map.bytes(name), sizeText),
     meaning: "quota for the files that it writes",
-    since: "v0_1",
     kind: "disk",
   },
   diskEnforced: {
@@ -172,12 +176,11 @@ export const LIMITS: Members<Resources, LimitChange> = {
       apply: (before, given) =>
         DISK.value(given) === undefined ? before : DISK.value(given) !== 0 || undefined,
     },
-    since: "v0_2",
     kind: "disk",
     // The files are copied into a file system of their own.
     needsRestart: true,
   },
-  diskOnXfs: { ...UNWRITTEN, since: "v0_4", kind: undefined, json: HIDDEN },
+  diskOnXfs: { ...UNWRITTEN, kind: undefined, json: HIDDEN },
   openFiles: {
     flag: flag("--files <number>", "limit of open files in each process, or none", parseOpenFiles),
     key: key(
@@ -185,7 +188,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       (map, name) => map.parsed(name, "a number of open files, or none", parseOpenFiles),
       (count) => count || NONE,
     ),
-    since: "v0_1",
     kind: undefined,
     needsRestart: true,
     check: (openFiles) => {
@@ -199,7 +201,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
   logBytes: {
     flag: flag("--log-size <size>", "how much of its output to keep, such as 64m", parseBytes),
     key: key("logSize", (map, name) => map.bytes(name), sizeText),
-    since: "v0_1",
     kind: undefined,
     needsRestart: true,
     check: (logBytes) => {
@@ -223,7 +224,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       Number,
     ),
     none: 0,
-    since: "v0_2",
     kind: "ioWeight",
     check: (weight) => {
       if (weight > MAX_IO_WEIGHT) throw invalid(`--io-weight is out of range: use 1 to ${MAX_IO_WEIGHT}`);
@@ -236,7 +236,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       parseWeight,
       Number,
     ),
-    since: "v0_2",
     kind: "cpuWeight",
     check: (weight) => {
       if (weight > MAX_CPU_WEIGHT) throw invalid(`--cpu-weight is out of range: use 1 to ${MAX_CPU_WEIGHT}`);
@@ -250,7 +249,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       String,
     ),
     none: "",
-    since: "v0_2",
     kind: "cpuset",
     check: (cpuset) => {
       if (cpuset && cpuRanges(cpuset) === undefined)
@@ -265,7 +263,6 @@ export const LIMITS: Members<Resources, LimitChange> = {
       (bytes) => sizeText(bytes) ?? 0,
     ),
     none: Infinity,
-    since: "v0_2",
     kind: "memory",
     check: (_, { memoryBytes }) => {
       if (memoryBytes === 0) throw invalid("--swap is in addition to a memory limit: add --memory");
@@ -310,7 +307,7 @@ export const limits: Settings["limits"] = {
   absent,
   meaning: "its [limits](../limits.md)",
   update: { options, apply: (before, given) => apply(before ?? absent, given) },
-  since: (given) => releasesOf(LIMITS, given, absent),
+  isNew: (given) => hasNewField(LIMITS, given, absent),
   change: { ...SET_BY_HOST, restartParts },
   check: checkLimits,
   json: (given = absent) => ({ limits: jsonOf(LIMITS, given, undefined) }),

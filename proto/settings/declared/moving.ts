@@ -1,7 +1,6 @@
 /** How a container moves and sleeps. */
 
 import { formatDuration } from "../../../shared/text/quantity.ts";
-import { hasSharedVolume } from "../../contract/volumes.ts";
 import { MigrationPolicy } from "../../gen/godwit/v1/spec.ts";
 import { bareFlag, flag, oneOf } from "../flag.ts";
 import { inMs, inSeconds, optOut, removable } from "../forms.ts";
@@ -28,7 +27,6 @@ export const MOVING = {
     ),
     key: choiceKey<MigrationPolicy>("migration", POLICIES, MigrationPolicy.LIVE),
     absent: MigrationPolicy.LIVE,
-    since: "v0_1",
     change: STORED_BY_HOST,
     json: (policy) => ({ migration: policyWord(policy) }),
     rows: (policy, { blackoutBudgetMs, verifyMoves }) => {
@@ -39,7 +37,6 @@ export const MOVING = {
   },
   blackoutBudgetMs: {
     ...inMs("--blackout-budget <duration>", "longest pause that a move may cause, such as 300ms"),
-    since: "v0_1",
     change: STORED_BY_HOST,
   },
   verifyMoves: {
@@ -49,7 +46,6 @@ export const MOVING = {
       VERIFY,
       bareFlag("--unset-verify-moves", "verify its moves as the cluster's setting says", true),
     ),
-    since: "v0_3",
     change: READ_BY_SCHEDULER,
   },
   sleepAfterSeconds: {
@@ -58,7 +54,6 @@ export const MOVING = {
       "put it to sleep when it has been idle for this long, such as 10m; the next packet wakes it; 0 for never",
     ),
     none: 0,
-    since: (_, spec) => (hasSharedVolume(spec) ? "v0_4" : "v0_3"),
     change: READ_BY_HOST,
     check: (seconds) => {
       if (seconds === 0)
@@ -72,7 +67,6 @@ export const MOVING = {
     ),
     meaning:
       "false leaves its programs as they are: io_uring, multipath TCP and inode numbers are not adapted to moves",
-    since: "v0_1",
     change: FIXED,
     json: (isOff) => ({ cures: !isOff }),
   },

@@ -13,7 +13,6 @@ import { FIXED, type Settings, STORED_BY_HOST } from "../setting.ts";
 /** It is an argument of `run` and of `rename`. For services, the scheduler chooses it. */
 export const name: Settings["name"] = {
   ...UNWRITTEN,
-  since: (text) => (text.includes(".") ? "v0_2" : "v0_1"),
   change: { ...STORED_BY_HOST, replicas: "none" },
   check: (_, spec) => {
     if (!isFullName(spec.name))
@@ -42,7 +41,6 @@ export const hostname: Settings["hostname"] = {
     "host name that its programs see (default: the container's name)",
     "a host name",
   ),
-  since: "v0_2",
   // A rename writes the former name into this field, so that the programs see no change.
   change: { ...FIXED, host: "stores", isSame: (before, after) => hostnameOf(before) === hostnameOf(after) },
   check: (text) => {
@@ -75,7 +73,6 @@ export const labels: Settings["labels"] = {
     listFlag("--unset-label <name>", "remove a label", String),
   ),
   meaning: "labels, which `affinity` and `antiAffinity` can ask for",
-  since: "v0_1",
   change: STORED_BY_HOST,
   check: (given) => {
     checkCount("labels", Object.keys(given).length, LONGEST_LIST);

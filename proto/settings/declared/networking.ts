@@ -10,7 +10,7 @@ import { invalid, quoted } from "../invalid.ts";
 import { key } from "../key.ts";
 import { unlessEmpty } from "../plain.ts";
 import { type Members, SET_BY_HOST, type Settings } from "../setting.ts";
-import { checkFields, releasesOf, rowsOf, sectionOf, updateOf } from "../table.ts";
+import { checkFields, hasNewField, rowsOf, sectionOf, updateOf } from "../table.ts";
 
 const MAX_NETWORKS = 8;
 const MAX_ALLOWANCES = 64;
@@ -79,7 +79,6 @@ const NETWORKING: Members<Networking> = {
       parseMembership,
       membershipText,
     ),
-    since: "v0_2",
     check: (networks) => {
       if (networks.length > MAX_NETWORKS)
         throw invalid(`a container can be in at most ${MAX_NETWORKS} networks`);
@@ -98,14 +97,12 @@ const NETWORKING: Members<Networking> = {
       membershipText,
     ),
     update: removable(ADDRESS, bareFlag("--unset-address", "take its address of a LAN away", true)),
-    since: "v0_2",
     check: checkMembership,
   },
   noOutbound: {
     ...NO_OUTBOUND,
     meaning: "false lets it open no connections to the outside",
     update: replacedBy(OUTBOUND),
-    since: "v0_2",
     check: (noOutbound, { lan }) => {
       if (lan !== undefined && noOutbound)
         throw invalid("a container with an address of a LAN is a part of that LAN: leave out --no-outbound");
@@ -121,7 +118,6 @@ const NETWORKING: Members<Networking> = {
         return merged("rule", allowanceText, rules, DISALLOW.value(given)?.map(allowanceText));
       },
     },
-    since: "v0_2",
     check: (allow) => {
       if (allow.length > MAX_ALLOWANCES)
         throw invalid(`a container can have at most ${MAX_ALLOWANCES} rules`);
@@ -136,7 +132,6 @@ const NETWORKING: Members<Networking> = {
       "a further name under which its project finds it",
       (text) => text.toLowerCase(),
     ),
-    since: "v0_3",
     check: (aliases) => {
       if (aliases.length > MAX_ALIASES) throw invalid(`a container can have at most ${MAX_ALIASES} aliases`);
       const wrong = aliases.find((alias) => !isAlias(alias));
@@ -158,7 +153,7 @@ export const networking: Settings["networking"] = {
     apply: (before, given) =>
       isAnyGiven(options, given) ? apply(before ?? Networking.create(), given) : before,
   },
-  since: (given) => ["v0_2", ...releasesOf(NETWORKING, given, Networking.create())],
+  isNew: (given) => hasNewField(NETWORKING, given, Networking.create()),
   change: {
     ...SET_BY_HOST,
     restartParts: { networks: ({ networking: given }) => given && [given.networks, given.lan] },

@@ -2,7 +2,6 @@
 
 import { checkConstraints, checkMatches, checkPorts } from "../check/placement.ts";
 import { isName } from "../../contract/ids.ts";
-import { isLoopbackPort, isNewerPort } from "../../contract/network.ts";
 import { DEFAULT_PROJECT } from "../../contract/rights.ts";
 import { PlacementStrategy, PreemptionPolicy, type PublishedPort } from "../../gen/godwit/v1/spec.ts";
 import { checkName } from "../check/networks.ts";
@@ -46,7 +45,6 @@ export const PLACEMENT = {
     flag: flag("--node <name>", "start it on this node", String),
     // The scheduler places the containers of services.
     key: undefined,
-    since: "v0_1",
     change: { ...FIXED, replicas: "none" },
     check: (node) => {
       if (node !== "" && !isName(node)) throw invalid(`${quoted(node)} is not a valid node name`);
@@ -61,7 +59,6 @@ export const PLACEMENT = {
       parseConstraint,
       constraintText,
     ),
-    since: "v0_1",
     change: FIXED,
     check: checkConstraints,
     ...shownAs("constraints", "Constraints", constraintText),
@@ -74,7 +71,6 @@ export const PLACEMENT = {
       parseMatch,
       matchText,
     ),
-    since: "v0_1",
     change: FIXED,
     check: (matches) => checkMatches("affinity", matches),
     ...shownAs("affinity", "Affinity", matchText),
@@ -87,7 +83,6 @@ export const PLACEMENT = {
       parseMatch,
       matchText,
     ),
-    since: "v0_1",
     change: FIXED,
     check: (matches, { affinity }) => {
       checkMatches("anti-affinity", matches);
@@ -103,7 +98,6 @@ export const PLACEMENT = {
       apply: (before, given) =>
         merged("published port", hostSideOf, before, UNPUBLISH.value(given), PUBLISH.flag.value(given)),
     },
-    since: (ports) => (ports.some(isLoopbackPort) ? "v0_3" : ports.some(isNewerPort) ? "v0_2" : "v0_1"),
     change: SET_BY_HOST,
     check: checkPorts,
     ...shownAs("publish", "Published", portText),
@@ -119,7 +113,6 @@ export const PLACEMENT = {
     ),
     key: choiceKey<PlacementStrategy>("strategy", STRATEGIES),
     meaning: "place it on the emptiest node or on the fullest that has room (default: the cluster's)",
-    since: "v0_1",
     change: FIXED,
     json: (strategy) => ({ strategy: strategyWord(strategy) }),
   },
@@ -129,7 +122,6 @@ export const PLACEMENT = {
       'project whose quota it counts against (default "default")',
       "the name of a project",
     ),
-    since: "v0_1",
     change: FIXED,
     check: (project) => project === "" || checkName("project", project),
     json: (project) => ({ project: project || DEFAULT_PROJECT }),
@@ -142,7 +134,6 @@ export const PLACEMENT = {
       parsePriority,
     ),
     key: key("priority", (map, name) => map.parsed(name, "a whole number", parsePriority), unlessZero),
-    since: "v0_1",
     change: READ_BY_SCHEDULER,
     check: (priority) => {
       if (!Number.isInteger(priority) || Math.abs(priority) > MAX_PRIORITY)
@@ -165,7 +156,6 @@ export const PLACEMENT = {
       (policy) => (policy === PreemptionPolicy.UNSPECIFIED ? undefined : preemptionWord(policy)),
     ),
     absent: PreemptionPolicy.MOVE,
-    since: "v0_1",
     change: READ_BY_SCHEDULER,
     json: (policy) => ({ preemption: preemptionWord(policy) }),
   },

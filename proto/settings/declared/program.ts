@@ -26,7 +26,7 @@ export const checkString = (text: string, what: string): void => {
 };
 
 /** The scheduler applies such a setting when it creates the container and then clears it, so it never reaches the log. */
-const CLEARED = { since: "v0_1", change: FIXED, json: HIDDEN } as const;
+const CLEARED = { change: FIXED, json: HIDDEN } as const;
 
 export const PROGRAM = {
   image: {
@@ -34,7 +34,6 @@ export const PROGRAM = {
     flag: undefined,
     key: key<string>("image", (map, name) => map.text(name, "the name of an image"), String),
     meaning: "the image that they are made from (required)",
-    since: "v0_1",
     change: FIXED,
     check: (image) => {
       if (image === "") throw invalid("no image given");
@@ -42,12 +41,11 @@ export const PROGRAM = {
     },
     rows: (image, { imageDigest }) => ({ Image: `${image} (${imageDigest})` }),
   },
-  imageDigest: { ...UNWRITTEN, since: "v0_1", change: FIXED },
+  imageDigest: { ...UNWRITTEN, change: FIXED },
   command: {
     flag: undefined,
     key: key<string[]>("command", (map, name) => map.texts(name), unlessNone),
     meaning: "the command and its arguments (default: the image's)",
-    since: "v0_1",
     change: AT_RESTART,
     check: (words) => {
       if (words.length > LONGEST_LIST) throw invalid(`the command has more than ${LONGEST_LIST} arguments`);
@@ -84,7 +82,6 @@ export const PROGRAM = {
       listFlag("--unset-env <name>", "remove an environment variable", String),
     ),
     meaning: "environment variables",
-    since: "v0_1",
     change: AT_RESTART,
     check: (variables) => {
       const env = Object.entries(variables);
@@ -98,7 +95,6 @@ export const PROGRAM = {
   },
   workingDir: {
     ...plainText("-w, --workdir <path>", "replace the image's working directory", "a path"),
-    since: "v0_1",
     change: AT_RESTART,
     check: (path) => {
       noNul(path, "the working directory");
@@ -108,7 +104,6 @@ export const PROGRAM = {
   },
   user: {
     ...plainText("-u, --user <user[:group]>", "replace the image's user", "a user, or user:group"),
-    since: "v0_1",
     change: AT_RESTART,
     check: (user) => noNul(user, "the user"),
   },

@@ -35,12 +35,11 @@ export const FAILOVER = {
     ),
     meaning:
       "if its node is lost, `auto` (the default) restarts it elsewhere from its image, and `never` makes it wait for that node",
-    since: "v0_1",
     change,
     json: (policy) => ({ failover: failoverWord(policy) }),
     rows: (policy) => ({ Failover: failoverWord(policy) }),
   },
-  failoverSaid: { ...UNWRITTEN, since: "v0_1", change, json: HIDDEN },
+  failoverSaid: { ...UNWRITTEN, change, json: HIDDEN },
   checkpointEverySeconds: {
     flag: flag(
       "--checkpoint-every <duration>",
@@ -48,7 +47,6 @@ export const FAILOVER = {
       parseSeconds,
     ),
     key: undefined,
-    since: "v0_1",
     change,
     check: (every) => {
       if (every !== 0 && (every < MIN_CHECKPOINT_SECONDS || every > MAX_CHECKPOINT_SECONDS))
@@ -66,7 +64,6 @@ export const BACKUPS = {
       "--backup-every <duration>",
       "back it up this often, such as 6h; 0 for the default of 'protect', or else never",
     ),
-    since: "v0_2",
     change,
     check: (every) => {
       if (every !== 0 && every < MIN_BACKUP_SECONDS)
@@ -84,7 +81,6 @@ export const BACKUPS = {
       return text;
     }),
     key: key("backupKeep", (map, name) => map.text(name, `counts such as ${DEFAULT_KEEP}`), unlessEmpty),
-    since: "v0_2",
     change,
     check: (counts) => counts === "" || parseKeep(counts),
     json: (counts) => ({ backupKeep: counts || DEFAULT_KEEP }),

@@ -75,7 +75,6 @@ export const routing: Settings["routing"] = {
       return routingOf([...routes.values()]);
     },
   },
-  since: "v0_4",
   // The host records the routes, so that a container restored from kept files has them.
   change: STORED_BY_HOST,
   check: ({ routes }) => checkRoutes(routes),

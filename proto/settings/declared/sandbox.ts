@@ -4,7 +4,6 @@ import { malformed } from "../../../shared/error.ts";
 import { sameValue } from "../../../shared/same-value.ts";
 import { parseBytes } from "../../../shared/text/quantity.ts";
 import { isIsolated, withIsolation } from "../../contract/isolation.ts";
-import { hasNewerSettings } from "../../contract/sandbox.ts";
 import {
   type ContainerSpec,
   Sandbox,
@@ -29,8 +28,8 @@ import { bareFlag, converted, listFlag, oneOf } from "../flag.ts";
 import { group, list, toggle, toggleKey, UNWRITTEN } from "../forms.ts";
 import { invalid } from "../invalid.ts";
 import { type Fields, sizeText, unlessEmpty } from "../plain.ts";
-import { FIXED, type Form, type Members, type Release, type Settings } from "../setting.ts";
-import { checkFields, releasesOf, sectionOf } from "../table.ts";
+import { FIXED, type Form, type Members, type Settings } from "../setting.ts";
+import { checkFields, hasNewField, sectionOf } from "../table.ts";
 
 const parseCapability = (text: string): string => text.toUpperCase().replace(/^CAP_/, "");
 
@@ -104,12 +103,9 @@ const securityOption = (name: SecurityOption): Form<boolean> => ({
   key: toggleKey(name),
 });
 
-const RELAY = { since: (isOn: boolean): Release => (isOn ? "v0_3" : "v0_2") };
-
 const SANDBOX: Members<Sandbox> = {
   idSlot: {
     ...UNWRITTEN,
-    since: "v0_4",
     check: () => {
       throw invalid("the cluster chooses a container's ids: leave out idSlot");
     },
@@ -119,7 +115,6 @@ const SANDBOX: Members<Sandbox> = {
       "--system",
       "boot it as a whole server, with its own init and a root user who has no rights on the host (default if its command is an init)",
     ),
-    since: "v0_2",
   },
   isolated: {
     ...toggle(
@@ -127,20 +122,17 @@ const SANDBOX: Members<Sandbox> = {
       "give it user ids that no other container of its host has; its root has no rights on the host",
     ),
     meaning: "it has user ids that no other container of its host has",
-    since: "v0_4",
   },
   init: {
     ...toggle("--init", "run its command below a small init that forwards signals and reaps orphans"),
-    since: "v0_2",
   },
-  tty: { ...toggle("-t, --tty", "give its command a terminal"), ...RELAY },
+  tty: { ...toggle("-t, --tty", "give its command a terminal") },
   interactive: {
     ...toggle("-i, --interactive", "keep its command's input open, and pass this command's input to it"),
-    ...RELAY,
   },
   // `run` sets this.
-  attached: { ...UNWRITTEN, ...RELAY },
-  readOnly: { ...toggle("--read-only", "mount its root file system read-only"), since: "v0_2" },
+  attached: { ...UNWRITTEN },
+  readOnly: { ...toggle("--read-only", "mount its root file system read-only") },
   tmpfs: {
     ...list(
       ["tmpfs", "a path such as /tmp or /tmp:64m"],
@@ -149,7 +141,6 @@ const SANDBOX: Members<Sandbox> = {
       parseTmpfs,
       tmpfsText,
     ),
-    since: (tmpfs) => (hasNewerSettings(Sandbox.create({ tmpfs })) ? "v0_4" : "v0_2"),
     check: checkTmpfs,
   },
   lxcfs: {
@@ -157,11 +148,9 @@ const SANDBOX: Members<Sandbox> = {
       "--lxcfs",
       "let 'free' and 'top' show its own memory (default for system containers if all nodes have lxcfs)",
     ),
-    since: "v0_2",
   },
   nameServers: {
     ...list(["dns", "an IPv4 address"], "--dns <address>", "a name server for its /etc/resolv.conf", String),
-    since: "v0_2",
     check: checkNameServers,
   },
   extraHosts: {
@@ -171,12 +160,10 @@ const SANDBOX: Members<Sandbox> = {
       "add a line to its /etc/hosts",
       parseExtraHost,
     ),
-    since: "v0_4",
     check: checkExtraHosts,
   },
   groupAdd: {
     ...list(["groupAdd", "a group"], "--group-add <group>", "give its processes a further group", String),
-    since: "v0_4",
     check: checkGroups,
   },
   devices: {
@@ -186,7 +173,6 @@ const SANDBOX: Members<Sandbox> = {
       "give it /dev/net/tun or /dev/fuse; it cannot move live while one is open",
       String,
     ),
-    since: "v0_2",
     check: checkDevices,
   },
   capAdd: {
@@ -196,7 +182,6 @@ const SANDBOX: Members<Sandbox> = {
       "add a capability, such as IPC_LOCK",
       parseCapability,
     ),
-    since: "v0_2",
     check: checkCapabilities,
   },
   capDrop: {
@@ -206,17 +191,14 @@ const SANDBOX: Members<Sandbox> = {
       "drop a capability, or ALL",
       parseCapability,
     ),
-    since: "v0_2",
   },
   noNewPrivileges: {
     ...securityOption("noNewPrivileges"),
     meaning: "setuid programs and file capabilities have no effect",
-    since: "v0_2",
   },
   seccompUnconfined: {
     ...securityOption("seccompUnconfined"),
     meaning: "it has no filter of system calls; this needs the right `hosts`",
-    since: "v0_3",
     check: (_, given) => checkUnconfined(given),
   },
   ulimits: {
@@ -227,7 +209,6 @@ const SANDBOX: Members<Sandbox> = {
       parseUlimit,
       ulimitText,
     ),
-    since: "v0_2",
     check: checkUlimits,
   },
   sysctls: {
@@ -238,7 +219,6 @@ const SANDBOX: Members<Sandbox> = {
       parseSysctl,
       ({ name, value }) => `${name}=${value}`,
     ),
-    since: "v0_2",
     check: checkSysctls,
   },
 };
@@ -270,7 +250,7 @@ export const sandbox: Settings["sandbox"] = {
         : withIsolation(before, isOn);
     },
   },
-  since: (given) => ["v0_2", ...releasesOf(SANDBOX, given, Sandbox.create())],
+  isNew: (given) => hasNewField(SANDBOX, given, Sandbox.create()),
   change: {
     ...FIXED,
     restartParts: { isolated: isIsolated },

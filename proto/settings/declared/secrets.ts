@@ -54,7 +54,6 @@ const textsOf = (mounts: readonly SecretMount[], kind: keyof Kinds): string[] =>
 
 export const secrets: Settings["secrets"] = {
   ...flat(KINDS, joined, byKind),
-  since: (mounts) => (mounts.some(({ readOnly }) => readOnly !== undefined) ? "v0_4" : "v0_2"),
   change: FIXED,
   check: (_, spec) => checkSecretMounts(spec),
   json: (mounts) => ({ secrets: textsOf(mounts, "secrets"), configs: textsOf(mounts, "configs") }),

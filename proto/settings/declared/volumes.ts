@@ -3,7 +3,6 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { sameValue } from "../../../shared/same-value.ts";
 import { parseBytes } from "../../../shared/text/quantity.ts";
-import { hasNewerMounts, hasRootVolume } from "../../contract/volumes.ts";
 import { type ContainerSpec, VolumeMount } from "../../gen/godwit/v1/spec.ts";
 import { checkVolumeMounts } from "../check/volumes.ts";
 import { list, shownAs } from "../forms.ts";
@@ -61,11 +60,6 @@ export const volumes: Settings["volumes"] = {
     parseVolume,
     volumeText,
   ),
-  since: (mounts, spec) => {
-    if (hasNewerMounts(spec)) return "v0_4";
-    const hasOptions = mounts.some((one) => (one.fileSystem ?? one.shared ?? one.subpath) !== undefined);
-    return hasOptions || hasRootVolume(spec) ? "v0_3" : "v0_2";
-  },
   change: {
     ...FIXED,
     replicas: (before, after) => (sameValue(mountsOf(before), mountsOf(after)) ? "in-place" : "rolling"),

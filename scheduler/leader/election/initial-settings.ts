@@ -6,18 +6,12 @@ import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { RECOMMENDED_LIMITS } from "../../resources/limits/commands.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { SHORT_LEASE_MS } from "../../../proto/contract/lease.ts";
 
-export const initialSettings = (logVersion: number): Command[] =>
-  logVersion < SINCE.v0_2
-    ? []
-    : [
-        command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } }),
-        command("connectivitySet", { isolation: true, entry: undefined }),
-        command("bindingSet", { binding: Binding.create({ subject: ANY_CERTIFICATE }) }),
-        ...(logVersion < SINCE.v0_3
-          ? []
-          : [command("shutdownDrainSet", { deadlineSeconds: USUAL_DEADLINE_SECONDS })]),
-        ...(logVersion < SINCE.v0_4 ? [] : [command("leaseSet", { leaseMs: SHORT_LEASE_MS })]),
-      ];
+export const initialSettings = (): Command[] => [
+  command("defaultLimitsSet", { limits: { ...RECOMMENDED_LIMITS } }),
+  command("connectivitySet", { isolation: true, entry: undefined }),
+  command("bindingSet", { binding: Binding.create({ subject: ANY_CERTIFICATE }) }),
+  command("shutdownDrainSet", { deadlineSeconds: USUAL_DEADLINE_SECONDS }),
+  command("leaseSet", { leaseMs: SHORT_LEASE_MS }),
+];

@@ -9,7 +9,7 @@ import type { Machine } from "../../log/machine.ts";
 import type { SchedulerMember } from "../../public.ts";
 import { answerForLeading, Beats } from "./beats.ts";
 import { Candidacy } from "./candidacy.ts";
-import { LOG_VERSION } from "../../state/log-version.ts";
+import { OLDEST_PEER, SPEAKS } from "../../../proto/contract/speaks.ts";
 
 /** Number of beats in a leader's lease. */
 const BEATS = 6;
@@ -101,10 +101,19 @@ export class Membership implements AsyncDisposable {
     return all.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  /** The newest LOG_VERSION that is known to every scheduler heard from lately. */
-  get logVersion(): number {
-    return Math.min(LOG_VERSION, ...[...this.#beats.peers.values()].map(({ beat }) => beat.logVersion));
+  /** Whether a scheduler of an earlier release has been heard from lately. */
+  get isUpgrading(): boolean {
+    return this.#beats.peers.values().some(({ beat }) => beat.logVersion < SPEAKS);
   }
+
+  /** Lists the running schedulers that are too old to work with this one. */
+  outdated(): string[] {
+    const running = this.schedulers().filter(({ role }) => role !== "silent");
+    return running.flatMap(({ id }) =>
+      (this.#beats.peers.get(id)?.beat.logVersion ?? SPEAKS) < OLDEST_PEER ? id : [],
+    );
+  }
+
   /** Returns the disks of each scheduler's machine, as it reports them, by scheduler id. */
   disks(): ReadonlyMap<string, readonly Disk[]> {
     const heard = [...this.#beats.peers].map(([id, { beat }]) => [id, beat.disks] as const);
@@ -153,7 +162,7 @@ export class Membership implements AsyncDisposable {
       leaving: this.#leaving,
       addresses: [...addresses],
       server: link.serverName,
-      logVersion: LOG_VERSION,
+      logVersion: SPEAKS,
       disks: [...disks()],
       certificateExpiries: this.#options.expiries(),
       version: this.#options.version,

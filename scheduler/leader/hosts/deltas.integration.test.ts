@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
@@ -129,7 +128,7 @@ test("a node that joins again with a new feature gets the orders that depend on 
   world.drive.run(1, "web", "n1");
   world.command(command("sleepSecretSet", { secret: Buffer.alloc(32, 1) }));
   await world.quiesce();
-  const info = sampleNode("n1", { features: [Feature.sleep] });
+  const info = sampleNode("n1");
   world.command(command("nodeJoined", { info, incarnation: "i-n1" }));
   await world.quiesce();
   expect(world.agent("n1").orders.allocations.get(idOf(1))?.sleep).toBeDefined();

@@ -14,7 +14,6 @@ import { DesiredSender } from "./desired-sender.ts";
 import { DirectorySender } from "./directory-sender.ts";
 import { ReportService } from "./report-service.ts";
 import { Reports } from "./reports.ts";
-import { SINCE } from "../../state/log-version.ts";
 
 const LEASE_MS = 6_000;
 const NOW_MS = 100_000;
@@ -39,7 +38,7 @@ function leaderOf(leads: boolean, ...nodes: string[]) {
     directory: new DirectorySender({ publish: () => undefined }, 1),
     propose: (one) => Promise.resolve(drive.try(one)),
     leading: () => leads,
-    logVersion: () => SINCE.v0_2,
+    isUpgrading: () => false,
     leaseMs: LEASE_MS,
     nowMs: () => NOW_MS,
     machine: { monotonicMs: () => NOW_MS, soon: () => ({ [Symbol.dispose]: () => undefined }) },

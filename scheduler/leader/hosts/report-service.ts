@@ -37,8 +37,10 @@ import type { Outcome } from "../../state/rejection.ts";
 import type { DesiredSender } from "./desired-sender.ts";
 import type { DirectorySender } from "./directory-sender.ts";
 import type { Reports } from "./reports.ts";
-import { infoForAll } from "../../state/log-version.ts";
 import { SlicedWork } from "./sliced-work.ts";
+import { OLDEST_PEER, spokenBy, tooOld } from "../../../proto/contract/speaks.ts";
+import { infoDuringUpgrade } from "../../state/upgrade.ts";
+import { reject } from "../../state/rejection.ts";
 
 export interface ReportServiceOptions {
   readonly link: Pick<Link, "subscribe">;
@@ -48,7 +50,7 @@ export interface ReportServiceOptions {
   readonly directory: DirectorySender;
   readonly propose: (command: Command) => Promise<Outcome>;
   readonly leading: () => boolean;
-  readonly logVersion: () => number;
+  readonly isUpgrading: () => boolean;
   readonly leaseMs: number;
   readonly nowMs: () => number;
   readonly machine: Pick<Machine, "monotonicMs" | "soon">;
@@ -345,6 +347,7 @@ export class ReportService implements Disposable {
     // Only hosts that are marked as stolen are checked here. The log checks all others when they join.
     const wasStolen = cluster.state.barredHosts[info.name]?.putOut === true;
     const refused =
+      (spokenBy(info) < OLDEST_PEER ? reject("refused", tooOld(`the agent of ${info.name}`)) : undefined) ??
       (wasStolen ? stolenHostCheck(cluster, info) : undefined) ??
       (node === undefined ? undefined : keyCheck(node, info));
     if (refused !== undefined) {
@@ -376,9 +379,10 @@ export class ReportService implements Disposable {
   /** Compares two descriptions and remembers equal ones, because a node's description hardly ever changes. */
   #isSame({ info: logged }: Node, info: NodeInfo): boolean {
     if (logged !== undefined && this.#same.get(info) === logged) return true;
-    if (logged === undefined || !sameInfo(logged, infoForAll(info, this.#options.logVersion()))) return false;
-    // Do not cache a logged description that lacks newer fields: it is replaced once all schedulers are upgraded.
-    if (logged.platform !== undefined && logged.prefersXfs === info.prefersXfs) this.#same.set(info, logged);
+    const isUpgrading = this.#options.isUpgrading();
+    if (logged === undefined || !sameInfo(logged, isUpgrading ? infoDuringUpgrade(info) : info)) return false;
+    // The logged description lacks the new fields until the upgrade has finished, and is replaced then.
+    if (logged.speaks === info.speaks) this.#same.set(info, logged);
     return true;
   }
 
@@ -482,8 +486,7 @@ export class ReportService implements Disposable {
     return joined;
   }
 
-  async #proposeJoin(reported: NodeInfo, incarnation: string): Promise<Verdict> {
-    const info = infoForAll(reported, this.#options.logVersion());
+  async #proposeJoin(info: NodeInfo, incarnation: string): Promise<Verdict> {
     try {
       const outcome = await this.#options.propose(command("nodeJoined", { info, incarnation }));
       return outcome === undefined ? { kind: "accepted" } : { kind: "refused", why: outcome.message };

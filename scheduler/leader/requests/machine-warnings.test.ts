@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { Checkpoint, CheckpointState } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
@@ -69,7 +68,7 @@ test("warns about hosts whose CRIU is newer than the versions that are known to 
 test("warns about checkpoints that the CRIU of none of their keepers can restore", () => {
   const drive = new Drive();
   for (const [name, criuVersion] of Object.entries({ n1: "4.1.1", n2: "4.2.1" })) {
-    const info = sampleNode(name, { criuVersion, features: [Feature.olderDumps] });
+    const info = sampleNode(name, { criuVersion });
     drive.must(command("nodeJoined", { info, incarnation: "i" }));
   }
   for (const [containerName, keepers] of Object.entries({ stuck: ["n1"], fine: ["n1", "n2"] }))

@@ -39,8 +39,6 @@ export interface RoundOptions {
   readonly cluster: Cluster;
   readonly seen: ObservedMoves;
   readonly nowMs: number;
-  /** Whether all schedulers accept moves of containers that share volumes. */
-  readonly movesGroups?: boolean;
 }
 
 /** A host forecasts the move of one container at a time. */
@@ -251,7 +249,7 @@ export class Balancer {
   }
 
   #choose(
-    { cluster, movesGroups = false, nowMs, seen }: RoundOptions,
+    { cluster, nowMs, seen }: RoundOptions,
     simulation: Simulation,
     settings: Readonly<BalanceSettings>,
     isAtOnce: boolean,
@@ -277,7 +275,6 @@ export class Balancer {
       simulation,
       settings,
       nowMs,
-      movesGroups,
       sources,
       heat: isAtOnce ? undefined : this.#heat,
       closed: (node) => (settling.has(node) ? "settles after a move" : undefined),

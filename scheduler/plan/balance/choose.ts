@@ -71,7 +71,6 @@ export interface ChooseInputs {
   readonly simulation: Simulation;
   readonly settings: Readonly<BalanceSettings>;
   readonly nowMs: number;
-  readonly movesGroups: boolean;
   /** Nodes to relieve, the most urgent first. */
   readonly sources: readonly Source[];
   /** The loads of earlier rounds. Without them, the present loads are taken to last. */
@@ -355,8 +354,7 @@ class Chooser {
 
   /** Returns what is known of the container and its group, or why the balancer leaves it where it is. */
   #candidateOf(container: Container, from: string, hotMs: number, isRescue: boolean): Candidate | string {
-    const { cluster, movesGroups, settings } = this.#inputs;
-    if (!movesGroups && movesAsGroup(cluster, container)) return "tied to others by a shared volume";
+    const { cluster, settings } = this.#inputs;
     const sharers = sharersOf(cluster, container).filter((one) => !staysStopped(one));
     if (sharers.some((one) => byName(one, container) < 0)) return "moved only with its group";
     const members: Member[] = [];

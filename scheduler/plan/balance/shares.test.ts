@@ -19,7 +19,7 @@ const BUSY = { cpuMillis: 8_000 };
 
 function cluster(settings: Partial<BalanceSettings> = {}): WaitingWorld {
   const world = new WaitingWorld([], settings);
-  const features = [Feature.cpuShares, Feature.volumes, Feature.sharedVolumes];
+  const features = [Feature.cpuShares, Feature.volumes];
   for (const name of NODES)
     world.drive.must(
       command("nodeJoined", { info: sampleNode(name, { features, diskBytes: 2 ** 34 }), incarnation: name }),
@@ -142,11 +142,10 @@ describe("containers that share a volume", () => {
   });
 
   test.each([
-    [{ migration: MigrationPolicy.COLD }, true, "2 never moved live"],
-    [{ blackoutBudgetMs: 50 }, true, "over the blackout budget"],
-    [{}, false, "2 tied to others"],
-  ])("stay if one has %j, and all schedulers are new: %s", (spec, movesGroups, why) => {
-    const world = Object.assign(besideHog(spec), { movesGroups });
+    [{ migration: MigrationPolicy.COLD }, "2 never moved live"],
+    [{ blackoutBudgetMs: 50 }, "over the blackout budget"],
+  ])("stay if one has %j", (spec, why) => {
+    const world = besideHog(spec);
     world.go(120);
     expect([world.moves, world.balancer.remarks[0]]).toEqual([[], expect.stringContaining(why)]);
   });

@@ -5,7 +5,6 @@ import { Asleep, SleepReport } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { BalancePolicy, HealthState, MigrationPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { ShutdownKind } from "../../../proto/gen/godwit/v1/leaving.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { nodeWarnings } from "../../leader/requests/node-warnings.ts";
 import { phaseOf } from "../../state/power.ts";
 import { idOf } from "../../testing/drive.ts";
@@ -296,7 +295,6 @@ describe("a host is switched on", () => {
   test("for a sleeper that lacks room", () => {
     const world = packed();
     world.set({ spareHosts: 0, lowForMs: 600_000 });
-    for (const node of Object.values(world.cluster.state.nodes)) node.info?.features.push(Feature.sleep);
     const containerId = idOf(world.run("c", "n1", memoryLimit(700)));
     const report = (lacks: string): void =>
       world.drive.must(

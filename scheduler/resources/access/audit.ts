@@ -14,11 +14,9 @@ import type {
   CallEnded,
 } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Cluster } from "../../state/cluster.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
+import { AUDIT_RECORDS_WITHOUT_ARCHIVE } from "../../state/old-rules.ts";
 
-/** Version 0.2 has no archive, and keeps this many records. That rule holds until all schedulers know the archive. */
-const KEPT_WITHOUT_ARCHIVE = 10_000;
 const MAX_OPEN = 5_000;
 /** A working archive leaves far less than this in the state. */
 const WORRYING_BYTES = 4 * 2 ** 20;
@@ -30,7 +28,7 @@ const chain = (trail: AuditTrail, call: AuditRecord, endedAtMs: number): void =>
   const previousHash = ended.at(-1)?.hash ?? archive?.lastHash ?? "";
   const record = { ...call, endedAtMs, number: lastNumber(trail) + 1, previousHash };
   ended.push({ ...record, hash: hashOfRecord(record) });
-  if (archive === undefined && ended.length > KEPT_WITHOUT_ARCHIVE) ended.shift();
+  if (archive === undefined && ended.length > AUDIT_RECORDS_WITHOUT_ARCHIVE) ended.shift();
 };
 
 const giveUp = (trail: AuditTrail, calls: readonly AuditRecord[], error: string, atMs: number): void => {
@@ -106,10 +104,9 @@ export const auditArchived = ({ state }: Cluster, { segment }: AuditArchived): O
   return undefined;
 };
 
-export const auditWarnings = ({ state }: Cluster, logVersion: number): string[] => {
+export const auditWarnings = ({ state }: Cluster): string[] => {
   const waiting = state.audit?.ended ?? [];
-  if (logVersion < SINCE.v0_3 || waiting.reduce((sum, one) => sum + weightOf(one), 0) < WORRYING_BYTES)
-    return [];
+  if (waiting.reduce((sum, one) => sum + weightOf(one), 0) < WORRYING_BYTES) return [];
   return [
     `${waiting.length} audit records wait to be archived, and their callers will soon be refused: see the journal of godwit-api`,
   ];

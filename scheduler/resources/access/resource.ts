@@ -10,26 +10,18 @@ import {
 } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
 import { auditArchived, callBegun, callEnded } from "./audit.ts";
 import { bindingRemoved, bindingSet, hookAdvanced } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class AccessOperations extends Operations {
-  protected override readonly since = SINCE.v0_2;
-
-  /** False while a scheduler of an earlier version runs. All other members reject then. */
-  isSupported(): boolean {
-    return this.logVersion >= SINCE.v0_2;
-  }
-
   /** Returns a name's effective binding. If the name is stored in several spellings, the one that was set last applies. */
   bindingOf(subject: string): Readonly<Binding> | undefined {
     return this.#spellingsOf(subject).at(-1);
   }
 
-  /** Sets every stored spelling of the name, because schedulers of 0.2 tell them apart. A binding with a secret must be new. */
+  /** Sets every stored spelling of the name. A binding with a secret must be new. */
   async set(binding: Binding): Promise<void> {
     await this.#changeAll(binding.subject, (subject) =>
       command("bindingSet", { binding: { ...binding, subject } }),
@@ -83,14 +75,8 @@ export class AccessOperations extends Operations {
     return this.record(command("callEnded", end));
   }
 
-  /** False while a scheduler of an earlier version runs. The state keeps the audit trail's newest records then. */
-  canArchive(): boolean {
-    return this.logVersion >= SINCE.v0_3;
-  }
-
   /** The segment's page must be in the stream already. */
   async archive(segment: AuditSegment): Promise<void> {
-    this.requires(SINCE.v0_3);
     await this.record(command("auditArchived", { segment }));
   }
 

@@ -2,14 +2,11 @@
 
 import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
 import { applicationPartsDropped, applicationSet } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class ApplicationOperations extends Operations {
-  protected override readonly since = SINCE.v0_3;
-
   /**
    * Begins a request that makes several changes, and returns its id. The id is consumed here so that no change is
    * skipped as a duplicate: a retry must make the changes that are still missing.
@@ -20,7 +17,7 @@ export class ApplicationOperations extends Operations {
 
   /** `set` leaves out the binds while a scheduler runs that would drop them. */
   get recordsBinds(): boolean {
-    return this.logVersion >= SINCE.v0_5;
+    return !this.isUpgrading;
   }
 
   async set(set: ApplicationSet): Promise<void> {

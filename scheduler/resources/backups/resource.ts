@@ -11,7 +11,6 @@ import type { Container, DefinitionsNoted } from "../../../proto/gen/godwit/v1/l
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { command } from "../../plan/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { roomCheck } from "../../state/resting.ts";
 import { allow, Operations } from "../operations.ts";
 import {
@@ -27,7 +26,6 @@ import { dueVerification, dueVolumes, isNews, nextBackup } from "./schedule.ts";
 
 export class BackupOperations extends Operations {
   #container(id: string): Container {
-    this.requires(SINCE.v0_2);
     const container = this.cluster.state.containers[id];
     if (container === undefined)
       throw new GodwitError("not-found", `container ${id} was removed in the meantime`);
@@ -49,14 +47,12 @@ export class BackupOperations extends Operations {
 
   /** Records what the API has found in the repository, if it has changed. */
   async noteHealth(found: BackupHealthNoted): Promise<void> {
-    // During an upgrade, the findings are stored only in the repository.
-    if (this.logVersion < SINCE.v0_3 || !isNews(this.cluster, found)) return;
+    if (!isNews(this.cluster, found)) return;
     await this.record(command("backupHealthNoted", found));
   }
 
   /** 0 ends the schedule. */
   async scheduleVerification(verifyEverySeconds: number): Promise<void> {
-    this.requires(SINCE.v0_3);
     if (verifyEverySeconds > 0 && verifyEverySeconds < MIN_BACKUP_SECONDS)
       throw new GodwitError("invalid", "backups can be verified at most once a minute");
     await this.noteHealth({ verifyEverySeconds });
@@ -68,7 +64,6 @@ export class BackupOperations extends Operations {
   }
 
   async noteDefinitions(noted: DefinitionsNoted): Promise<void> {
-    this.requires(SINCE.v0_3);
     await this.record(command("definitionsNoted", noted));
   }
 
@@ -80,11 +75,11 @@ export class BackupOperations extends Operations {
   /** Returns the volumes whose backup without a container is due. */
   dueVolumes(): Pick<Volume, "id" | "name">[] {
     // An earlier scheduler could not record it, and would take it for a damaged backup of a container.
-    return this.logVersion < SINCE.v0_5 ? [] : dueVolumes(this.cluster, this.context.nowMs());
+    return this.isUpgrading ? [] : dueVolumes(this.cluster, this.context.nowMs());
   }
 
   async noteVolumeEnd(outcome: VolumeBackupEnded): Promise<void> {
-    this.requires(SINCE.v0_5);
+    this.requireUpgrade();
     await this.record(command("volumeBackupEnded", outcome));
   }
 

@@ -6,7 +6,6 @@ import { settingsAtMsOf } from "./commands.ts";
 import { BalanceWorld } from "../../testing/balance-world.ts";
 import { idOf } from "../../testing/drive.ts";
 import { BalanceOperations } from "./resource.ts";
-import { commandForAll, SINCE } from "../../state/log-version.ts";
 import { Reports } from "../../leader/hosts/reports.ts";
 import { withRequest } from "../../leader/requests/request.ts";
 import { contextOf } from "../../testing/operations-context.ts";
@@ -127,13 +126,4 @@ test("a move in the format of earlier schedulers is applied as they apply it", a
   await operations().set(BalanceSettings.fromPartial({ parallel: 1 }), ["parallel"]);
   for (const move of moves) world.drive.must(commandForAll(command("migrationStarted", move), 0));
   expect(world.migrations).toHaveLength(2);
-});
-
-test("causes of moves and of advice are written only when all schedulers know them", async () => {
-  const [move] = await plannedMoves();
-  const advice = { container: "c", containerId: "c", from: move.from, to: move.to, forecast: move.balance };
-  for (const one of [command("migrationStarted", move), command("balanceAdvised", { moves: [advice] })]) {
-    expect(JSON.stringify(commandForAll(one, SINCE.v0_3))).toContain('"cause":"cpu"');
-    expect(JSON.stringify(commandForAll(one, SINCE.v0_2))).not.toContain("cause");
-  }
 });

@@ -18,7 +18,6 @@ import { type LeaderReports, Operations } from "../operations.ts";
 import { balanceSettingsOf, balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./commands.ts";
 import { events } from "./events.ts";
 import { isPowerSetting, powerSettingsOf } from "../../model/power-settings.ts";
-import { SINCE } from "../../state/log-version.ts";
 
 const MOVES_SHOWN = 20;
 /** Largest number of moves in one run; the settings allow no more. */
@@ -140,7 +139,6 @@ export class BalanceOperations extends Operations {
       merged === undefined ? `unknown balancer setting: ${fields.join(", ")}` : balanceFault(merged);
     if (fault !== undefined) throw new GodwitError("invalid", fault);
     const isOfPower = fields.some(isPowerSetting);
-    if (isOfPower) this.requires(SINCE.v0_3);
     const whole = isOfPower && merged !== undefined ? { ...merged, ...powerSettingsOf(merged) } : merged;
     await this.propose(command("balanceSet", { settings: whole }));
   }
@@ -234,7 +232,6 @@ export class BalanceOperations extends Operations {
       cluster,
       seen: reports,
       nowMs: nowMs(),
-      movesGroups: this.logVersion >= SINCE.v0_4,
     });
   }
 

@@ -37,13 +37,14 @@ import { targetCheck } from "../../state/move-check.ts";
 import { noSuchNode, reject, type ApplyContext, type Outcome } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";
 import { zoneOf, zoneWords } from "../../state/zones.ts";
-import { verificationOf } from "../../state/verification.ts";
+import { isVerified } from "../../state/verification.ts";
 import { closeRequest } from "../../state/sleep.ts";
 import { isDown } from "../../state/power.ts";
 import { conditionCheck } from "../../state/conditions.ts";
 import { changeCheck } from "../../state/isolation-rule.ts";
 import { slotFor } from "../../state/id-slots.ts";
 import { sever } from "../../state/severed.ts";
+import { verificationAmong } from "../../state/old-rules.ts";
 
 const CHECKPOINT_KEY_BYTES = 32;
 /** Largest number of checkpoints of one container. Those that an operator made are only removed by an operator. */
@@ -138,8 +139,8 @@ export const checkpointStarted = (
   if (fault !== undefined) return reject("refused", fault);
   for (const one of before) if (one.state === CheckpointState.FAILED) forget(cluster, one);
   const { arch, cpuFlags, criuVersion, features, platform } = source.info;
-  const terms = { nodes: [allocation.node, ...keepers], mode: MigrationMode.PRECOPY };
-  const { verify } = verificationOf(state, container.spec, terms);
+  const isWanted = isVerified(state, container.spec, { mode: MigrationMode.PRECOPY });
+  const verify = isWanted ? verificationAmong(cluster, [allocation.node, ...keepers]).verify : undefined;
   const checkpoint: Checkpoint = {
     id,
     containerId,

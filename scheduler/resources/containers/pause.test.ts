@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { Overlap } from "../../../proto/gen/godwit/v1/job.ts";
 import { AllocationState, DesiredState } from "../../../proto/gen/godwit/v1/log.ts";
 import { RestartPolicy } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -20,9 +19,7 @@ const set = (desired: DesiredState, restartGeneration = 0, kill?: boolean) =>
 
 function setUp(): Drive {
   const drive = new Drive("old");
-  drive.must(
-    command("nodeJoined", { info: sampleNode("n1", { features: [Feature.signals] }), incarnation: "i" }),
-  );
+  drive.must(command("nodeJoined", { info: sampleNode("n1"), incarnation: "i" }));
   drive.run(1, "web", "n1");
   return drive;
 }
@@ -98,7 +95,6 @@ test.each([
   ["the next run", { overlap: Overlap.REPLACE, schedule: "* * * * *" }],
 ])("a paused run is killed for %s, because it would have to run for a stop signal", (_, settings) => {
   const world = new JobWorld();
-  for (const { info } of Object.values(world.cluster.state.nodes)) info?.features.push(Feature.signals);
   world.applyJob("sync", settings);
   world.settle(60_000);
   const [{ id } = { id: "" }] = world.containers;

@@ -17,14 +17,6 @@ import { type PlacementView, viewPlacement } from "../../plan/placement/view.ts"
 import { settingsProgress, type SettingsProgress } from "../../plan/settings-progress.ts";
 import { NODE_PIDS } from "../../state/capacity.ts";
 import { type Cluster, publisherOf } from "../../state/cluster.ts";
-import {
-  checkKnownToAll,
-  hasSandboxes,
-  SINCE,
-  withDiskQuota,
-  withNetworking,
-  withSecretFiles,
-} from "../../state/log-version.ts";
 import { withoutVersions } from "../../state/secret-versions.ts";
 import { CHECKS_PORTS, portNotices, portsCheck } from "../../state/port-owners.ts";
 import { isAsleep } from "../../state/sleep.ts";
@@ -41,11 +33,13 @@ import {
   newContainerCheck,
 } from "./commands.ts";
 import { events } from "./events.ts";
-import { containerPauseSet, signalsCheck } from "./pause.ts";
+import { containerPauseSet } from "./pause.ts";
 import { containerUpdated } from "./update.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { routeNotices } from "../../state/route-owners.ts";
 import { imageOf } from "../../state/image-of.ts";
+import { hasNewSetting } from "../../state/upgrade.ts";
+import { withDiskQuota, withNetworking, withSecretFiles } from "./completed-spec.ts";
 
 /**
  * Examines nodes with containers first. Usually one of them is large enough, which avoids checking all
@@ -102,7 +96,7 @@ export class ContainerOperations extends Operations {
   /** Returns the command that creates the container, or throws what the log would reject it with now. */
   #creation(id: string, given: ContainerSpec): ContainerCreated {
     checkSpec(given);
-    checkKnownToAll(given, this.logVersion);
+    if (hasNewSetting(given)) this.requireUpgrade();
     const { state, index } = this.cluster;
     const image = state.images[given.image];
     if (image === undefined) throw unknownImage(given.image);
@@ -113,13 +107,9 @@ export class ContainerOperations extends Operations {
       );
     this.#checkEverFits(underRule(state, given));
     const failoverSaid = given.failover === FailoverPolicy.AUTO;
-    const connected = withNetworking({ ...given, failoverSaid }, this.cluster, this.logVersion);
-    const spec = resolveSpec(
-      withDiskQuota(connected, this.cluster, this.logVersion),
-      image,
-      hasSandboxes(this.cluster, this.logVersion),
-    );
-    const withFiles = withSecretFiles(withoutVersions(spec), this.cluster, this.logVersion);
+    const connected = withNetworking({ ...given, failoverSaid });
+    const spec = resolveSpec(withDiskQuota(connected, this.cluster), image);
+    const withFiles = withSecretFiles(withoutVersions(spec));
     allow(requestCheck(this.cluster, withFiles));
     const created = { id, spec: underRule(state, withLxcfs(withFiles, state.nodes)), ...CHECKS_PORTS };
     allow(newContainerCheck(this.cluster, created));
@@ -179,29 +169,20 @@ export class ContainerOperations extends Operations {
 
   /** Stops the container by SIGKILL, also if it is being stopped already. */
   async kill(id: string): Promise<void> {
-    this.requires(SINCE.v0_3);
-    this.checkSignals(id);
     const { restartGeneration } = knownContainer(this.cluster, id);
     await this.propose(
       command("containerDesiredSet", { id, desired: DesiredState.STOPPED, restartGeneration, kill: true }),
     );
   }
 
-  /** Throws if the container's agent is too old to send it signals. */
-  checkSignals(id: string): void {
-    allow(signalsCheck(this.cluster, knownContainer(this.cluster, id)));
-  }
-
   async setPaused(id: string, paused: boolean): Promise<void> {
-    this.requires(SINCE.v0_3);
     await this.propose(command("containerPauseSet", { id, paused }));
   }
 
   async update({ after, before, id, restart }: ContainerUpdated): Promise<void> {
     if (before === undefined || after === undefined)
       throw new GodwitError("invalid", "an update needs the container's present spec and its new one");
-    this.requires(SINCE.v0_2);
-    checkKnownToAll(after, this.logVersion);
+    if (hasNewSetting(after)) this.requireUpgrade();
     // This also keeps oversized specs out of the log.
     [before, after].forEach(checkSpec);
     // The log checks the ports only once all schedulers are upgraded.

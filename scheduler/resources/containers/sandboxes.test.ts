@@ -1,21 +1,12 @@
 import { expect, test } from "vitest";
-import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
-import { featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type DeepPartial, Image, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
 import { command } from "../../plan/command.ts";
 import { Drive } from "../../testing/drive.ts";
-import { sampleNode } from "../../testing/sample.ts";
-import { checkKnownToAll, hasSandboxes, SINCE } from "../../state/log-version.ts";
 import { ServiceOperations } from "../services/resource.ts";
 import { contextOf } from "../../testing/operations-context.ts";
 import { checkSandbox } from "../../../proto/settings/declared/sandbox.ts";
-
-const upgrade = (drive: Drive, name: string): void =>
-  drive.must(
-    command("nodeJoined", { info: sampleNode(name, { features: [Feature.sandbox] }), incarnation: "new" }),
-  );
 
 test.each<[DeepPartial<ContainerSpec>, string[], string[], boolean]>([
   [{}, ["/entry"], [], false],
@@ -65,33 +56,9 @@ test.each<[DeepPartial<ContainerSpec>, RegExp]>([
   expect(() => resolveSpec(ContainerSpec.fromPartial(given), image, true)).toThrow(reason);
 });
 
-test("earlier schedulers and agents get neither a subpath nor a container without a seccomp filter", () => {
-  const { sandbox, volumes } = ContainerSpec.fromPartial({
-    sandbox: { seccompUnconfined: true },
-    volumes: [{ name: "v", path: "/v", subpath: "a" }],
-  });
-  for (const spec of [{ sandbox }, { volumes }]) {
-    expect(() => checkKnownToAll(spec, SINCE.v0_2)).toThrow("earlier version");
-    expect(() => checkKnownToAll(spec, SINCE.v0_3)).not.toThrow();
-  }
-  expect(featuresOfMounts(volumes)).toEqual([Feature.volumes, Feature.subpaths]);
-  expect(featuresOfSandbox(sandbox)).toEqual([Feature.sandbox, Feature.unconfined]);
-});
-
-test("during an upgrade, a sandbox is no default and keeps a container off earlier agents", () => {
-  const drive = new Drive("n1", "n2");
-  upgrade(drive, "n1");
-  expect(hasSandboxes(drive.cluster, SINCE.v0_2)).toBe(false);
-  drive.run(1, "boxed", "n1", { sandbox: Sandbox.create() });
-  expect(drive.startMove(11, 1, "n2")?.message).toMatch(/n2 runs an earlier version/);
-  upgrade(drive, "n2");
-  expect(drive.startMove(11, 1, "n2")).toBeUndefined();
-  expect([0, SINCE.v0_2].map((version) => hasSandboxes(drive.cluster, version))).toEqual([false, true]);
-});
-
 test("a service from before the upgrade gets a sandbox only when its containers are replaced anyway", async () => {
   const drive = new Drive("n1");
-  const services = new ServiceOperations(contextOf(drive, { logVersion: () => SINCE.v0_2 }));
+  const services = new ServiceOperations(contextOf(drive));
   const apply = async (template: DeepPartial<ContainerSpec>): Promise<unknown> => {
     const spec = ServiceSpec.fromPartial({
       name: "web",
@@ -102,7 +69,10 @@ test("a service from before the upgrade gets a sandbox only when its containers 
     return [plan?.how, plan?.after.template?.sandbox !== undefined];
   };
   await apply({});
-  upgrade(drive, "n1");
+  // Nothing makes such a service any more.
+  const { history = [], spec } = drive.cluster.state.services["web"] ?? {};
+  for (const { template } of [spec ?? {}, ...history] as Partial<ServiceSpec>[])
+    Object.assign(template ?? {}, { sandbox: undefined, networking: undefined });
   expect(await apply({})).toEqual([[], false]);
   expect(await apply({ labels: { a: "b" } })).toEqual([["in-place"], false]);
   expect(await apply({ env: { A: "b" } })).toEqual([["rolling"], true]);

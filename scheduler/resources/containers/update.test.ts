@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { DesiredState, Project } from "../../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
@@ -14,9 +13,7 @@ const ports = (...numbers: number[]): Pick<ContainerSpec, "ports"> => ({
 /** The node n1 has 1 GiB, of which "web" and "db" have 400 MiB each. The node "old" has an earlier agent. */
 function setUp(): Drive {
   const drive = new Drive("old");
-  drive.must(
-    command("nodeJoined", { info: sampleNode("n1", { features: [Feature.sandbox] }), incarnation: "i" }),
-  );
+  drive.must(command("nodeJoined", { info: sampleNode("n1"), incarnation: "i" }));
   drive.run(1, "web", "n1", { ...memoryLimit(400), ...ports(80) });
   drive.run(2, "db", "n1", {
     ...memoryLimit(400),

@@ -1,6 +1,6 @@
 /** The command that changes the settings of an existing container. */
 
-import { featuresOfNetworking, interfaceFeature } from "../../../proto/contract/network.ts";
+import { interfaceFeature } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { Feature } from "../../../proto/contract/sandbox.ts";
@@ -11,7 +11,6 @@ import { checkSpec } from "../../model/spec-check.ts";
 import { changedSettings } from "../../model/spec-update.ts";
 import { addressesCheck, takeAddresses } from "../../state/addresses.ts";
 import { slotFor } from "../../state/id-slots.ts";
-import { featuresOfSleep } from "../../state/sleep.ts";
 import { containerDesiredSet } from "./commands.ts";
 import { limitsOf, nameOf, publisherOf, reindex, type Cluster } from "../../state/cluster.ts";
 import { CPUSET } from "../../state/fit/cpuset.ts";
@@ -26,6 +25,7 @@ import { outcomeOf, reject, type ApplyContext, type Outcome } from "../../state/
 import { conditionCheck } from "../../state/conditions.ts";
 import { changeCheck, isolationCheck } from "../../state/isolation-rule.ts";
 import { routesCheck } from "../../state/route-owners.ts";
+import { oldUpdateCheck } from "../../state/old-rules.ts";
 
 const specCheck = ({ index }: Cluster, before: ContainerSpec, after: ContainerSpec): Outcome => {
   const invalid = outcomeOf(() => checkSpec(after));
@@ -42,18 +42,12 @@ const nodeCheck = (cluster: Cluster, container: Container, after: ContainerSpec)
   const name = container.allocation?.node ?? "";
   const node = cluster.state.nodes[name];
   if (node === undefined) return undefined;
-  // Agents that do not know sandboxes do not change the limits of a running container either.
-  if (cluster.index.nodesWithoutSandboxes.has(name))
-    return reject(
-      "refused",
-      `node ${name} runs an earlier version of Godwit, which cannot do this: upgrade it first`,
-    );
+  const ofOldAgent = oldUpdateCheck(cluster, name, after);
+  if (ofOldAgent !== undefined) return ofOldAgent;
   const external = cluster.state.networks[after.networking?.lan?.network ?? ""]?.external;
   const needs = [
     ...featuresFor(after.limits),
     ...(isIsolated(after) ? [Feature.isolated] : []),
-    ...featuresOfNetworking(after),
-    ...(after.sleepAfterSeconds === undefined ? [] : featuresOfSleep(after)),
     ...(external ? [interfaceFeature(external)] : []),
   ];
   const [missing] = node.info === undefined ? [] : missingFeatures(needs, node.info);

@@ -20,10 +20,6 @@ import { lossesAcknowledged, lossLines, lossWarnings, type UnseenLosses, unseenL
 import { nodeStoodStill } from "./standstill.ts";
 import { previousVotersDropped, votersSet } from "./voters.ts";
 import { ProtectionSet } from "../../../proto/gen/godwit/v1/failover.ts";
-import { SINCE } from "../../state/log-version.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
-import { LONG_LEASE_MS } from "../../../proto/contract/lease.ts";
-import { someOf } from "../../model/quantity.ts";
 import { protectionSet } from "../../state/protection.ts";
 
 const STOP_POLL_MS = 100;
@@ -45,7 +41,7 @@ export class FailoverOperations extends Operations {
 
   /** Resolves with a sentence for each of these losses. Later ones stay. */
   async acknowledge(seen: readonly UnseenLosses[]): Promise<string[]> {
-    this.requires(SINCE.v0_5);
+    this.requireUpgrade();
     const lines = seen.flatMap(lossLines);
     const containers = seen.map(({ id, list }) => ({ id, untilMs: list.at(-1)?.atMs ?? 0 }));
     for (let at = 0; at < containers.length; at += ACKNOWLEDGED_AT_ONCE)
@@ -138,17 +134,10 @@ export class FailoverOperations extends Operations {
   }
 
   async setProtection(set: ProtectionSet): Promise<void> {
-    this.requires(SINCE.v0_4);
     await this.propose(command("protectionSet", set));
   }
 
   async setLease(leaseMs: number): Promise<void> {
-    this.requires(SINCE.v0_4);
-    const old = Object.keys(this.cluster.state.nodes).filter(
-      (name) => this.cluster.state.nodes[name]?.info?.features.includes(Feature.shortLease) !== true,
-    );
-    if (leaseMs < LONG_LEASE_MS && old.length > 0)
-      throw new GodwitError("refused", `a lease below 15 s needs newer agents: upgrade ${someOf(old)} first`);
     await this.propose(command("leaseSet", { leaseMs }));
   }
 }

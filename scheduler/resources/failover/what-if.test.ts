@@ -35,7 +35,7 @@ class Rack extends Drive {
     super();
     for (const node of ["n1", "n2", "n3"]) {
       const info = sampleNode(node, {
-        features: [Feature.volumes, Feature.sleep],
+        features: [Feature.volumes],
         memoryBytes: 1_000 * MIB,
         diskBytes: 2 ** 34,
       });

@@ -4,7 +4,6 @@ import type { IngressSettings } from "../../../proto/gen/godwit/v1/ingress.ts";
 import type { Container } from "../../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { CHECKS_PORTS, portsCheck } from "../../state/port-owners.ts";
 import { type DeclaredRoute, declaredRoutesOf } from "../../state/routes.ts";
 import { allow, Operations } from "../operations.ts";
@@ -12,8 +11,6 @@ import { ingressSet } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class IngressOperations extends Operations {
-  protected override readonly since = SINCE.v0_4;
-
   /** The API sets this function, because only the API talks to the proxy. */
   warnings = (): { text: string; projects: string[] }[] => [];
 
@@ -29,7 +26,6 @@ export class IngressOperations extends Operations {
 
   /** Throws if something is in the way of a new proxy. */
   checkFree(spec: ContainerSpec): void {
-    this.requires(this.since);
     if (this.cluster.index.idByName.has(spec.name))
       allow({ code: "exists", message: `the container ${spec.name} is not the proxy: remove it first` });
     const advice = "the proxy needs it, so replace that port with a route";

@@ -2,14 +2,12 @@
 
 import type { HostAdmitted, HostInvited } from "../../../proto/gen/godwit/v1/membership.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { allow, Operations } from "../operations.ts";
 import { invitationCheck, hostAdmitted, hostInvited } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class InvitationOperations extends Operations {
   async create(invited: HostInvited): Promise<void> {
-    this.requires(SINCE.v0_2);
     await this.record(command("hostInvited", invited));
   }
 

@@ -21,14 +21,6 @@ import { resolveSpec } from "../../model/resolve-spec.ts";
 import { command } from "../../plan/command.ts";
 import type { JobClock } from "../../plan/jobs.ts";
 import { isOpen } from "../../state/jobs.ts";
-import {
-  checkKnownToAll,
-  hasSandboxes,
-  SINCE,
-  withDiskQuota,
-  withNetworking,
-  withSecretFiles,
-} from "../../state/log-version.ts";
 import { presentVersion, withVersions } from "../../state/secret-versions.ts";
 import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
@@ -56,25 +48,25 @@ import {
 } from "./run-commands.ts";
 import { jobInfo, progressOf } from "./view.ts";
 import { sameValue } from "../../../shared/same-value.ts";
+import { hasNewSetting } from "../../state/upgrade.ts";
+import { withDiskQuota, withNetworking, withSecretFiles } from "../containers/completed-spec.ts";
 
 export class JobOperations extends Operations {
-  protected override readonly since = SINCE.v0_3;
-
   get #clock(): JobClock {
     return { nowMs: this.context.nowMs(), leaderSinceMs: this.context.reports()?.leaderSinceMs ?? Infinity };
   }
 
   /** Earlier schedulers have another rule for schedules. */
   get #followsCron(): true | undefined {
-    return this.logVersion >= SINCE.v0_5 || undefined;
+    return !this.isUpgrading || undefined;
   }
 
   /** Checks the job, and completes its template with what depends on its image and on the cluster. */
   #resolved(given: JobSpec): JobSpec {
-    const { cluster, logVersion } = this;
+    const { cluster } = this;
     const { name, schedule, timeZone } = given;
     checkJobSpec(given);
-    checkKnownToAll(given.template ?? {}, logVersion);
+    if (hasNewSetting(given.template ?? {})) this.requireUpgrade();
     const fault = schedule && (scheduleFault(schedule) ?? (timeZone && timeZoneFault(timeZone)));
     if (fault) throw new GodwitError("invalid", `the schedule of ${name}: ${fault}`);
     const wanted = withVersions(
@@ -88,12 +80,8 @@ export class JobOperations extends Operations {
         "not-found",
         `there is no image ${wanted.image}, which the job ${name} needs: "godwit image pull" gets it`,
       );
-    const resolved = withSecretFiles(
-      resolveSpec(wanted, image, hasSandboxes(cluster, logVersion)),
-      cluster,
-      logVersion,
-    );
-    const template = withDiskQuota(withNetworking(resolved, cluster, logVersion), cluster, logVersion);
+    const resolved = withSecretFiles(resolveSpec(wanted, image));
+    const template = withDiskQuota(withNetworking(resolved), cluster);
     // A job does not change only because the cluster was upgraded since it was last applied.
     const before = cluster.state.jobs[name]?.spec?.template?.limits;
     if (before?.diskEnforced && template.limits?.diskEnforced)
@@ -113,7 +101,6 @@ export class JobOperations extends Operations {
 
   /** Returns the changes and the command that makes them, or throws what the log would reject it with now. */
   #application(applications: readonly JobApplication[]): { changes: JobChange[]; applied: JobsApplied } {
-    this.requires(this.since);
     const applied: JobsApplied = { jobs: [], followsCron: this.#followsCron };
     const changes = applications.map(({ expectedVersion, restored, spec = JobSpec.create() }): JobChange => {
       const after = this.#resolved(spec);

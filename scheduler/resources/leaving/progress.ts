@@ -17,7 +17,7 @@ import { attemptsOf, type DrainView, viewDrain } from "../../plan/drain.ts";
 import type { Course } from "../../plan/drain-course.ts";
 import { unusedVolumesOn } from "../../plan/drain-volumes.ts";
 import { movesOf, stageOf } from "../../plan/leaving.ts";
-import { lastWayOf, leavingCheckpointOf, savesContainers } from "../../plan/leaving-rest.ts";
+import { lastWayOf, leavingCheckpointOf } from "../../plan/leaving-rest.ts";
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { trafficNotices } from "../../plan/through-traffic.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
@@ -68,7 +68,7 @@ function restItem(
     return message.startsWith(STOPPED_FOR_SHUTDOWN)
       ? itemOf(container, { way: "stop", isDone: true, reason: message.slice(STOPPED_FOR_SHUTDOWN.length) })
       : itemOf(container, { way: "stay", isDone: true, reason: course.why });
-  const way = isDraining && course.kind === "wait" ? "wait" : lastWayOf(cluster, seen, container);
+  const way = isDraining && course.kind === "wait" ? "wait" : lastWayOf(seen, container);
   return itemOf(container, { way, reason: failure || reason });
 }
 
@@ -99,8 +99,7 @@ export function leavingStatusOf(
   const isSaved = stageOf(seen, node) === LeavingStage.SAVED && seen.nodes.get(node)?.open.size === 0;
   const isReady =
     drain.outcome !== "" &&
-    (cluster.state.nodes[node]?.state === NodeState.LOST ||
-      (moves.length === 0 && (isSaved || !savesContainers(cluster, node))));
+    (cluster.state.nodes[node]?.state === NodeState.LOST || (moves.length === 0 && isSaved));
   const volumes = unusedVolumesOn(cluster, node).map(({ name }) => name);
   return {
     node,
@@ -120,7 +119,6 @@ export function leavingStatusOf(
         return fault ? `the replica of ${volume.name} lacks its last writes: ${fault}` : [];
       }),
       ...(volumes.length > 0 ? [`unused volumes stay on ${node}: ${someOf(volumes)}`] : []),
-      ...(savesContainers(cluster, node) ? [] : [`the agent of ${node} is too old to save containers`]),
     ],
   };
 }

@@ -13,7 +13,6 @@ import { command } from "../../plan/command.ts";
 import { hypotheticalDrain } from "../../plan/drain.ts";
 import { findTarget } from "../../plan/movable.ts";
 import { byImportance } from "../../plan/timetable.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
 import { leavingEnded, leavingStarted, shutdownDrainSet } from "./commands.ts";
@@ -28,8 +27,6 @@ export interface Notice {
 }
 
 export class LeavingOperations extends Operations {
-  protected override readonly since = SINCE.v0_3;
-
   #find(name: string): Node {
     const node = this.cluster.state.nodes[name];
     if (node === undefined) throw unknownNode(name);
@@ -45,7 +42,6 @@ export class LeavingOperations extends Operations {
     const node = this.#find(name);
     const fault = noticeFault(inMs);
     if (fault !== undefined) throw new GodwitError("invalid", fault);
-    this.requires(this.since);
     if (node.state === NodeState.LOST)
       throw new GodwitError("refused", `node ${name} is lost: nothing can be moved off it`);
     if (node.leaving?.notice !== undefined) return;

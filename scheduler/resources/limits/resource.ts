@@ -3,7 +3,6 @@
 import { DefaultLimits } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
 import type { Cluster } from "../../state/cluster.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { Operations } from "../operations.ts";
 import { RECOMMENDED_LIMITS, defaultLimitsSet } from "./commands.ts";
 import { events } from "./events.ts";
@@ -22,7 +21,6 @@ export class LimitsOperations extends Operations {
    * @param recommended starts from the defaults of new clusters instead of the present ones
    */
   async setDefaults(change: Partial<DefaultLimits>, recommended: boolean): Promise<DefaultLimits> {
-    this.requires(SINCE.v0_2);
     const before = recommended ? RECOMMENDED_LIMITS : (this.defaults ?? DefaultLimits.fromPartial({}));
     const isMemorySaid = change.memoryBytes !== undefined || change.memoryPercent !== undefined;
     const limits = { ...before, ...(isMemorySaid ? { memoryBytes: 0, memoryPercent: 0 } : {}), ...change };
@@ -32,8 +30,8 @@ export class LimitsOperations extends Operations {
 }
 
 /** Warns when there are no default limits: clusters of earlier versions were made without them. */
-export const limitsWarning = ({ state }: Cluster, logVersion: number): string[] =>
-  state.defaultLimits === undefined && logVersion >= SINCE.v0_2
+export const limitsWarning = ({ state }: Cluster): string[] =>
+  state.defaultLimits === undefined
     ? [
         'containers without limits can use up a whole host: "godwit limits set --recommended" sets generous defaults for new ones',
       ]

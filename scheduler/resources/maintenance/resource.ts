@@ -10,7 +10,6 @@ import { comingImages } from "../../plan/drain-images.ts";
 import { command } from "../../plan/command.ts";
 import { MOVES_PER_LINK } from "../../plan/move-limits.ts";
 import { describeLeaving } from "../../state/leaving.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
 import { drainCheck, drainEnded, drainStarted, returnCheck, returnEnded, returnStarted } from "./commands.ts";
@@ -66,8 +65,6 @@ export class MaintenanceOperations extends Operations {
     this.#checkReports(node, "nothing can be moved off it until it reports again");
     if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
       throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
-    if (waitConnectionsMs !== undefined) this.requires(SINCE.v0_2);
-    if (all) this.requires(SINCE.v0_3);
     allow(drainCheck(this.cluster, node));
   }
 

@@ -21,9 +21,9 @@ import { reject, type ApplyContext, type Outcome } from "../../state/rejection.t
 import { carryVolumes } from "../../state/volumes.ts";
 import { movesWith } from "../../state/sharing.ts";
 import { closeRequest, isAsleep, isWaking, request } from "../../state/sleep.ts";
-import { sleepSupportCheck } from "../sleep/commands.ts";
 import { staysStopped } from "../../state/conditions.ts";
 import { sever } from "../../state/severed.ts";
+import { ignoresSleepRequests } from "../../state/old-rules.ts";
 
 /** Number of ended migrations that are kept; the oldest ones beyond it are forgotten. */
 const ENDED_MIGRATIONS_KEPT = 500;
@@ -187,8 +187,7 @@ const switchOne = (cluster: Cluster, migration: Migration, atMs: number): void =
   reindex(cluster, container, () => {
     // Only the source knows that a sleeper should wake, so the target is asked to wake it.
     if (isWaking(container)) request(container, true);
-    // An older agent would never answer a request that the source has left open.
-    if (sleepSupportCheck(cluster, migration.to) !== undefined) closeRequest(container);
+    if (ignoresSleepRequests(cluster, migration.to)) closeRequest(container);
     container.allocation = {
       ...(asleep && { asleep: { ...asleep, lacks: "", wakesAfterBoot: false } }),
       node: keptName(cluster, migration.to),

@@ -10,11 +10,10 @@ import { chooseStoppedTarget, chooseTarget, askedStayCheck, targetRefusals } fro
 import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { companionsCheck } from "../../state/group-move.ts";
-import { SINCE } from "../../state/log-version.ts";
-import { leaveCheck, modeFor, resolveMode, stoppedMoveCheck } from "../../state/move-check.ts";
+import { leaveCheck, modeFor, resolveMode } from "../../state/move-check.ts";
 import { sharersOf } from "../../state/sharing.ts";
 import { isAsleep } from "../../state/sleep.ts";
-import { verificationOf, verifyCheck, type Verification, verifyMovesSet } from "../../state/verification.ts";
+import { isVerified, verifyCheck, verifyMovesSet } from "../../state/verification.ts";
 import { allow, Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
 import {
@@ -51,7 +50,8 @@ export interface MoveRequest {
   readonly isTried?: boolean;
 }
 
-export interface MovePlan extends Readonly<Verification> {
+export interface MovePlan {
+  readonly verify?: boolean;
   readonly from: string;
   readonly to: string;
   readonly mode: MigrationMode;
@@ -69,7 +69,6 @@ export class MigrationOperations extends Operations {
   /** @throws GodwitError that says why the move may not be made */
   plan(request: MoveRequest): MovePlan {
     const container = knownContainer(this.cluster, request.containerId);
-    if (request.verify === true) this.requires(SINCE.v0_3);
     const seen = this.seen;
     const from = container.allocation?.node ?? "";
     if (request.stopped === true && staysStopped(container)) return this.#planStoppedMove(container, request);
@@ -97,15 +96,15 @@ export class MigrationOperations extends Operations {
         asleep: true,
       };
     }
-    const terms = { nodes: [from, to], mode, asked: request.verify };
-    allow(verifyCheck(this.cluster.state, terms));
+    const terms = { mode, asked: request.verify };
+    allow(verifyCheck(terms));
     return {
       from,
       to,
       mode,
       blackoutBudgetMs: request.blackoutBudgetMs || (container.spec?.blackoutBudgetMs ?? 0),
       bandwidthBytesPerSecond,
-      ...verificationOf(this.cluster.state, container.spec, terms),
+      ...(isVerified(this.cluster.state, container.spec, terms) && { verify: true }),
     };
   }
 
@@ -121,7 +120,6 @@ export class MigrationOperations extends Operations {
         "refused",
         `${nameOf(container)} is stopped, so it cannot be moved live: leave out --mode`,
       );
-    this.requires(SINCE.v0_3);
     allow(leaveCheck(cluster, container, false, true) ?? companionsCheck(cluster, container, mode, false));
     const from = container.allocation?.node ?? "";
     const to = this.#target(
@@ -130,10 +128,7 @@ export class MigrationOperations extends Operations {
       mode,
       request.to ?? chooseStoppedTarget(cluster, seen, container).node,
     );
-    allow(
-      stoppedMoveCheck(cluster, to) ??
-        verifyCheck(cluster.state, { nodes: [from, to], mode, asked: request.verify }),
-    );
+    allow(verifyCheck({ mode, asked: request.verify }));
     const { bandwidthBytesPerSecond = 0 } = request;
     return { from, to, mode, blackoutBudgetMs: 0, bandwidthBytesPerSecond, stopped: true };
   }
@@ -188,13 +183,11 @@ export class MigrationOperations extends Operations {
 
   /** Sets whether live moves and checkpoints are verified, for containers without a setting of their own. */
   async setVerifyMoves(enabled: boolean): Promise<void> {
-    this.requires(SINCE.v0_3);
     await this.propose(command("verifyMovesSet", { enabled }));
   }
 
   /** Sets whether the hosts of a move send to each other directly instead of through NATS. */
   async setDirectMoves(enabled: boolean): Promise<void> {
-    this.requires(SINCE.v0_3);
     await this.propose(command("directMovesSet", { enabled }));
   }
 }

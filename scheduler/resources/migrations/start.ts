@@ -7,13 +7,14 @@ import { STOP_AND_COPY } from "../../../proto/contract/stop-and-copy.ts";
 import type { MigrationGroup } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
 import { companionsCheck, companionsOf, movesAsGroup } from "../../state/group-move.ts";
-import { leaveCheck, modeCheck, modeFor, stoppedMoveCheck, targetCheck } from "../../state/move-check.ts";
+import { leaveCheck, modeCheck, modeFor, targetCheck } from "../../state/move-check.ts";
 import { type ApplyContext, type Outcome, reject } from "../../state/rejection.ts";
 import { volumesWith } from "../../state/sharing.ts";
 import { isAsleep } from "../../state/sleep.ts";
-import { verificationOf, verifyCheck } from "../../state/verification.ts";
+import { isVerified, verifyCheck } from "../../state/verification.ts";
 import { balanceCheck } from "../balancing/commands.ts";
 import { yieldCheck } from "../placement/commands.ts";
+import { verificationAmong } from "../../state/old-rules.ts";
 
 /** Returns the start commands for the sharers' moves, with ids derived from `start.id`. `start.mode` must be resolved. */
 export const startsAlong = (
@@ -47,7 +48,7 @@ function begin(
   const container = state.containers[start.containerId];
   const allocation = container?.allocation;
   if (container === undefined || allocation === undefined) return;
-  const terms = { nodes: [start.from, start.to], mode, asked: start.verify };
+  const terms = { mode, asked: start.verify };
   reindex(cluster, container, () => {
     state.migrations[start.id] = {
       id: start.id,
@@ -75,7 +76,7 @@ function begin(
       ...(start.stopped ? { stoppedWith: allocation.exitCode } : {}),
       ...(isAsleep(container)
         ? { asleep: true, mode: STOP_AND_COPY, blackoutBudgetMs: 0 }
-        : verificationOf(state, container.spec, terms)),
+        : isVerified(state, container.spec, terms) && verificationAmong(cluster, [start.from, start.to])),
       ...(state.directMoves === true && { direct: true }),
       ...(group && { group }),
     };
@@ -102,14 +103,13 @@ export const migrationStarted = (
   const mode = start.stopped ? MigrationMode.COLD : modeFor(container, start.mode);
   if (mode === undefined)
     return reject("refused", "unknown migration mode: use auto, precopy, postcopy, checkpoint or cold");
-  const terms = { nodes: [start.from, start.to], mode, asked: start.verify };
+  const terms = { mode, asked: start.verify };
   const refused =
     leaveCheck(cluster, container, force, start.stopped) ??
     modeCheck(container, mode, force) ??
     companionsCheck(cluster, container, mode, force) ??
     targetCheck(cluster, container, start.to, mode) ??
-    (start.stopped ? stoppedMoveCheck(cluster, start.to) : undefined) ??
-    verifyCheck(state, terms) ??
+    verifyCheck(terms) ??
     balanceCheck(cluster, start);
   if (refused !== undefined) return refused;
   const { forContainerId } = start;

@@ -26,7 +26,7 @@ function withNetworks(): Drive {
   ] as const)
     drive.must(
       command("nodeJoined", {
-        info: sampleNode(name, { features: [Feature.networks, "ipv6", ...more] }),
+        info: sampleNode(name, { features: ["ipv6", ...more] }),
         incarnation: "a",
       }),
     );
@@ -107,7 +107,6 @@ test("a change of networks needs a restart, and keeps the addresses in those tha
   const { id, spec } = drive.run(1, "a", "n2", IN_BACK);
   const before = ContainerSpec.fromPartial(spec ?? {});
   const after = { ...before, ...joining({ networks: [{ network: "back" }], lan: { network: "lan" } }) };
-  drive.cluster.index.nodesWithoutSandboxes.clear();
   expect(drive.try(command("containerUpdated", { id, before, after, restart: false }))?.message).toContain(
     "needs a restart",
   );
@@ -148,7 +147,7 @@ test("encryption needs every node, and then keeps containers off one that joins 
   const join = (name: string, ...more: string[]): void =>
     drive.must(
       command("nodeJoined", {
-        info: sampleNode(name, { features: [Feature.networks, ...more] }),
+        info: sampleNode(name, { features: [...more] }),
         incarnation: "a",
       }),
     );

@@ -12,7 +12,6 @@ import type {
 import { checkMembership, checkNetwork, isLan } from "../../../proto/settings/check/networks.ts";
 import { command } from "../../plan/command.ts";
 import { nameOf } from "../../state/cluster.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { wireGuardPortFault } from "../../state/port-owners.ts";
 import { Operations } from "../operations.ts";
 import {
@@ -29,15 +28,12 @@ import { events } from "./events.ts";
 const USUAL_RANGES = Array.from({ length: 256 }, (_, at) => `10.78.${at}.0/24`);
 
 export class NetworkOperations extends Operations {
-  protected override readonly since = SINCE.v0_2;
-
   /** A private network without a range gets a free one. */
   async create(given: Network): Promise<void> {
     const network = isLan(given)
       ? given
       : { ...given, project: given.project || DEFAULT_PROJECT, range: given.range || this.#freeRange() };
     checkNetwork(network);
-    if (network.guests !== undefined) this.requires(SINCE.v0_4);
     await this.propose(command("networkCreated", { network }));
   }
 
@@ -53,7 +49,6 @@ export class NetworkOperations extends Operations {
   }
 
   async share(change: NetworkShared): Promise<void> {
-    this.requires(SINCE.v0_4);
     await this.propose(command("networkShared", change));
   }
 

@@ -17,7 +17,7 @@ import { nodeInfoFault } from "../../model/report-check.ts";
 import { keyCheck, sameKey } from "../../state/node-key.ts";
 import { endDrain, stopEmptying } from "../maintenance/commands.ts";
 import { endMovesOf } from "../failover/commands.ts";
-import { indexFeatures, reindex, reindexNode, type Cluster } from "../../state/cluster.ts";
+import { reindex, reindexNode, type Cluster } from "../../state/cluster.ts";
 import { touchNode, touchPeers } from "../../state/touched.ts";
 import { forgetEvacuees } from "../../state/evacuation.ts";
 import { isFenced } from "../../state/failover.ts";
@@ -70,7 +70,6 @@ export const nodeJoined = (
       known.info?.underlayAddress !== info.underlayAddress ||
       known.info.leasePort !== info.leasePort ||
       known.info.features.join() !== info.features.join() ||
-      known.info.keepsCopies !== info.keepsCopies ||
       !sameKey(known.info.tunnelKey ?? NO_KEY, info.tunnelKey ?? NO_KEY) ||
       // The orders of moves that are under way carry this key.
       !sameKey(known.info.streamKey, info.streamKey);
@@ -80,7 +79,6 @@ export const nodeJoined = (
     // The host has booted. It may have saved its containers before, without a leader's knowledge.
     if (known.incarnation !== incarnation) severAllOn(cluster, info.name, atMs, false);
     Object.assign(known, { info, incarnation });
-    indexFeatures(cluster, info.name);
     if (differs) touchPeers(cluster, info.name);
     for (const held of differs ? [cluster.index.onNode, cluster.index.leaving] : [])
       for (const container of held.get(info.name) ?? []) touchNode(cluster, info.name, { container });

@@ -2,12 +2,10 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { isName } from "../../../proto/contract/ids.ts";
-import { agentUser } from "../../../proto/contract/subjects.ts";
 import { NodeState, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../plan/command.ts";
 import { removalOf, type NodeRemoval } from "../../plan/node-removal.ts";
 import { nameOf } from "../../state/cluster.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { hostBarred } from "../../state/removed-hosts.ts";
 import { nodeZoneSet } from "../../state/zones.ts";
 import { isLostWithSource } from "../migrations/commands.ts";
@@ -36,7 +34,6 @@ export class NodeOperations extends Operations {
   /** Sets the trust zone of a host, which its containers do not leave; empty means none. */
   async setZone(node: string, zone: string): Promise<void> {
     this.#checkNode(node);
-    this.requires(SINCE.v0_2);
     await this.propose(command("nodeZoneSet", { node, zone }));
   }
 
@@ -45,10 +42,6 @@ export class NodeOperations extends Operations {
    * names of its containers, which continue elsewhere as soon as they are certainly frozen.
    */
   async markStolen(node: string): Promise<readonly string[]> {
-    this.requires(
-      SINCE.v0_2,
-      `remove the user ${agentUser(node)} from the configuration of each nats-server and reload it, then run "godwit node rm --is-off ${node}"`,
-    );
     if (!Object.hasOwn(this.cluster.state.barredHosts, node)) this.#checkNode(node);
     const held = this.#heldBy(node).map(nameOf);
     await this.propose(command("hostBarred", { node, putOut: true, silentMs: 0 }));
@@ -87,8 +80,7 @@ export class NodeOperations extends Operations {
         `node ${name} is lost but may still have memory that ${following.join(", ")} cannot run without: make sure that the machine is off for good, then repeat this with --is-off`,
       );
     // The certificate is revoked first, so that it never counts as an operator's, not even for a moment.
-    if (this.logVersion >= SINCE.v0_2)
-      await this.record(command("hostBarred", { node: name, putOut: false }));
+    await this.record(command("hostBarred", { node: name, putOut: false }));
     await this.propose(command("nodeRemoved", { node: name, stopsOneShots: true }));
     return removal;
   }

@@ -8,7 +8,6 @@ import { type Stored, storedOf } from "../../../proto/contract/stored-limits.ts"
 import { USUAL_CONTAINER_LIMITS } from "../../../proto/contract/isolation.ts";
 import type { Domains, PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { portsSettled, portWarnings } from "../../state/port-owners.ts";
 import { imageMeter, projectUse } from "../../state/quota.ts";
 import { containerRested, containerResumed } from "../../state/resting.ts";
@@ -125,12 +124,9 @@ export class PlacementOperations extends Operations {
       ...limits,
     };
     const rates = ratesOf(rest);
-    if (Object.keys(rates).length > 0 || noOutbound) this.requires(SINCE.v0_2);
     const { callRate, openCalls, openStreams } = rest;
-    if ((callRate ?? openCalls ?? openStreams) !== undefined) this.requires(SINCE.v0_3);
     const calls = { callRate, openCalls, openStreams };
     const stored = storedOf(rest);
-    if (Object.keys(stored).length > 0) this.requires(SINCE.v0_3);
     const each = isolated ? USUAL_CONTAINER_LIMITS : undefined;
     const {
       containerDiskBytes = each?.containerDiskBytes,
@@ -138,12 +134,8 @@ export class PlacementOperations extends Operations {
       containerPids = each?.containerPids,
     } = isolated ? rest : limits;
     const rule = { isolated: isolated || undefined, containerDiskBytes, containerMemoryBytes, containerPids };
-    if (Object.values(rule).some((value) => value !== undefined)) this.requires(SINCE.v0_4);
     const isLimited = domains !== undefined && domains.list.length > 0;
-    if (isLimited) {
-      this.requires(SINCE.v0_4);
-      checkDomains(domains.list);
-    }
+    if (isLimited) checkDomains(domains.list);
     const project = {
       name,
       containers,

@@ -4,7 +4,6 @@ import { GodwitError } from "../../../shared/error.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { NodePowerSet } from "../../../proto/gen/godwit/v1/power.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { isSavingPower } from "../../state/power.ts";
 import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
@@ -12,8 +11,6 @@ import { nodePowerSet, powerChanged } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class PowerOperations extends Operations {
-  protected override readonly since = SINCE.v0_3;
-
   /** Describes what is done, or would be done, to save power, and what prevents further savings. */
   remarks(): readonly string[] {
     return this.context.reports()?.power?.remarks ?? [];

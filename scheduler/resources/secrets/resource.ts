@@ -3,22 +3,18 @@
 import { GodwitError } from "../../../shared/error.ts";
 import type { Secret, SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { versionKey } from "../../state/secret-versions.ts";
 import { Operations } from "../operations.ts";
 import { nextVersion, secretRemoved, secretSet } from "./commands.ts";
 import { events } from "./events.ts";
 
 export class SecretOperations extends Operations {
-  protected override readonly since = SINCE.v0_2;
-
   async set(secret: Secret): Promise<void> {
     await this.propose(command("secretSet", { secret }));
   }
 
   /** Keeps a value for a service that is about to be restored, and returns its version. */
   async keepEarlier(secret: Secret): Promise<number> {
-    this.requires(SINCE.v0_3);
     const version = nextVersion(this.cluster, secret);
     await this.record(command("secretSet", { secret, earlier: true }));
     if (

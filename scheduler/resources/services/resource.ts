@@ -26,18 +26,10 @@ import { nodesOfGlobal, oneOnEachNode } from "../../plan/service-global.ts";
 import { hasCompleted, hasEnded } from "../../state/ended.ts";
 import { membersOf } from "../../plan/service-members.ts";
 import { isAvailable } from "../../state/availability.ts";
-import {
-  checkKnownToAll,
-  hasSandboxes,
-  SINCE,
-  withDiskQuota,
-  withNetworking,
-  withSecretFiles,
-} from "../../state/log-version.ts";
 import { ownDataOf } from "../../state/own-data.ts";
 import { claimsOf } from "../../state/port-claims.ts";
 import { CHECKS_PORTS, portNotices, portsCheck } from "../../state/port-owners.ts";
-import { presentVersion, versionKey, withoutVersions, withVersions } from "../../state/secret-versions.ts";
+import { presentVersion, versionKey, withVersions } from "../../state/secret-versions.ts";
 import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../secrets/commands.ts";
@@ -60,6 +52,8 @@ import { serviceOutputKept } from "./failure-commands.ts";
 import { events } from "./events.ts";
 import { pathsCheck, routeNotices } from "../../state/route-owners.ts";
 import { sameValue } from "../../../shared/same-value.ts";
+import { hasNewSetting } from "../../state/upgrade.ts";
+import { withDiskQuota, withNetworking, withSecretFiles } from "../containers/completed-spec.ts";
 
 const changeKinds = (service: Service, before: ServiceSpec, after: ServiceSpec): ServiceChangeKind[] => {
   const template =
@@ -121,9 +115,8 @@ export class ServiceOperations extends Operations {
     return service;
   }
 
-  /** Gives the template the present versions of its secrets, once all schedulers would keep them. */
+  /** Gives the template the present versions of its secrets. */
   #pinned(template: ContainerSpec, versions?: ServiceApplication["versions"]): ContainerSpec {
-    if (this.logVersion < SINCE.v0_3) return withoutVersions(template);
     return withVersions(
       template,
       (ref) => versions?.get(versionKey(ref)) ?? presentVersion(this.cluster, ref) ?? ref.version,
@@ -142,10 +135,8 @@ export class ServiceOperations extends Operations {
   #resolved({ spec, versions }: ServiceApplication): ServiceSpec {
     const given =
       spec.global && spec.template ? { ...spec, template: oneOnEachNode(spec.template, spec.name) } : spec;
-    if ((given.global ?? given.likeCompose) !== undefined) this.requires(SINCE.v0_4);
     checkServiceSpec(given);
-    if (given.after.length > 0) this.requires(SINCE.v0_3);
-    checkKnownToAll({ ...given.template, name: given.name }, this.logVersion);
+    if (hasNewSetting({ ...given.template, name: given.name })) this.requireUpgrade();
     allow(
       secretsCheck(
         this.cluster,
@@ -176,19 +167,7 @@ export class ServiceOperations extends Operations {
     const isKept = before !== undefined && templateChange(before, asBefore) !== "rolling";
     const template = isKept
       ? asBefore
-      : withDiskQuota(
-          withNetworking(
-            withSecretFiles(
-              templateOf(hasSandboxes(this.cluster, this.logVersion)),
-              this.cluster,
-              this.logVersion,
-            ),
-            this.cluster,
-            this.logVersion,
-          ),
-          this.cluster,
-          this.logVersion,
-        );
+      : withDiskQuota(withNetworking(withSecretFiles(templateOf(true))), this.cluster);
     allow(requestCheck(this.cluster, template));
     const resolved = ServiceSpec.fromPartial({ ...given, template });
     return given.global ? { ...resolved, replicas: nodesOfGlobal(this.cluster, resolved).size } : resolved;
@@ -200,7 +179,6 @@ export class ServiceOperations extends Operations {
       const after = this.#resolved({ ...application, spec });
       const service = this.cluster.state.services[spec.name];
       const ofVolumes = planVolumes(this.cluster, service?.spec, after);
-      if (ofVolumes.volumes.length > 0) this.requires(SINCE.v0_3);
       if (service?.spec === undefined)
         return { name: spec.name, action: "create", how: [], version: 0, after, ...ofVolumes };
       if (service.removing)
@@ -227,10 +205,8 @@ export class ServiceOperations extends Operations {
     const services = plans.flatMap(({ action, after, how, version, volumes }, at) => {
       const expectedVersion = applications[at]?.expectedVersion ?? version;
       const replicas = [...(applications[at]?.restored ?? [])];
-      if (replicas.length > 0) this.requires(SINCE.v0_3);
       const restored = { templateDigest: after.template?.imageDigest ?? "", list: replicas };
       const restarts = applications[at]?.restarts === true && action === "update";
-      if (restarts) this.requires(SINCE.v0_4);
       const again = {
         ...(restarts && { restarts }),
         ...((restarts || how.includes("start")) && { revives: true }),
@@ -351,7 +327,6 @@ export class ServiceOperations extends Operations {
   /** Makes a revision that replaces all containers, and has the present secrets. */
   async restart(name: string): Promise<void> {
     const { spec, version } = this.#service(name);
-    this.requires(SINCE.v0_3);
     if (this.isRequestDone || spec?.template === undefined) return;
     this.#checkMountsData(name, spec.template);
     const template = this.#pinned(spec.template);
@@ -369,7 +344,6 @@ export class ServiceOperations extends Operations {
   }
 
   async keepOutput(name: string, containerId: string, output: FailureOutput): Promise<void> {
-    this.requires(SINCE.v0_3);
     await this.record(command("serviceOutputKept", { name, containerId, output }));
   }
 

@@ -1,31 +1,22 @@
 /** Tests what a revision keeps: the versions of its configs, and the evidence of its failure. */
 
 import { describe, expect, test } from "vitest";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { JobSpec } from "../../../proto/gen/godwit/v1/job.ts";
 import { RolloutState } from "../../../proto/gen/godwit/v1/log.ts";
 import { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 import { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../plan/command.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { refsOf, secretOf } from "../../state/secret-versions.ts";
 import { idOf } from "../../testing/drive.ts";
 import { contextOf } from "../../testing/operations-context.ts";
 import { ServiceWorld, webSpec } from "../../testing/service-world.ts";
 import { operationsOf } from "../all.ts";
+import { digestOf } from "../../testing/sample.ts";
 
 const CONFIG = { project: "default", name: "conf", config: true };
 
 class World extends ServiceWorld {
-  logVersion: number = SINCE.v0_3;
-  readonly on = operationsOf(
-    contextOf(this.drive, { logVersion: () => this.logVersion, newId: () => idOf(999) }),
-  );
-
-  constructor() {
-    super();
-    for (const { info } of Object.values(this.cluster.state.nodes)) info?.features.push(Feature.secrets);
-  }
+  readonly on = operationsOf(contextOf(this.drive, { newId: () => idOf(999) }));
 
   set(value: string | Buffer, name = "conf"): Promise<void> {
     return this.on.secrets.set(Secret.create({ ...CONFIG, name, sealed: Buffer.from(value) }));
@@ -49,12 +40,10 @@ class World extends ServiceWorld {
   }
 }
 
-async function steady(value: string | Buffer = "good", logVersion: number = SINCE.v0_3): Promise<World> {
+async function steady(value: string | Buffer = "good"): Promise<World> {
   const world = new World();
-  world.logVersion = logVersion;
   await world.set(value);
   await world.deploy("a");
-  world.logVersion = SINCE.v0_3;
   world.trace.length = 0;
   world.beganAtMs = world.drive.atMs;
   return world;
@@ -139,8 +128,12 @@ describe("the configs of a revision", () => {
     );
   });
 
-  test("stay the present ones for a service of version 0.2, until its containers are replaced anyway", async () => {
-    const world = await steady("good", SINCE.v0_2);
+  test("stay the present ones for a service that pins none, until its containers are replaced anyway", async () => {
+    const world = new World();
+    await world.set("good");
+    const spec = webSpec("a", { replicas: 2, template: { secrets: [CONFIG], imageDigest: digestOf("a") } });
+    world.drive.must(command("servicesApplied", { services: [{ spec, expectedVersion: 0 }] }));
+    world.settle();
     await world.set("new");
     expect(await world.deploy("a")).toEqual([]);
     expect(world.values).toEqual(["new", "new"]);

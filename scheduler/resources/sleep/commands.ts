@@ -1,7 +1,5 @@
 /** Commands of sleep: the secret of the sealed files, requests, and what hosts report. */
 
-import { Feature } from "../../../proto/contract/sandbox.ts";
-import { hasSharedVolume } from "../../../proto/contract/volumes.ts";
 import {
   type AllocationObserved,
   AllocationState,
@@ -9,7 +7,7 @@ import {
 } from "../../../proto/gen/godwit/v1/log.ts";
 import { Asleep, type SleepRequested, type SleepSecretSet } from "../../../proto/gen/godwit/v1/sleep.ts";
 import { isOver } from "../../model/allocation-state.ts";
-import { type Cluster, nameOf, reindex } from "../../state/cluster.ts";
+import { type Cluster, reindex } from "../../state/cluster.ts";
 import { type Outcome, reject } from "../../state/rejection.ts";
 import { closeRequest, openRequestOf, request } from "../../state/sleep.ts";
 import { touchContainer } from "../../state/touched.ts";
@@ -28,27 +26,9 @@ export const sleepSecretSet = (cluster: Cluster, { secret }: SleepSecretSet): Ou
   return undefined;
 };
 
-/** Returns why no container can sleep on the node. */
-export const sleepSupportCheck = ({ state }: Cluster, node: string): Outcome =>
-  state.nodes[node]?.info?.features.includes(Feature.sleep) === true
-    ? undefined
-    : reject("refused", `the agent of ${node} is too old to put containers to sleep: upgrade it`);
-
-const sharingCheck = ({ state }: Cluster, container: Container): Outcome => {
-  const node = container.allocation?.node ?? "";
-  return hasSharedVolume(container.spec) && !state.nodes[node]?.info?.features.includes(Feature.sharedSleep)
-    ? reject(
-        "refused",
-        `${nameOf(container)} has a shared volume, and the agent of ${node} is too old to let it sleep: upgrade it`,
-      )
-    : undefined;
-};
-
 /** Returns why the container cannot be asked to sleep, or to wake. */
 export const requestCheck = (cluster: Cluster, container: Container, wake: boolean): Outcome =>
-  conditionCheck(cluster, container, wake ? "wake" : "sleep") ??
-  sleepSupportCheck(cluster, container.allocation?.node ?? "") ??
-  (wake ? undefined : sharingCheck(cluster, container));
+  conditionCheck(cluster, container, wake ? "wake" : "sleep");
 
 export const sleepRequested = (cluster: Cluster, { containerId, wake }: SleepRequested): Outcome => {
   const container = cluster.state.containers[containerId];

@@ -25,10 +25,11 @@ import { disown } from "../../state/ownership.ts";
 import { volumeQuotaCheck } from "../../state/quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
 import { migrationOf, sharersOf, userOf, volumesBeside, volumesNeededBy } from "../../state/sharing.ts";
-import { carriedCheck, changeVolume, movingCheck, replicaCheck } from "../../state/volumes.ts";
+import { carriedCheck, changeVolume, movingCheck } from "../../state/volumes.ts";
 import { zoneOf } from "../../state/zones.ts";
 import { sharersWaitCheck } from "./sharers.ts";
 import { downText, isDown } from "../../state/power.ts";
+import { oldReplicaCheck } from "../../state/old-rules.ts";
 
 export const noSuchVolume = (name: string): Outcome => reject("not-found", `there is no volume ${name}`);
 
@@ -116,7 +117,7 @@ export const volumeChangeCheck = (
     carriedCheck(cluster, volume) ??
     movingCheck(volume) ??
     outcomeOf(() => checkVolumeSettings({ copies, fileSystem, sizeBytes })) ??
-    replicaCheck(cluster, [{ ...volume, copies }, ...others]);
+    oldReplicaCheck(cluster, [{ ...volume, copies }, ...others]);
   if (refused !== undefined || sizeBytes <= volume.sizeBytes) return refused;
   const growthOf = (counts: (one: Volume) => boolean): number =>
     earlier.reduce((sum, { name, sizeBytes: bytes }) => {

@@ -13,7 +13,8 @@ import { type Cluster, indexVolume, nameOf, nextEpoch } from "../../state/cluste
 import { volumeQuotaCheck } from "../../state/quota.ts";
 import { type ApplyContext, noSuchNode, type Outcome, outcomeOf, reject } from "../../state/rejection.ts";
 import { userOf, usersBeside, usersOf, volumesWith } from "../../state/sharing.ts";
-import { carriedCheck, movingCheck, replicaCheck } from "../../state/volumes.ts";
+import { carriedCheck, movingCheck } from "../../state/volumes.ts";
+import { oldReplicaCheck } from "../../state/old-rules.ts";
 
 const readyCheck = ({ state }: Cluster, node: string): Outcome => {
   if (state.nodes[node] === undefined) return noSuchNode(node);
@@ -31,7 +32,7 @@ function userCheck(cluster: Cluster, user: Container, volume: Volume, epoch: num
   const refused =
     replaceCheck(cluster, user, epoch) ??
     allEndedCheck(cluster, usersOf(cluster, volume)) ??
-    replicaCheck(cluster, [volume, ...others]);
+    oldReplicaCheck(cluster, [volume, ...others]);
   const there = cluster.state.nodes[node];
   if (refused !== undefined || there === undefined || user.allocation?.node === node) return refused;
   if (others.length > 0)

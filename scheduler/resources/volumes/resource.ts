@@ -12,7 +12,6 @@ import { wayOut } from "../../plan/volume-warnings.ts";
 import { unpromisedDisk } from "../../state/capacity.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { missingFeatures } from "../../state/host-match.ts";
-import { SINCE } from "../../state/log-version.ts";
 import { userOf, usersBeside, usersOf } from "../../state/sharing.ts";
 import { carriedCheck } from "../../state/volumes.ts";
 import { allow, Operations } from "../operations.ts";
@@ -31,13 +30,9 @@ import { defaultFileSystem } from "../../state/default-file-system.ts";
 import { defaultCopies, protectionSet } from "../../state/protection.ts";
 
 export class VolumeOperations extends Operations {
-  protected override readonly since = SINCE.v0_2;
-
   /** A volume that is to be imported gets a node at once, and cannot be used until a change says `imported`. */
   async create(request: CreateVolumeRequest, importing: boolean): Promise<void> {
     checkVolumeName(request.name);
-    if (request.name.includes(".")) this.requires(SINCE.v0_2);
-    if (request.fileSystem !== undefined) this.requires(SINCE.v0_3);
     const node = request.node || (importing ? this.#roomiest(request) : "");
     const id = this.context.newId();
     const volume = Volume.fromPartial({
@@ -68,7 +63,6 @@ export class VolumeOperations extends Operations {
     const user = present === undefined ? undefined : userOf(cluster, present);
     const volume = { ...given, id: this.context.requestId() ?? this.context.newId() };
     const epoch = user === undefined ? 0 : nextEpoch(user);
-    this.requires(SINCE.v0_3);
     await this.propose(command("volumeRestored", { volume, replaces, epoch }));
     return volume.id;
   }
@@ -77,7 +71,6 @@ export class VolumeOperations extends Operations {
   checkConversion(given: Volume, fileSystem: string): void {
     const volume = { ...given, fileSystem };
     checkVolumeSettings(volume);
-    this.requires(SINCE.v0_3);
     for (const node of [volume.node, volume.replicaNode]) {
       const info = this.cluster.state.nodes[node]?.info;
       const [lack] = info === undefined ? [] : missingFeatures([featureOfVolume(volume)], info);
@@ -86,7 +79,6 @@ export class VolumeOperations extends Operations {
   }
 
   async change(change: VolumeChanged): Promise<void> {
-    if (change.fileSystem !== undefined) this.requires(SINCE.v0_3);
     const why = this.whyOutOfReach(change.name);
     if (change.copies === 1 && why !== undefined && this.cluster.state.volumes[change.name]?.replicaNode)
       throw new GodwitError("refused", `${why}, so its replica may be all that is left of it`);
@@ -101,7 +93,6 @@ export class VolumeOperations extends Operations {
     const { cluster } = this;
     const { state } = cluster;
     const after = { protections: state.protections };
-    this.requires(SINCE.v0_4);
     allow(protectionSet({ state: after }, set));
     const asksForOne = (volume: Volume): boolean =>
       usersOf(cluster, volume).some((user) =>
@@ -134,7 +125,6 @@ export class VolumeOperations extends Operations {
     if (replicaAtMs === 0 || volume.replicaNode !== node || usersBeside(cluster, volume).length > 0)
       throw new GodwitError("refused", `${why}: ${wayOut(cluster, seen, volume)}`);
     const taken = { name, generation: volume.generation, replicaAtMs, epoch: 0 };
-    this.requires(SINCE.v0_3);
     await this.propose(command("volumeTakenOver", taken));
     return replicaAtMs;
   }

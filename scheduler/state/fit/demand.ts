@@ -3,14 +3,10 @@
  * functions.
  */
 
-import {
-  featuresOfAddresses,
-  featuresOfConnectivity,
-  featuresOfNetworking,
-} from "../../../proto/contract/network.ts";
+import { featuresOfAddresses, featuresOfConnectivity } from "../../../proto/contract/network.ts";
 import { featuresFor } from "../../../proto/contract/rates.ts";
 import { Feature, featuresOfSandbox } from "../../../proto/contract/sandbox.ts";
-import { featureOfVolume, featuresOfMounts, hasNewerMounts } from "../../../proto/contract/volumes.ts";
+import { featureOfVolume, featuresOfMounts } from "../../../proto/contract/volumes.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import type { Container, Node, NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
 import {
@@ -26,7 +22,6 @@ import { imageOf } from "../image-of.ts";
 import { limitsOf, roomOf, type Cluster, type NodeUse } from "../cluster.ts";
 import type { LabelCounts } from "../placement-index.ts";
 import { migrationOf, volumesOf, volumesWith } from "../sharing.ts";
-import { featuresOfSleep, isAsleep } from "../sleep.ts";
 import { volumesToCreate } from "../volumes.ts";
 import { ownZone } from "../zones.ts";
 import { spreadDemandsOf, type SpreadDemand } from "./spread-demand.ts";
@@ -159,8 +154,6 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
           ...new Set([...volumesOf(cluster, container), ...volumesWith(cluster, container)]),
           ...volumesToCreate(cluster, container),
         ];
-  const movesAsleep =
-    isAsleep(container) && mode !== MigrationMode.COLD && !cluster.index.unplaced.has(container.id);
   return {
     container,
     limits: roomWanted(cluster, container, mode),
@@ -187,14 +180,7 @@ export const demandOf = (cluster: Cluster, container: Container, context: Demand
       ...featuresOfSandbox(spec?.sandbox),
       ...featuresFor(spec?.limits),
       ...featuresOfMounts(spec?.volumes),
-      ...(spec && hasNewerMounts(spec) ? [Feature.compose] : []),
       ...volumes.map(featureOfVolume).filter((feature) => feature !== Feature.volumes),
-      ...(spec?.secrets[0] === undefined ? [] : [Feature.secrets]),
-      ...(spec?.secrets[0]?.bound === true ? [Feature.secretFiles] : []),
-      ...(spec?.name.includes(".") === true ? [Feature.ownNames] : []),
-      ...(spec?.keepUnhealthy === true ? [Feature.keepUnhealthy] : []),
-      ...(spec?.sleepAfterSeconds !== undefined || movesAsleep ? featuresOfSleep(spec) : []),
-      ...featuresOfNetworking(spec),
       ...featuresOfAddresses(container.addresses),
       ...featuresOfConnectivity(cluster.state.connectivity),
     ],

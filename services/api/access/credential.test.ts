@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { ANY_CERTIFICATE, EVERYTHING, grantText, parseGrant } from "../../../proto/contract/rights.ts";
 import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import { AccessOperations } from "../../../scheduler/resources/access/resource.ts";
-import { LOG_VERSION } from "../../../scheduler/state/log-version.ts";
 import { Drive } from "../../../scheduler/testing/drive.ts";
 import { contextOf } from "../../../scheduler/testing/operations-context.ts";
 import { type Credential, standingOf, subjectOf } from "./credential.ts";
@@ -14,8 +13,7 @@ const NEW: Credential = { kind: "cert", name: "new", isAdminByDefault: false };
 const CALLERS: Credential[] = [OLD, NEW, { kind: "user", name: "ben", groups: ["ops"], expiresAtMs: 1 }];
 
 /** Its log has no binding, like that of a cluster that was upgraded from 0.4. */
-const open = (): AccessOperations =>
-  new AccessOperations(contextOf(new Drive("n1"), { logVersion: () => LOG_VERSION }));
+const open = (): AccessOperations => new AccessOperations(contextOf(new Drive("n1")));
 
 test("after an upgrade, an older certificate stays an admin's, and a new one has no role", () => {
   expect([OLD, NEW].map((one) => standingOf(open(), one, 0).grants)).toEqual([EVERYTHING, []]);

@@ -2,9 +2,7 @@
 
 import { applicationKey, componentKey } from "../../../proto/contract/applications.ts";
 import { derivedName } from "../../../proto/contract/full-names.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
-import { hasNewerMounts, isVolume, placesIfApart, volumeNameOf } from "../../../proto/contract/volumes.ts";
-import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
+import { isVolume, placesIfApart, volumeNameOf } from "../../../proto/contract/volumes.ts";
 import type { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { defaultCopies } from "../../../scheduler/mod.ts";
@@ -89,16 +87,6 @@ function noteNoFailover(pass: Pass, service: Component<ServiceSpec>): void {
 
 /** The roll-out would stop the old container, and then find that it cannot make a new one. */
 function checkPlaceable({ target }: Pass, { name: service, spec }: Component<Workload>): void {
-  const [old] =
-    Object.entries(target.state().nodes).find(
-      ([, { info, state }]) =>
-        state === NodeState.READY && info?.features.includes(Feature.compose) === false,
-    ) ?? [];
-  if (old !== undefined && service in target.state().services && hasNewerMounts(spec.template ?? {}))
-    throw new GodwitError(
-      "refused",
-      `the mounts of ${service} need a newer agent than that of ${old}: upgrade it first`,
-    );
   const first = { service, spec: { name: derivedName(service, 1) } };
   const mounts = spec.template?.volumes.filter(isVolume) ?? [];
   const places = placesIfApart(

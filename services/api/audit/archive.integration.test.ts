@@ -7,15 +7,8 @@ import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { expect, test } from "vitest";
 
-import {
-  AUDIT_HOLD_SUBJECT,
-  SCHEDULER_BEAT_SUBJECT,
-  AUDIT_STREAM,
-  AUDIT_SUBJECT,
-} from "../../../proto/contract/subjects.ts";
+import { AUDIT_HOLD_SUBJECT, AUDIT_STREAM, AUDIT_SUBJECT } from "../../../proto/contract/subjects.ts";
 import { AuditPage, AuditRecord, AuditRequest } from "../../../proto/gen/godwit/v1/access.ts";
-import { SchedulerBeat } from "../../../proto/gen/godwit/v1/scheduler.ts";
-import { SINCE } from "../../../scheduler/state/log-version.ts";
 import { type Scheduler, startScheduler } from "../../../scheduler/mod.ts";
 import { silent } from "../../../scheduler/testing/sample.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
@@ -186,26 +179,6 @@ test("a leader that was replaced in the middle of a step changes nothing, and it
   await expect(trail.archiveOf({ store }).round()).rejects.toMatchObject({ code: "unavailable" });
   expect(await trail.list({}, next)).toBe("1-10 anna, 11-30 ben");
   expect(await trail.stored()).toBe(1);
-});
-
-test("beside a scheduler of 0.2 the state keeps the records, and they are archived once it is upgraded", async () => {
-  await using trail = await startTrail();
-  const archive = trail.archiveOf();
-  const announce = async (logVersion: number): Promise<void> => {
-    const beat = SchedulerBeat.create({ schedulerId: "old", instance: "1", logVersion });
-    trail.connection.publish(SCHEDULER_BEAT_SUBJECT, SchedulerBeat.encode(beat).finish());
-    await expect.poll(() => trail.scheduler.access.canArchive()).toBe(logVersion >= SINCE.v0_3);
-  };
-  await announce(SINCE.v0_2);
-  await trail.call("anna", 30);
-  trail.clock.aheadMs = 60_000;
-  await settle(archive);
-  expect(archive.trail.archive).toBeUndefined();
-  expect(await trail.list()).toBe("1-30 anna");
-  await announce(SINCE.v0_3);
-  await settle(archive);
-  expect(archive.trail.ended).toEqual([]);
-  expect(await trail.list()).toBe("1-30 anna");
 });
 
 test("a backup has the whole trail, and nothing is deleted while it is made", async () => {

@@ -86,7 +86,7 @@ export class AuditArchive {
   /** Does some of what is due. Returns whether it has changed the archive, in which case there may be more. */
   async round(): Promise<boolean> {
     const { scheduler, store } = this.#options;
-    if (!scheduler.leads || !scheduler.access.canArchive()) return false;
+    if (!scheduler.leads) return false;
     const isDue = this.#isDue();
     if (!isDue && this.trail.archive === undefined) return false;
     try {

@@ -11,7 +11,7 @@ import { AuditRecord, type CallEnded } from "../../../proto/gen/godwit/v1/access
 import type { Scheduler } from "../../../scheduler/mod.ts";
 import type { Caller } from "../access/callers.ts";
 import type { CallName } from "../access/policy.ts";
-import { aboutOf, cut } from "./about.ts";
+import { aboutOf } from "./about.ts";
 
 const RETRY_MS = 1_000;
 const FLUSH_MS = 2_000;
@@ -20,8 +20,6 @@ const MAX_ERROR_LENGTH = 300;
 const DENIALS_A_MINUTE = 30;
 /** The records of one name may take this much of the schedulers' memory while they wait for the archive. */
 const MAX_WAITING_BYTES = 8 * 2 ** 20;
-/** While a scheduler runs version 0.2, all records stay in memory, so they must be short. */
-const ABOUT_BYTES_WITHOUT_ARCHIVE = 2_000;
 
 type Writing = Pick<Scheduler, "access" | "leads" | "state">;
 
@@ -58,15 +56,13 @@ export class AuditWriter {
 
   /** @throws GodwitError `unavailable` if the archive does not keep up with this caller, unless that is root */
   begin(call: Call, { credential, revoked }: Pick<Caller, "credential" | "revoked">): OpenCall {
-    const { access } = this.#scheduler;
     if (credential.kind !== "root" && this.#isBehind(call.who))
       throw new GodwitError(
         "unavailable",
         `the audit trail has not stored the earlier calls of ${call.who} yet; try again in a moment`,
       );
     const id = newId();
-    const isKept = access.isSupported();
-    const stored = isKept ? this.#record({ ...call, id }) : Promise.resolve();
+    const stored = this.#record({ ...call, id });
     const { epoch } = this.#scheduler.state();
     let isUnsure = false;
     stored.catch(() => (isUnsure = true)); // not every call waits for it
@@ -80,7 +76,6 @@ export class AuditWriter {
         // A call that has changed something, or that lost its right half way, always keeps its record.
         const isRefusal = error?.code === "denied" && !hasChanged && !revoked.signal.aborted;
         const withdrawn = isRefusal && !this.#countDenial(call.who) ? true : undefined;
-        if (!isKept) return;
         const ending = this.#end({ id, ...outcome, withdrawn }).catch((failure: unknown) => {
           // If the call's start never reached the log, write a whole record. After an election, it may have been closed instead.
           const isMissing = isUnsure && GodwitError.from(failure).code === "not-found";
@@ -109,16 +104,13 @@ export class AuditWriter {
   }
 
   #isBehind(who: string): boolean {
-    if (!this.#scheduler.access.canArchive()) return false;
     const { ended, open }: Trail = this.#scheduler.state().audit ?? EMPTY_TRAIL;
     const add = (sum: number, one: AuditRecord): number => (one.who === who ? sum + weightOf(one) : sum);
     return ended.reduce(add, open.reduce(add, 0)) > MAX_WAITING_BYTES;
   }
 
   #record(record: Call & Partial<AuditRecord>): Promise<void> {
-    const { access } = this.#scheduler;
-    const about = access.canArchive() ? record.about : cut(record.about, ABOUT_BYTES_WITHOUT_ARCHIVE);
-    return access.beginCall(AuditRecord.create({ ...record, about }));
+    return this.#scheduler.access.beginCall(AuditRecord.create(record));
   }
 
   /** Resolves when the results of the calls that have ended by now are in the log, or if that takes long. */

@@ -12,7 +12,7 @@ import type {
 import { GodwitError } from "../../../shared/error.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { type Scheduler, verificationOf } from "../../../scheduler/mod.ts";
+import { isVerified, type Scheduler } from "../../../scheduler/mod.ts";
 import { sight } from "../access/scope.ts";
 import { findContainer } from "../find.ts";
 import { askForecast, NO_FORECAST } from "../session/forecast.ts";
@@ -55,11 +55,8 @@ export class BalanceService {
   fetchForecasts(of: "round" | "plan"): Promise<void> {
     return this.#scheduler.balancing.fetchForecasts(async ({ containerId, ...move }) => {
       const [state, mode] = [this.#scheduler.state(), MigrationMode.AUTO];
-      const verification = verificationOf(state, state.containers[containerId]?.spec, {
-        nodes: [move.from, move.to],
-        mode,
-      });
-      const plan = { ...move, ...verification, mode, bandwidthBytesPerSecond: 0 };
+      const verify = isVerified(state, state.containers[containerId]?.spec, { mode });
+      const plan = { ...move, verify, mode, bandwidthBytesPerSecond: 0 };
       // A host that refuses the move reports its obstacle anyway.
       return (await askForecast(this.#connection, containerId, plan).catch(() => NO_FORECAST)).forecast;
     }, of);

@@ -3,7 +3,6 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import { ownImageName } from "../access/own-names.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { projectOfSpec } from "../../../proto/contract/rights.ts";
 import { CommitProgress, type CommitRequest } from "../../../proto/gen/godwit/v1/commit.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
@@ -24,11 +23,6 @@ export function findCommittable(
   if (allocation === undefined || found === undefined)
     throw new GodwitError("refused", `${spec?.name} has not run yet, and has no files`);
   const { node } = allocation;
-  if (state.nodes[node]?.info?.features.includes(Feature.sandbox) !== true)
-    throw new GodwitError(
-      "refused",
-      `the agent of ${node} is too old for this; upgrade it, or move the container`,
-    );
   return {
     id,
     node,

@@ -62,11 +62,9 @@ export class ImageService {
       !given.project && may("run") ? undefined : projectFor(given.project ?? "") || DEFAULT_PROJECT;
     if (project !== undefined && !isName(project)) throw new GodwitError("invalid", "invalid project name");
     const { casedName = given.name } = given;
-    const losesCase = casedName !== given.name && !this.#scheduler.images.acceptsCapitals();
     const header = {
       ...given,
-      name: ownImageName(losesCase ? given.name : casedName, project),
-      pulledId: losesCase ? undefined : given.pulledId,
+      name: ownImageName(casedName, project),
       // Knowing a digest must not give anybody the files of another project.
       stored: (diffId: string) => {
         const layer = Object.values(this.#scheduler.state().images)
@@ -80,14 +78,8 @@ export class ImageService {
     // If the name stood for another image before, that image's layers may be unused now.
     if (before.length > 0) await this.#removal.sweep().catch(() => undefined); // the next sweep tries again
     await this.#imports.collect(before);
-    if (hasHints(image.config) && !hasHints(this.#scheduler.state().images[image.name]?.config))
-      notices.push(
-        "left out its volumes, ports and health check: import it again when all schedulers are upgraded",
-      );
     if (image.config?.forBuilds && !this.#scheduler.state().images[image.name]?.config?.forBuilds)
       notices.push("left out its SHELL: import it again when all schedulers are upgraded");
-    if (losesCase)
-      notices.push("stored its tag in lower case: pull it again when all schedulers are upgraded");
     const twins = Object.values(this.#scheduler.state().images).filter(
       (one) =>
         one.project === project &&

@@ -3,7 +3,6 @@
 import type { NatsConnection } from "@nats-io/transport-node";
 import { GodwitError, isErrorCode } from "../../../shared/error.ts";
 import { lookUp } from "../../../proto/contract/lookup.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { keptSubject } from "../../../proto/contract/subjects.ts";
 import {
   KeptAnswer,
@@ -53,7 +52,6 @@ export class KeptService {
         return [];
       }
       if ((runtime.node(node)?.load.keptCopies ?? 0) > 0) return node;
-      if (info?.features.includes(Feature.keptVolumes) !== true) return [];
       if (state === NodeState.READY) return node;
       silent.push(`${node} is lost, so what it keeps is not listed`);
       return [];

@@ -13,7 +13,7 @@ import {
   type MoveTimes,
 } from "../../../proto/gen/godwit/v1/leaving.ts";
 import { type MigrationForecast, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isStolen, type Scheduler, verificationOf, withAuthor } from "../../../scheduler/mod.ts";
+import { isStolen, isVerified, type Scheduler, withAuthor } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { type Handlers, inCluster } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
@@ -99,7 +99,7 @@ export class LeavingService {
       askForecast(this.#connection, containerId, {
         ...{ from, to, mode, blackoutBudgetMs: spec?.blackoutBudgetMs ?? 0, bandwidthBytesPerSecond: 0 },
         brief: true,
-        ...verificationOf(state, spec, { nodes: [from, to], mode }),
+        verify: isVerified(state, spec, { mode }),
       }).then(
         ({ forecast }) => forecast && timesOf(containerId, forecast, stopGraceMs(spec)),
         () => "refused" as const,

@@ -15,7 +15,7 @@ import type {
 import { comingImageSubject } from "../../../proto/contract/subjects.ts";
 import { Image, MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import { type DrainProgress, type Scheduler, verificationOf } from "../../../scheduler/mod.ts";
+import { type DrainProgress, isVerified, type Scheduler } from "../../../scheduler/mod.ts";
 import { findNode } from "../find.ts";
 import { follow } from "../follow.ts";
 import { askForecast } from "../session/forecast.ts";
@@ -170,7 +170,7 @@ export class MaintenanceService {
         bandwidthBytesPerSecond: 0,
         brief: true,
         isDecided,
-        ...verificationOf(state, container?.spec, { nodes: [from, item.to], mode }),
+        verify: isVerified(state, container?.spec, { mode }),
       });
       item.forecast = forecast;
       item.remark = forecast?.refusal || remark;

@@ -102,7 +102,6 @@ export class MigrationService {
       bytesTotal: 0,
       reason: order.reason,
       verify: plan.verify,
-      whyUnverified: plan.whyUnverified,
       togetherWith: this.#scheduler.migrations.goingAlong(containerId).join(", ") || undefined,
     };
   }

@@ -2,7 +2,6 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 import { messageOf } from "../../../shared/error.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { MigrationState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { RemoveVolumeResponse, type Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import type { Scheduler } from "../../../scheduler/mod.ts";
@@ -56,10 +55,9 @@ export async function keepOneCopy(means: Means, volume: Volume): Promise<RemoveV
   const response = RemoveVolumeResponse.create({ keepSeconds: scheduler.kept.keepSeconds });
   const holders = holdersOf(means, volume);
   for (const node of holders) {
-    const { info, state } = scheduler.state().nodes[node] ?? {};
+    const { state } = scheduler.state().nodes[node] ?? {};
     try {
       if (state !== NodeState.READY) throw new Error("it is lost");
-      if (info?.features.includes(Feature.keptVolumes) !== true) throw new Error("it is not upgraded");
       if ((await tell(means, node, volume.id, "keep")).keptCopy === "") continue;
     } catch (error) {
       response.notices.push(

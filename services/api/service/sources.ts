@@ -2,7 +2,6 @@
 
 import type { NatsConnection } from "@nats-io/transport-node";
 
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { targetOf } from "../../../proto/contract/secrets.ts";
 import { volumeNameOf } from "../../../proto/contract/volumes.ts";
 import {
@@ -32,12 +31,6 @@ interface Parts {
   readonly layers: LayerObjects & PieceSource;
 }
 
-/** An older agent would misread these requests as requests of another kind. */
-function checkUpgraded({ scheduler }: Parts, node: string): void {
-  if (scheduler.state().nodes[node]?.info?.features.includes(Feature.compose) === false)
-    throw new GodwitError("refused", `the agent of ${node} is of an earlier version: upgrade it first`);
-}
-
 async function read({ layers, volumes }: Parts, given: string): Promise<VolumeSource> {
   const { createdAtMs, id, name } = volumes.find(given);
   const { count = 0, pieces = "" } = (await layers.find(listingObject(id))) ?? {};
@@ -63,7 +56,6 @@ async function store(
 
 async function inspect(parts: Parts, { name, paths }: InspectVolumeFilesRequest): Promise<SourceFiles> {
   const volume = parts.volumes.find(name);
-  checkUpgraded(parts, volume.node);
   const files = paths.map((path) => SourceFile.create({ path }));
   return { files: (await parts.volumes.ask(volume, { $case: "inspect", value: { files } })).files };
 }
@@ -81,7 +73,6 @@ function mountedBy(container: StateContainer, volume: string): string[] {
 async function edit(parts: Parts, { edits, name }: EditVolumeRequest): Promise<VolumeSource> {
   const { volumes } = parts;
   const volume = volumes.settled(name);
-  checkUpgraded(parts, volume.node);
   const mounted = [...new Set(volumes.usersOf(volume).flatMap((user) => mountedBy(user, volume.name)))];
   await volumes.ask(volume, { $case: "edit", value: { edits, mounted } });
   return VolumeSource.create({ name: volume.name, createdAtMs: volume.createdAtMs });
@@ -94,7 +85,6 @@ async function* exportPath(
   const { allocation, id } = findContainer(parts.scheduler.state(), nameOrId);
   if (!path.startsWith("/")) throw new GodwitError("invalid", "the path must be absolute");
   if (allocation === undefined) throw new GodwitError("refused", `${nameOrId} has no files yet`);
-  checkUpgraded(parts, allocation.node);
   for await (const { data } of fetchLayer(parts.connection, allocation.node, { containerId: id, path }))
     if (data.length > 0) yield { data };
 }

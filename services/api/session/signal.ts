@@ -24,7 +24,6 @@ export async function sendSignal(
   const giveUpAtMs = performance.now() + RUNNING_WITHIN_MS;
   for (;;) {
     const { node } = await runningPlace(scheduler, question.containerId, RUNNING_WITHIN_MS, cancelled);
-    scheduler.containers.checkSignals(question.containerId);
     const { error, passing } = SignalAnswer.decode(
       await askAgent(connection, signalSubject(node), node, request),
     );

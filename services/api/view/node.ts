@@ -1,6 +1,5 @@
 /** Describes nodes as users see them. Pure. */
 
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import type { NodeSummary } from "../../../proto/gen/godwit/v1/api.ts";
 import { type Container, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
@@ -87,7 +86,7 @@ export function nodeSummary(
     diskBytes: node.info?.diskBytes ?? 0,
     cgroupMode: node.info?.cgroupMode,
     hostKey: state.hostKeys[name],
-    restoresOlderDumps: node.info?.features.includes(Feature.olderDumps) || undefined,
+    restoresOlderDumps: true,
     diskReservedBytes,
     standstills: node.standstills?.count ?? 0,
     stoodStillMs: node.standstills?.totalMs ?? 0,

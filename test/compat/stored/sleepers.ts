@@ -46,12 +46,7 @@ export async function sleepersOf(tree: string, folder: string, cluster: Cluster)
   for (const id of listContainers(config)) {
     const [sleep, container] = [sleepOf(readRecord(config, id)?.status), cluster.state.containers[id]];
     if (sleep === undefined || container === undefined) continue;
-    const order = withSleepOrder(
-      cluster,
-      container.allocation?.node ?? "",
-      container,
-      DesiredAllocation.create(),
-    );
+    const order = withSleepOrder(cluster, container, DesiredAllocation.create());
     const files = sleepFilesOf(
       containerPaths(config, id).sleep,
       order.sleep?.key ?? Buffer.alloc(0),

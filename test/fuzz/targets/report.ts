@@ -14,7 +14,6 @@ import { AllocationState, Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { DesiredSender } from "../../../scheduler/leader/hosts/desired-sender.ts";
 import { DirectorySender } from "../../../scheduler/leader/hosts/directory-sender.ts";
-import { LOG_VERSION } from "../../../scheduler/state/log-version.ts";
 import { ReportService } from "../../../scheduler/leader/hosts/report-service.ts";
 import { Reports } from "../../../scheduler/leader/hosts/reports.ts";
 import type { Incoming } from "../../../scheduler/log/link.ts";
@@ -59,7 +58,7 @@ class World {
       sender,
       directory: new DirectorySender({ publish: () => undefined }, 1),
       propose: (one) => Promise.resolve(this.drive.try(one)),
-      logVersion: () => LOG_VERSION,
+      isUpgrading: () => false,
       leading: () => true,
       leaseMs: LEASE_MS,
       nowMs: () => 1_000,

@@ -88,7 +88,7 @@ export async function loseHost(cluster: SimCluster, seed: number): Promise<void>
   if (hasDatabase(seed)) await askLeader(cluster, ({ containers }) => containers.create(DATABASE));
   await world.runUntil(world.nowMs + CALM_MS);
   const { draining, idByName, moving, returning } = referee.replica.cluster.index;
-  const inUse = machines.filter(({ isOld, isUp, records }) => isUp && !isOld && records.size > 0);
+  const inUse = machines.filter(({ isUp, records }) => isUp && records.size > 0);
   const machine =
     inUse.find(({ records }) => records.has(idByName.get(DATABASE.name) ?? "")) ?? random.maybe(inUse);
   if (machine === undefined || !world.hasTrueClocks || draining.size + moving.size + returning.size > 0)

@@ -712,12 +712,16 @@ export interface NodeInfo {
   tunnelKey?:
     | Buffer
     | undefined;
-  /** The log has it only once all schedulers know it, and from then on for every node: an earlier agent's is empty. */
+  /** Absent in the oldest entries of a log. */
   platform?:
     | Platform
     | undefined;
   /** The host has XFS, and its agent copies it quickly. Once all nodes say so, XFS is the default. The log has this only once all schedulers know it. */
-  prefersXfs?: boolean | undefined;
+  prefersXfs?:
+    | boolean
+    | undefined;
+  /** See proto/contract/speaks.ts. The log has it only once the upgrade has finished. */
+  speaks?: number | undefined;
 }
 
 export interface NodeInfo_LabelsEntry {
@@ -5487,6 +5491,7 @@ function createBaseNodeInfo(): NodeInfo {
     tunnelKey: undefined,
     platform: undefined,
     prefersXfs: undefined,
+    speaks: undefined,
   };
 }
 
@@ -5557,6 +5562,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     }
     if (message.prefersXfs !== undefined) {
       writer.uint32(2184).bool(message.prefersXfs);
+    }
+    if (message.speaks !== undefined) {
+      writer.uint32(41600).uint32(message.speaks);
     }
     return writer;
   },
@@ -5753,6 +5761,14 @@ export const NodeInfo: MessageFns<NodeInfo> = {
             message.prefersXfs = reader.bool();
             continue;
           }
+          case 5200: {
+            if (tag !== 41600) {
+              break;
+            }
+
+            message.speaks = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -5868,6 +5884,7 @@ export const NodeInfo: MessageFns<NodeInfo> = {
         : isSet(object.prefers_xfs)
         ? globalThis.Boolean(object.prefers_xfs)
         : undefined,
+      speaks: isSet(object.speaks) ? globalThis.Number(object.speaks) : undefined,
     };
   },
 
@@ -5945,6 +5962,9 @@ export const NodeInfo: MessageFns<NodeInfo> = {
     if (message.prefersXfs !== undefined) {
       obj.prefersXfs = message.prefersXfs;
     }
+    if (message.speaks !== undefined) {
+      obj.speaks = Math.round(message.speaks);
+    }
     return obj;
   },
 
@@ -5985,6 +6005,7 @@ export const NodeInfo: MessageFns<NodeInfo> = {
       ? Platform.fromPartial(object.platform)
       : undefined;
     message.prefersXfs = object.prefersXfs ?? undefined;
+    message.speaks = object.speaks ?? undefined;
     return message;
   },
 };
