@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { parseGrant } from "../../proto/contract/rights.ts";
 import { ListAccessResponse } from "../../proto/gen/godwit/v1/access.ts";
-import { doubtAbout, outcomeOf, spellingsWithRoles } from "./revocation.ts";
+import { doubtAbout, outcomeOf } from "./revocation.ts";
 
 const accessOf = (roles: Record<string, string>, callers: string[] = []): ListAccessResponse =>
   ListAccessResponse.create({
@@ -71,9 +71,4 @@ test("an unknown name is refused where it could not inherit any role", () => {
   const access = accessOf({ "cert:*": "", "group:dev": "" });
   for (const subject of ["user:zoe@example.org", "cert:zoe"])
     expect(doubtAbout(subject, access)).toContain(`there is no ${subject}`);
-});
-
-test("the command names each stored spelling, for an API that tells them apart", () => {
-  const access = accessOf({ "user:Ben@x.org": "viewer", "user:BEN@x.org": "admin", "user:ben@x.org": "" });
-  expect(spellingsWithRoles("user:ben@x.org", access)).toEqual(["user:Ben@x.org", "user:BEN@x.org"]);
 });

@@ -71,12 +71,6 @@ export function doubtAbout(subject: string, access: ListAccessResponse): string 
   return inherits ? undefined : `there is no ${subject}; 'godwit access ls' lists all names.`;
 }
 
-/** Lists the spellings of the name that still have roles. An API of version 0.2 changes only the one that it is given. */
-export const spellingsWithRoles = (subject: string, access: ListAccessResponse): string[] =>
-  ownOf(subject, access)
-    .filter(hasRoles)
-    .map((one) => one.subject);
-
 /** Describes a revocation's effect, and the roles that it leaves. `before` is the list from before it. */
 export function outcomeOf(subject: string, before: ListAccessResponse): { line: string; notes: string[] } {
   const kind = kindOf(subject);

@@ -96,7 +96,7 @@ test("direct-moves is a setting of the cluster, and a move says when NATS had to
   expect(await json("move four n2")).toMatchObject({ way: "nats" });
   expect(await must("direct-moves on")).toContain("TCP port 4223");
   expect(await json("status")).toMatchObject({ directMoves: true });
-  // These agents make no direct links, like those of version 0.2.
+  // These agents make no direct links.
   expect(await json("move four n1")).toMatchObject({ way: "fallback" });
   expect(await must("move four n2")).toContain("; the direct link failed, so NATS took over");
   expect(await must("events")).toContain("direct-moves.on");

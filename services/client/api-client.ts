@@ -162,12 +162,7 @@ export class ApiClient implements Disposable {
    * leader's client, for as long as it leads.
    */
   async findLeader(): Promise<void> {
-    try {
-      await this.call("leader", {});
-    } catch (error) {
-      // A scheduler older than this method is the only one, so it leads.
-      if (!isCallFailure(error) || error.code !== GRPC.unimplemented) throw error;
-    }
+    await this.call("leader", {});
   }
 
   /** Collects the answers of all schedulers that can be reached. */

@@ -49,7 +49,7 @@ export async function awaitControlPlane(): Promise<void> {
 
 /**
  * A node counts as ready while its agent restarts or reconnects, but a move would fail then. Machines that do not
- * answer are left out, and so are those of 0.3, which do not know this order.
+ * answer are left out.
  */
 export async function awaitAgents(): Promise<void> {
   const { failures } = await orderEach(await listMembers(), "awaitAgent", {});

@@ -18,7 +18,7 @@ export const timeOrNull = (ms: number): string | null => (ms === 0 ? null : new 
 export const textOrNull = (text: string): string | null => (text === "" ? null : text);
 export const dash = (text: string): string => (text === "" ? "-" : text);
 
-/** Names the mode of a move for people. In JSON, a sleeper's move has the mode "checkpoint", which older clients know. */
+/** Names the mode of a move for people. In JSON, a sleeper's move has the mode "checkpoint". */
 export const howWord = (move: {
   readonly mode: MigrationMode;
   readonly asleep?: boolean | undefined;

@@ -50,7 +50,7 @@ async function logIn(place: ApiPlace, hello: Hello, from: string | undefined): P
   const env = { GODWIT_TOKEN: tokenIn(hello), GODWIT_TLS_CA: place.caFile };
   const api = new ApiClient([apiAddress(place.api, env)], env, from);
   const godwit = await connectWith(api);
-  // A leader of an earlier version would ignore the token. Such a leader also lacks WhoAmI, so the login fails here.
+  // This call makes the login fail if the API refuses the token.
   await godwit.whoAmI().catch((error: unknown) => {
     godwit.close();
     throw error;

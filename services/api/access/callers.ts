@@ -40,7 +40,7 @@ export interface Caller extends Standing {
 export type Door = "local" | "tls";
 
 interface Options {
-  readonly scheduler: Pick<Scheduler, "access" | "leads" | "schedulers" | "state">;
+  readonly scheduler: Pick<Scheduler, "access" | "state">;
   readonly tickets: Pick<Tickets, "certificateOf">;
   readonly gate: Pick<LeaderGate, "look">;
   readonly provider: Pick<Provider, "verify"> | undefined;
@@ -171,7 +171,6 @@ export class Callers {
     metadata: Metadata,
   ): Promise<Credential> {
     const { provider, tickets } = this.#options;
-    if (textOf(metadata, "godwit-for") !== undefined) this.#checkLeaderKnowsTokens();
     const header = textOf(metadata, "authorization");
     if (header !== undefined) {
       const token = /^Bearer (\S+)$/i.exec(header)?.[1] ?? "";
@@ -186,13 +185,6 @@ export class Callers {
         name: call.getConnectionInfo().remoteAddress === undefined ? "root" : "loopback",
       };
     return this.#credentialOfCertificate(call.getAuthContext().sslPeerCertificate);
-  }
-
-  /** The web UI and the HTTP thread follow a standby's redirect to the leader's socket, where 0.1 treats all callers as root. */
-  #checkLeaderKnowsTokens(): void {
-    const { scheduler } = this.#options;
-    if (!scheduler.leads && scheduler.schedulers().some((one) => one.role === "leader" && !one.version))
-      throw new GodwitError("refused", "the leader runs version 0.1, which has no tokens; upgrade it first");
   }
 
   #credentialOfCertificate(certificate: Identity | undefined): Credential {

@@ -24,7 +24,6 @@ const LEADERS_CALLS = new Map(
 export interface Peer {
   /** See access/tickets.ts. */
   readonly ticket: string;
-  readonly hasCertificate: boolean;
   /** It is empty for a unix socket. */
   readonly address: string;
   readonly isHttp2: boolean;
@@ -73,7 +72,6 @@ export class Forwarder implements Disposable {
   readonly #definition: MethodDefinition<unknown, unknown> | undefined;
   readonly #api: ApiClient;
   readonly #metadata: Metadata;
-  readonly #usesCertificate: boolean;
 
   constructor(place: ApiPlace, peer: Peer, method: DescMethod, headers: Headers) {
     const env = { GODWIT_TOKEN: tokenOf(headers, peer), GODWIT_TLS_CA: place.caFile };
@@ -81,7 +79,6 @@ export class Forwarder implements Disposable {
     this.#path = `/${method.parent.typeName}/${method.name}`;
     this.#definition = LEADERS_CALLS.get(this.#path);
     this.#metadata = metadataOf(headers);
-    this.#usesCertificate = peer.hasCertificate && env.GODWIT_TOKEN === peer.ticket;
     this.#api = new ApiClient([apiAddress(place.api, env)], env, peer.address);
   }
 
@@ -148,10 +145,7 @@ export class Forwarder implements Disposable {
   }
 
   #fail(thrown: unknown, signal?: AbortSignal): never {
-    const error = connectErrorOf(signal?.aborted === true ? signal.reason : thrown);
-    if (error.code !== Code.Unauthenticated || !this.#usesCertificate) throw error;
-    const why = "the leader runs an earlier version, to which a certificate cannot be passed on";
-    throw connectErrorOf(new GodwitError("unavailable", `${why}; use a token until it is upgraded`));
+    throw connectErrorOf(signal?.aborted === true ? signal.reason : thrown);
   }
 
   [Symbol.dispose](): void {

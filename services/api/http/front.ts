@@ -39,7 +39,6 @@ export class HttpFront implements AsyncDisposable {
     const issued = this.#tickets.issue(certificate);
     const peer: Peer = {
       ticket: issued.ticket,
-      hasCertificate: certificate !== undefined,
       address: client.remoteAddress ?? "",
       isHttp2: tls?.alpnProtocol === "h2",
     };

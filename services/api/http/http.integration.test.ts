@@ -291,9 +291,3 @@ test("a standby passes calls to the leader, where tokens and certificates have t
     .poll(async () => (await http.call("audit", {}, { token })).json.at(-1).result)
     .toMatchObject({ who: "cert:anna", from: "127.0.0.1 via 127.0.0.1", result: "ok" });
 });
-
-test("a standby passes nothing to a leader that would ignore the token", async () => {
-  await startOtherLeader(cluster, server, api, { id: "old" });
-  const { json } = await http.call("listNodes", {}, { token });
-  expect(json).toEqual({ code: "failed_precondition", message: expect.stringContaining("version 0.1") });
-});

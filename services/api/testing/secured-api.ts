@@ -74,13 +74,13 @@ export async function startOtherLeader(
   cluster: ApiCluster,
   server: NatsServer,
   { caFile, folder }: Pick<SecuredApi, "caFile" | "folder">,
-  who: { id: string; version?: string } = { id: "s2", version: "1.2.3" },
 ): Promise<Scheduler> {
+  const id = "s2";
   const [connection, logger, port] = [await server.connect(), pino({ level: "silent" }), await freePort()];
   cluster.stack.defer(() => connection.close());
   const scheduler = cluster.stack.use(
     await startScheduler({
-      ...{ connection, logger, settings: server.settings, ...who },
+      ...{ connection, logger, settings: server.settings, id, version: "1.2.3" },
       addresses: [`127.0.0.1:${port}`],
       leaderLeaseMs: 15_000,
     }),
@@ -88,15 +88,15 @@ export async function startOtherLeader(
   cluster.stack.use(
     await startApi({
       ...{ scheduler, connection, logger, maxImageBytes: 2 ** 30, version: "1.2.3" },
-      dataDir: join(cluster.folder, who.id),
+      dataDir: join(cluster.folder, id),
       layers: await LayerStore.open(connection, 1),
       listen: [{ kind: "tcp", host: "127.0.0.1", port }],
       tls: { caFile, certFile: `${folder}/api.crt`, keyFile: `${folder}/api.key` },
     }),
   );
   await scheduler.lead();
-  await cluster.until(`${who.id} to lead`, () =>
-    cluster.scheduler.schedulers().some(({ id, role }) => id === who.id && role === "leader"),
+  await cluster.until(`${id} to lead`, () =>
+    cluster.scheduler.schedulers().some(({ id, role }) => id === id && role === "leader"),
   );
   return scheduler;
 }

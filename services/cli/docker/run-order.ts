@@ -63,7 +63,7 @@ export function readOrder(args: readonly string[], options: readonly Option[]): 
   if (second !== undefined && third === undefined && unknown === undefined && hasDashes) return as("godwit");
   if (leansToDocker) return as("unsure");
   if (second !== undefined && WITH_TAG.test(second.text)) return as("godwit");
-  // Two plain words are a name and an image, for compatibility. Not so with -d, which earlier versions did not have.
+  // Two plain words are a name and an image, unless -d suggests that the line was written for Docker.
   const hasShortDetach = words.some(({ at, text }) => at < firstOperand && /^-[A-Za-z]*d/.test(text));
   if (second !== undefined && third === undefined && after.length === 0 && !hasShortDetach)
     return as(COMMANDS.test(second.text) ? "unsure" : "godwit");
@@ -75,7 +75,7 @@ export function readOrder(args: readonly string[], options: readonly Option[]): 
 }
 
 /**
- * Decides the order by which images exist. Command lines that earlier versions accepted have an image as second operand.
+ * Decides the order by which images exist. In Godwit's order, the second operand is an image.
  * @param operands all words from the first operand on
  */
 export function settleOrder(

@@ -80,7 +80,7 @@ const schedulerFields = ({ schedulers }: ClusterStatus): (readonly [string, stri
   schedulers.length < 2
     ? []
     : schedulers.map(({ id, role, logSequence, server, silentMs, version }) => {
-        const at = `at ${logSequence}${server === "" ? "" : `, via ${server}`}, godwit ${version ?? "of an earlier release"}`;
+        const at = `at ${logSequence}${server === "" ? "" : `, via ${server}`}, godwit ${version ?? "of an unknown version"}`;
         return [
           "Scheduler",
           role === "silent" ? `${id} silent for ${Math.round(silentMs / 1000)} s` : `${id} ${role}, ${at}`,

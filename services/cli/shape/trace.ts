@@ -44,7 +44,7 @@ export function stepsOf({ from, to }: MigrationInfo, trace: BlackoutTrace): Trac
   );
 }
 
-/** Returns the steps of the whole move, with the blackout as one. There are none if the source is older than 0.4. */
+/** Returns the steps of the whole move, with the blackout as one. There are none if the trace has only the blackout. */
 export function wholeStepsOf(info: MigrationInfo, trace: BlackoutTrace): TracedStep[] {
   if (trace.before === undefined) return [];
   const timed = [...trace.before.list, { name: "blackout", ms: sumOf(stepsOf(info, trace)) }];

@@ -5,7 +5,7 @@ import { ANY_CERTIFICATE, foldedSubject, grantsText, grantText } from "../../../
 import { Binding, type Grant } from "../../../proto/gen/godwit/v1/access.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
-import { doubtAbout, groupsWithRoles, outcomeOf, spellingsWithRoles } from "../revocation.ts";
+import { doubtAbout, groupsWithRoles, outcomeOf } from "../revocation.ts";
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";
@@ -94,9 +94,7 @@ export async function revoke(
   const doubt = options.force === true ? undefined : doubtAbout(subject, before);
   if (doubt !== undefined)
     throw new GodwitError("not-found", `${doubt} Nothing was revoked; --force locks this name out anyway`);
-  const spellings = spellingsWithRoles(subject, before);
-  for (const one of spellings.length > 0 ? spellings : [subject])
-    await api.call("setAccess", { subject: one, grants: [] });
+  await api.call("setAccess", { subject, grants: [] });
   const { line, notes } = outcomeOf(subject, before);
   say(line);
   for (const note of notes) remark(note);

@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { hostname } from "node:os";
 
 import { BulkReader } from "../../../proto/bulk-reader.ts";
-import { isWantedRecord, joinedGaps } from "../../../proto/contract/audit-trail.ts";
+import { joinedGaps } from "../../../proto/contract/audit-trail.ts";
 import {
   type AuditGap,
   AuditPage,
@@ -33,18 +33,6 @@ type Entry = AuditRecord | AuditGap;
 const firstOf = (entry: Entry): number => ("reason" in entry ? entry.first : entry.number);
 const lastOf = (entry: Entry): number => ("reason" in entry ? entry.last : entry.number);
 
-/** An API of 0.2 sends single records. It knows neither gaps nor most filters. */
-function pageOfRecord(record: AuditRecord, request: AuditRequest): AuditPage {
-  const { afterNumber, sinceMs } = request;
-  const hasJumped = afterNumber > 0 && sinceMs === 0 && record.number > afterNumber + 1;
-  return {
-    records: isWantedRecord(record, request) ? [record] : [],
-    gaps: hasJumped
-      ? [{ first: afterNumber + 1, last: record.number - 1, reason: "age", names: [], untilMs: 0 }]
-      : [],
-  };
-}
-
 /**
  * Yields records and gaps in their order, many at a time. It continues where it was if the API goes away.
  * @param quickly gets each encoded page first; what it returns is yielded instead of the page's entries
@@ -58,23 +46,20 @@ async function* entriesOf<Page extends PrintedPage = never>(
   const request = { ...wish, pages: true };
   /** A gap at the end of a page may go on in the next. */
   let held: Entry[] = [];
-  for await (const message of followStream(() => api.stub.audit({ ...request }), signal)) {
-    const printed = message.page === undefined || held.length > 0 ? undefined : quickly?.(message.page);
+  for await (const { page = Buffer.alloc(0) } of followStream(() => api.stub.audit({ ...request }), signal)) {
+    const printed = held.length > 0 ? undefined : quickly?.(page);
     if (printed !== undefined) {
       request.afterNumber = Math.max(request.afterNumber, printed.lastNumber);
       yield printed;
       continue;
     }
-    const { endsAt, gaps, records } =
-      message.page === undefined
-        ? pageOfRecord(message, request)
-        : AuditPage.decode(new BulkReader(message.page));
+    const { endsAt, gaps, records } = AuditPage.decode(new BulkReader(page));
     if (endsAt !== undefined)
       remark(
         `godwit: the trail ends with record ${endsAt}; if the cluster was restored, it uses later numbers again`,
       );
     const fresh = gaps.length === 0 ? records : [...records, ...gaps].sort((a, b) => firstOf(a) - firstOf(b));
-    request.afterNumber = Math.max(request.afterNumber, message.number, ...fresh.slice(-1).map(lastOf));
+    request.afterNumber = Math.max(request.afterNumber, ...fresh.slice(-1).map(lastOf));
     const [[before], [next]] = [held, fresh];
     const both =
       before && next && "reason" in before && "reason" in next ? joinedGaps(before, next) : undefined;

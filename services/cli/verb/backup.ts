@@ -19,7 +19,7 @@ import { formatAge, formatBytes, formatDuration } from "../../../shared/text/qua
 import { remark, say } from "../say.ts";
 import { connectApi } from "../session.ts";
 import { timeOrNull } from "../../text/words.ts";
-import { bringBackAll, failuresOf, isLeftAlone, withoutReplicas } from "./definitions.ts";
+import { bringBack, failuresOf, isLeftAlone, withoutReplicas } from "./definitions.ts";
 import { reportStart } from "./run.ts";
 
 interface Options {
@@ -164,7 +164,7 @@ export async function restoreBackups(wanted: string | undefined, options: Restor
     throw new GodwitError("invalid", "name one backup, or use --all without --name");
   using api = await connectApi(options.api);
   if (wanted !== undefined) return await restore(api, wanted, options);
-  const outcomes = await bringBackAll(api);
+  const outcomes = await bringBack(api);
   const { backups, unreadable } = await api.call(
     "listBackups",
     { container: "", withVolumes: true },

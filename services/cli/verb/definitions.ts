@@ -7,7 +7,6 @@ import {
   type DefinitionsProgress,
 } from "../../../proto/gen/godwit/v1/definitions.ts";
 import type { ApiClient } from "../../client/api-client.ts";
-import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../../local/progress.ts";
@@ -65,7 +64,7 @@ function report({ kind, name, notes, result, source }: DefinitionOutcome): void 
 }
 
 /** Restores definitions, and prints the outcome of each. Without an id, it uses the newest backup of every cluster. */
-async function bringBack(api: ApiClient, id: string): Promise<DefinitionOutcome[]> {
+export async function bringBack(api: ApiClient, id = ""): Promise<DefinitionOutcome[]> {
   await api.findLeader();
   const outcomes: DefinitionOutcome[] = [];
   try {
@@ -79,14 +78,6 @@ async function bringBack(api: ApiClient, id: string): Promise<DefinitionOutcome[
   }
   return outcomes;
 }
-
-/** Restores the newest definitions of every cluster, if the API knows definitions. */
-export const bringBackAll = (api: ApiClient): Promise<DefinitionOutcome[]> =>
-  bringBack(api, "").catch((error: unknown) => {
-    if (!isCallFailure(error) || error.code !== GRPC.unimplemented) throw error;
-    remark("the API is of an older version, and restores only containers");
-    return [];
-  });
 
 export const isLeftAlone = ({ result }: DefinitionOutcome): boolean =>
   result === DefinitionResult.SAME || result === DefinitionResult.DIFFERENT;

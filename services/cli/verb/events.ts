@@ -2,7 +2,6 @@
 
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import { BulkReader } from "../../../proto/bulk-reader.ts";
-import { passes } from "../../../proto/contract/event-filter.ts";
 import { Event, type EventFilter, GodwitService } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
@@ -50,9 +49,7 @@ export async function* batchesOf(
     last.sequence = sequence;
     return true;
   };
-  // A scheduler of an earlier version sends single events, and ignores the filter.
-  for await (const message of followStream(open, signal))
-    yield (message.batch?.events ?? [message]).filter((event) => passes(filter, event) && isNew(event));
+  for await (const { batch } of followStream(open, signal)) yield batch?.events.filter(isNew) ?? [];
 }
 
 /** Prints events as lines. As JSON they are one array, or one document a line with --follow. */

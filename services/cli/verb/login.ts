@@ -16,7 +16,7 @@ import { grantsText } from "../../../proto/contract/rights.ts";
 import type { LoginDescription } from "../../../proto/gen/godwit/v1/login.ts";
 import { apiAddresses, checkTarget } from "../../client/address.ts";
 import { ApiClient } from "../../client/api-client.ts";
-import { GRPC, isCallFailure } from "../../client/call-failure.ts";
+import { isCallFailure } from "../../client/call-failure.ts";
 import { lockContext, setCurrent } from "../../client/context-writer.ts";
 import {
   chosenContext,
@@ -200,13 +200,7 @@ async function logInAndStore(address: string | undefined, options: LoginOptions)
 export async function logIn(address: string | undefined, options: LoginOptions): Promise<void> {
   const { clientId, issuer, scope = "openid email" } = options;
   if (issuer === undefined && clientId === undefined)
-    return await logInAndStore(address ?? options.api, options).catch((error: unknown) => {
-      if (!isCallFailure(error) || error.code !== GRPC.unimplemented) throw error;
-      throw new GodwitError(
-        "refused",
-        "this cluster is too old to say how to log in; use --issuer and --client-id",
-      );
-    });
+    return await logInAndStore(address ?? options.api, options);
   if (issuer === undefined || clientId === undefined || address !== undefined)
     throw new GodwitError("invalid", "give either the cluster's address, or both --issuer and --client-id");
   say((await deviceLogin({ issuer, clientId }, scope)).idToken);

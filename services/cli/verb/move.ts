@@ -38,12 +38,6 @@ export async function move(nameOrId: string, node: string, options: MoveOptions)
     verify,
     stopped,
   });
-  // An API of an earlier version ignores the field.
-  if (verify === true && started.verify !== true)
-    throw new ExitWith(
-      EXIT.failed,
-      `the cluster has an earlier version and cannot verify moves${dryRun ? "" : `; move ${started.id} has begun unverified, cancel it with 'godwit migrations --cancel ${started.id}'`}`,
-    );
   const hint = (): string =>
     `the move continues in the background; check it with 'godwit migrations ${started.id}', cancel it with 'godwit migrations --cancel ${started.id}'`;
   const [info = started, ...along] =

@@ -81,11 +81,6 @@ export async function removeNode(
   const { isOff, stolen } = options;
   const removed = await api.call("removeNode", { node: name, isOff, stolen });
   const { node, placedAnew, returned, waiting } = removed;
-  if (stolen && removed.natsUser === "")
-    throw new GodwitError(
-      "unavailable",
-      "the API is an older version that does not support --stolen; see docs/security.md",
-    );
   if (stolen) {
     const { servers } = await api.call("status", {});
     const machines = servers.map((server) => server.name).join(", ");

@@ -58,7 +58,7 @@ export async function* readLogOf(
   signal: AbortSignal,
 ): AsyncGenerator<LogOutput> {
   const { follow, since, tail, until } = flags;
-  // The period is applied here, so that it also holds with schedulers and agents of earlier versions.
+  // The API knows no period, so the lines are filtered here by their timestamps.
   const hasPeriod = since !== undefined || until !== undefined;
   const filters = hasPeriod ? { stdout: periodFilter(flags), stderr: periodFilter(flags) } : undefined;
   // Offset from which another scheduler continues, and the bytes after it that were already shown.

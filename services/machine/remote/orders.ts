@@ -88,7 +88,6 @@ export const ORDERS = {
   awaitAgent,
   describe: async () => ({
     version: VERSION,
-    /** Machines of 0.2 leave this out. */
     nats: await installedNats(),
     plane: readRole()?.plane,
     isChanging: [FILES.change, FILES.restore].some(existsSync),

@@ -154,15 +154,7 @@ export function useScreen(list: "volumes" | "workloads" | undefined, searched: s
               ),
             h("input", { type: "search", "aria-label": "Search", placeholder: searched, onInput }),
           ),
-          page.attention === undefined
-            ? h(
-                "p",
-                { class: "notice" },
-                "The leading scheduler is too old to list warnings, applications and volumes here. Use ",
-                h("code", null, "godwit status"),
-                " until it is upgraded.",
-              )
-            : attention(page.attention),
+          page.attention && attention(page.attention),
         ];
   return { page, isSearching: search.trim() !== "", head, pager };
 }

@@ -24,7 +24,7 @@ export async function routesOf(tree: string, release: Release): Promise<object> 
   const { answer } = await importFrom<Routes>(tree, "services/api/http/routes.ts");
   const protocol = await protocolOf(join(spokenFolder(release), "proto"));
   await using api = await startStandInApi(protocol);
-  const peer = { ticket: "", hasCertificate: false, address: "127.0.0.1", isHttp2: false };
+  const peer = { ticket: "", address: "127.0.0.1", isHttp2: false };
   await using server = createServer((request, response) =>
     answer({ api: api.address, caFile: undefined }, peer, request, response),
   );

@@ -28,6 +28,8 @@ import {
   type ServerUnaryCall,
   type sendUnaryData,
 } from "@grpc/grpc-js";
+import { isWantedRecord } from "../../../proto/contract/audit-trail.ts";
+import { AuditPage, AuditRecord, AuditRequest } from "../../../proto/gen/godwit/v1/access.ts";
 import { fullMessage } from "./full-message.ts";
 
 const run = promisify(execFile);
@@ -133,7 +135,8 @@ function addMethod(server: Server, method: DescMethod, remember: (asked: Asked) 
     const answer = (bytes: Buffer): void => {
       try {
         const { dryRun } = take(bytes);
-        for (const one of dryRun === true ? answers.slice(0, 1) : answers) call.write(one);
+        for (const one of dryRun === true ? answers.slice(0, 1) : answers)
+          call.write(method.name === "Audit" ? withAuditPage(one, bytes) : one);
         call.end();
       } catch (error) {
         call.emit("error", error);
@@ -160,6 +163,14 @@ function addMethod(server: Server, method: DescMethod, remember: (asked: Asked) 
         ? "serverStream"
         : "unary",
   );
+}
+
+/** The command reads audit records only from the encoded page, and expects the API to filter them. */
+function withAuditPage(answer: Buffer, request: Buffer): Buffer {
+  const record = AuditRecord.decode(answer);
+  const records = isWantedRecord(record, AuditRequest.decode(request)) ? [record] : [];
+  const page = Buffer.from(AuditPage.encode({ records, gaps: [] }).finish());
+  return Buffer.from(AuditRecord.encode({ ...record, page }).finish());
 }
 
 /** Returns the answers to a call: one, or for a message with a oneof, one for each of its cases. */
