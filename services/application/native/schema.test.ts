@@ -6,7 +6,7 @@ import { refusedBySchema } from "../testing/schema-check.ts";
 
 const textOf = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 
-test.for(["docs/example/notes.yaml", "test/compat/spoken/v1/service.yaml"])(
+test.for(["docs/example/notes.yaml", "test/compat/spoken/v4/service.yaml"])(
   "the schema accepts %s",
   (path) => {
     expect(refusedBySchema(textOf(path))).toEqual([]);

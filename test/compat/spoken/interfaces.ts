@@ -1,7 +1,6 @@
 /** Lists what one source tree offers to programs besides its command: the library, the web UI and the metrics. */
 
 import { once } from "node:events";
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -78,7 +77,7 @@ async function page(tree: string): Promise<string[]> {
   await once(socket, "open");
   socket.terminate();
   server.closeAllConnections();
-  // Only a browser can follow these links, so they are read from the page's router. Version 0.2 has no table of them.
+  // Only a browser can follow these links, so they are read from the page's router.
   const router = await readFile(join(tree, "services/web/ui/main.ts"), "utf8");
   const views = [...router.matchAll(/(?:view === |^  \[)"(\w+)"/gm)].map(([, view]) => `#/${view}`);
   return [
@@ -129,18 +128,12 @@ export const INTERFACES = { library, page, metrics };
 
 export interface LogVersions {
   readonly version: number;
-  /** The version of each release. The recording of 0.2 has one for each feature instead. */
+  /** The version of each release. */
   readonly since: { readonly [release: string]: number };
 }
 
 export async function logVersionsOf(tree: string): Promise<LogVersions> {
   type Versions = typeof import("../../../scheduler/state/log-version.ts");
-  const file = "scheduler/state/log-version.ts";
-  // Release 0.2 has them in two other files.
-  const files = existsSync(join(tree, file))
-    ? [file]
-    : ["membership", "log-version-check"].map((name) => `scheduler/leader/${name}.ts`);
-  const modules = await Promise.all(files.map((one) => importFrom<object>(tree, one)));
-  const { LOG_VERSION, SINCE } = Object.assign({}, ...modules) as Versions;
+  const { LOG_VERSION, SINCE } = await importFrom<Versions>(tree, "scheduler/state/log-version.ts");
   return { version: LOG_VERSION, since: SINCE };
 }

@@ -8,7 +8,7 @@ import { serviceFields } from "../../../services/manifest/document.ts";
 import { readManifest } from "../../../services/manifest/service.ts";
 import { holds, sameText, type Target } from "../target.ts";
 
-const EXAMPLE = new URL("../../compat/spoken/v1/service.yaml", import.meta.url);
+const EXAMPLE = new URL("../../compat/spoken/v4/service.yaml", import.meta.url);
 
 /** Leaves out the "update" section if nothing is set in it, because that means the same as having none. */
 const withoutDefaults = ({ update, ...rest }: ServiceSpec): object =>

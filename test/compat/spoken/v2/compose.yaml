@@ -1,4 +1,0 @@
-services:
-  web:
-    image: nginx
-    ports: ["8080:80"]

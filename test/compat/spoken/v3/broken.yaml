@@ -1,3 +1,0 @@
-name: web
-replicas: many
-container: { image: nginx }
