@@ -28,18 +28,6 @@ export interface Application {
   readonly secrets: readonly DeclaredValue[];
   /** Warnings for the user, which do not prevent an apply. */
   readonly remarks: readonly Finding[];
-  /** Only a file that `convert` has printed has this. */
-  readonly origin?: ComposeOrigin | undefined;
-}
-
-/** The details of a compose file that are lost in its conversion to an application; see converted/origin.ts. */
-export interface ComposeOrigin {
-  /** This is the file's own `name`, or else the default project. */
-  readonly project: string;
-  /** The file's keys for things with a `name` of their own, such as "data" for "volume shop-data". */
-  readonly titles: Readonly<Record<string, string>>;
-  /** The settings that a service does not spell out, such as "db restart" or "web port 50123". */
-  readonly implied: readonly string[];
 }
 
 /** A service or a job. */

@@ -16,7 +16,6 @@ import type { ApiClient } from "../client/api-client.ts";
 import { planBuilds, type PlannedBuild } from "./build/plan-builds.ts";
 import { askForPlan } from "./calls.ts";
 import { CONSENT } from "./compose/options.ts";
-import { earlierServices } from "./converted/earlier-services.ts";
 import { placeText } from "./findings.ts";
 import type { Application, DeclaredValue, Place } from "./model.ts";
 import { mayPull } from "./pull.ts";
@@ -202,12 +201,6 @@ export async function planApplication(
       "invalid",
       `--${prune ? "prune" : "adopt"} needs an application, and service files belong to none`,
     );
-  const earlier = prune || options.adopt === true ? {} : await earlierServices(api, application);
-  if (earlier.services !== undefined) {
-    const plan = await planApplication(api, earlier.services, options);
-    const notice = `this compose file already runs as services of no application, so they are updated to what "convert --services" prints, and keep their volumes`;
-    return { ...plan, notices: [notice, ...plan.notices] };
-  }
   const { answer, built, sources } = await planChanges(api, application, options);
   const { basis, changes, inTheWay, leftovers, name, project, renamed, version } = answer;
   const firstRemovals = inTheWay.filter((one) => prune || renamed.some(({ from }) => from === one.name));
@@ -218,7 +211,6 @@ export async function planApplication(
       (one) => built.refusals.length === 0 && !builds.some((build) => isSameImage(build.name, one.name)),
     );
   const refusals: Refusal[] = [
-    ...(earlier.doubt === undefined ? [] : [{ place: undefined, message: earlier.doubt, byRule: true }]),
     ...answer.refusals.map((one) => ({
       place: placeOf(application, one),
       message: one.message,

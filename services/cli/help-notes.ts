@@ -28,13 +28,6 @@ export const HELP_NOTES: Readonly<Record<string, readonly string[]>> = {
     "In a cluster that was set up by hand, repeat a certificate's deploy/certificates.sh instead, and replace the .crt and the .key on its machine. Then run 'systemctl reload nats-server', or restart godwit-api or godwit-agent, one machine at a time.",
     "To extend the authority of such a cluster, run 'openssl x509 -in tls/ca.crt -key tls/ca.key -days 3650 -out new-ca.crt'. It keeps its key, so all certificates stay valid. Copy the result over ca.crt everywhere, and reload and restart as above.",
   ],
-  convert: [
-    "With --services, the services keep their plain names, and each replica gets its own named volumes of 10 GiB. They have no bind mounts, env_file, networks or order, restart unless the file says otherwise, and need their secrets and configs set beforehand.",
-    "'apply' compares a converted application that does not exist yet with the services that belong to no application, in the project that version 0.2 chose.",
-    "It updates those services, with their data, if they have the file's names and images (in any version) and one of its volumes or ports; or, if they have neither, its commands. Two compose files without a name that agree in all this count as one.",
-    "It refuses with exit code 3 if they have such a volume or port, but another image, edited settings, or other variables while the file has further services. Otherwise it creates the application.",
-    "Delete the key x-godwit-converted to turn this comparison off.",
-  ],
   "drain-on-shutdown": [
     "Saving begins early enough to write memory at 100 MB/s, and for the grace periods of what cannot be saved. But moves get at least half of the deadline; grace periods shorten that only if all containers have '--migration never'. Without a leader, saving begins after 12 s.",
     "Replicas get the last writes. The host gives up on one that fails for 10 s, and 'node leaving' says so.",

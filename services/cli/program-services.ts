@@ -34,14 +34,9 @@ export function addServiceVerbs(program: Command): void {
   addComposeFlags(program.command("convert"), { deploys: false })
     .description("print Godwit's application file for compose files, and say what is left out")
     .argument("<file...>", "a compose file and its override files, or their folder; - for standard input")
-    .addOption(
-      new Option("--services", "print services of no application, with only the common settings").conflicts(
-        "projectName",
-      ),
-    )
-    .action(async (files: string[], flags: ComposeFlags & { readonly services?: true }) => {
+    .action(async (files: string[], flags: ComposeFlags) => {
       const { convert } = await import("./verb/convert.ts");
-      await convert(files, composeOptions(flags, { deploys: false }), flags.services === true);
+      await convert(files, composeOptions(flags, { deploys: false }));
     });
   const service = program
     .command("service")

@@ -31,6 +31,9 @@ const REWORDED = /: output\.\d+\.error was ".+", is ".+"$/;
 const INTENDED: readonly RegExp[] = [
   // Traefik's labels become routes only with consent.
   / routed\.yaml: PlanApplication\.services\.1\.template\.routing was an object, is missing$/,
+  // `convert` prints no service files, and no note by which `apply` finds such services.
+  /^godwit convert --services\b/,
+  /^godwit convert compose\.yaml: no longer prints "(x-godwit-converted:| {2}project: shop| {2}implied:| {4}- (db|migrate) (restart|health \w+))"$/,
 ];
 
 const unintended = (changes: readonly string[]): string[] =>

@@ -28,8 +28,6 @@ export interface ComposeReading extends Reading {
   readonly application: ComposeApplication;
   /** This is false if the files are not YAML, have no services, or are too large. */
   readonly isReadable: boolean;
-  /** The merged files, with their variables filled in. */
-  readonly tree: Tree | undefined;
 }
 
 function applicationOf(
@@ -110,14 +108,13 @@ export function readCompose(
   );
   const report = new Report(compose.waived ?? []);
   let application: ComposeApplication | undefined;
-  let tree: Tree | undefined;
   try {
     const loaded = new Loader(files, report).load(inputs, variables, {
       ...compose,
       projectName: options.name ?? compose.projectName,
     });
     remarkOnOverride(inputs, files, report);
-    ({ tree } = loaded);
+    const { tree } = loaded;
     if (tree !== undefined && KINDS_OF_WORKLOADS.some((kind) => entriesOf(childOf(tree, kind)).length > 0))
       application = report.hasInvalidYaml ? undefined : applicationOf(tree, loaded, compose, files, report);
     else if (report.mistakes.length === 0)
@@ -132,6 +129,5 @@ export function readCompose(
     application: { ...(application ?? EMPTY_APPLICATION), project: options.project, remarks: report.remarks },
     mistakes: report.mistakes,
     isReadable: application !== undefined,
-    tree,
   };
 }

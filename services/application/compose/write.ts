@@ -5,15 +5,12 @@ import { stringify } from "yaml";
 import { serviceFields } from "../../manifest/document.ts";
 import { jobFields } from "../../manifest/job.ts";
 import { compact, type Fields, sizeText, unlessEmpty, unlessZero } from "../../../proto/settings/plain.ts";
-import { ORIGIN_KEY, originFields } from "../converted/origin.ts";
-import type { Application, Build, DeclaredNetwork, DeclaredVolume } from "../model.ts";
+import type { Build, DeclaredNetwork, DeclaredVolume } from "../model.ts";
 import { buildFields } from "../native/build.ts";
 import type { SourcedValue } from "./declarations.ts";
 import type { ComposeApplication } from "./read.ts";
 
 const EXTERNAL = { external: true };
-
-const textOf = (fields: Fields): string => stringify(fields, { lineWidth: 0, aliasDuplicateObjects: false });
 
 const byName = <T extends { readonly name: string }>(list: readonly T[], fieldsOf: (one: T) => Fields) =>
   compact(Object.fromEntries(list.map((one) => [one.name, fieldsOf(one)])));
@@ -61,7 +58,6 @@ export function applicationText({
   jobs,
   name,
   networks,
-  origin,
   secrets,
   services,
   volumes,
@@ -80,10 +76,6 @@ export function applicationText({
     networks: byName(networks, networkFields),
     configs: byName(configs, (config) => valueFields(config, false)),
     secrets: byName(secrets, (secret) => valueFields(secret, true)),
-    [ORIGIN_KEY]: origin && originFields(origin),
   };
-  return textOf(fields);
+  return stringify(fields, { lineWidth: 0, aliasDuplicateObjects: false });
 }
-
-export const servicesText = ({ services }: Application): string =>
-  services.map(({ spec }) => textOf(serviceFields(spec))).join("---\n");

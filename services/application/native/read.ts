@@ -13,7 +13,6 @@ import { MapReader } from "../../manifest/reader.ts";
 import { TreeParser } from "../../yaml/parser.ts";
 import { Source } from "../../yaml/source.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
-import { readOrigin } from "../converted/origin.ts";
 import { findingsOf, placeText } from "../findings.ts";
 import type { Input, ReadOptions } from "../input.ts";
 import type { Declared, DeclaredValue, DeclaredVolume, Finding, Place, Reading } from "../model.ts";
@@ -263,7 +262,6 @@ export async function readNative(inputs: readonly Input[], options: ReadOptions)
   const volumes = await declaredVolumes(found.volume);
   const configs = await declaredValues(found.config, values, false);
   const secrets = await declaredValues(found.secret, values, true);
-  const [first, second] = documents;
   const application = {
     name,
     project,
@@ -279,8 +277,6 @@ export async function readNative(inputs: readonly Input[], options: ReadOptions)
     configs,
     secrets,
     remarks: remarksOnSecrets(secrets),
-    // A file that has got another name, or further documents, is meant as an application.
-    origin: first && second === undefined && options.name === undefined ? readOrigin(first.map) : undefined,
   };
   return { application, mistakes: sources.flatMap(findingsOf) };
 }
