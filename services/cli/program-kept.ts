@@ -11,7 +11,6 @@ export function addKeptVerbs(program: Command): void {
   kept
     .command("ls")
     .description("list kept files and the hosts that have them")
-    .option("--all", "also list the files of volumes that 'kept rm' has hidden")
     .addOption(outputOption())
     .addOption(apiOption())
     .action(lazily(async () => (await import("./verb/kept.ts")).listKept));
@@ -27,7 +26,7 @@ export function addKeptVerbs(program: Command): void {
     .action(lazily<[string]>(async () => (await import("./verb/kept.ts")).restoreKept));
   kept
     .command("rm")
-    .description("delete kept files; those of a volume are only hidden until their time is up")
+    .description("delete kept files; those of a volume need --now")
     .option("--now", "delete the files of a volume for good too")
     .argument("<ids...>")
     .addOption(apiOption())

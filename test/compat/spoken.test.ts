@@ -34,6 +34,9 @@ const INTENDED: readonly RegExp[] = [
   // `convert` prints no service files, and no note by which `apply` finds such services.
   /^godwit convert --services\b/,
   /^godwit convert compose\.yaml: no longer prints "(x-godwit-converted:| {2}project: shop| {2}implied:| {4}- (db|migrate) (restart|health \w+))"$/,
+  // `kept rm` hides nothing.
+  /^godwit kept ls --all\b/,
+  /^godwit kept ls\b.*(\.hidden was true, is missing| \(hidden\)")$/,
 ];
 
 const unintended = (changes: readonly string[]): string[] =>

@@ -39,7 +39,7 @@ const THINGS = [
   ["service ls", "service rm"],
   ["ps --all", "rm -f"],
   ["volume ls", "volume rm --now"],
-  ["kept ls --all", "kept rm --now"],
+  ["kept ls", "kept rm --now"],
   ["network ls", "network rm"],
   ["secret ls", "secret rm"],
   ["config ls", "config rm"],

@@ -89,9 +89,8 @@ test("a volume moves with its container, sends only differences on the way back,
   expect(await godwit("kept ls")).toMatch(new RegExp(`^${id} +volume/data +n1 .*was removed`, "m"));
   await until("its loop devices to go", () => !execFileSync("losetup").toString().includes(id));
 
-  await godwit(`kept rm ${id}`);
-  expect([copies(), await kept()]).toEqual([[id], []]);
-  expect(await cluster.json("kept", "ls", "--all")).toMatchObject([{ id, hidden: true }]);
+  expect(await refusal(`kept rm ${id}`)).toContain("add --now");
+  expect([copies(), await kept()]).toMatchObject([[id], [{ id }]]);
   await godwit(`kept restore ${id}`);
   await run("third", "--volume data:/data");
   expect(await cluster.sh("third", "md5sum /data/big")).toBe(sum);

@@ -9,7 +9,6 @@ import {
   KeptQuestion,
   type KeptCopy,
   type KeptInfo,
-  type ListKeptRequest,
   type ListKeptResponse,
   type RemoveKeptRequest,
   type RemoveKeptResponse,
@@ -37,7 +36,7 @@ export class KeptService {
     this.#connection = means.connection;
   }
 
-  async list({ all: withHidden = false }: ListKeptRequest = {}): Promise<ListKeptResponse> {
+  async list(): Promise<ListKeptResponse> {
     const runtime = this.#scheduler.runtime();
     const silent: string[] = [];
     const { nodes: all, volumes } = this.#scheduler.state();
@@ -75,28 +74,20 @@ export class KeptService {
     );
     const copies = answers
       .flat()
-      .filter(({ copy }) => withHidden || copy.hidden !== true)
       .toSorted((a, b) => a.copy.keptAtMs - b.copy.keptAtMs || (a.copy.id < b.copy.id ? -1 : 1));
     return { copies, silent: silent.toSorted(), keepSeconds: this.#scheduler.kept.keepSeconds };
   }
 
-  /**
-   * Programs for version 0.2 remove whatever is listed, and know only of containers' files. Those for 0.3 expect a
-   * volume's copy to leave the list. Hiding it serves both.
-   */
+  /** A volume's copy may be the last of its data, so deleting it needs `now`. */
   async remove({ id, now }: RemoveKeptRequest): Promise<RemoveKeptResponse> {
     const { copy, node } = await this.#find(id);
-    if (copy.volume === undefined || now === true) {
-      await this.#ask(node, { remove: copy.id });
-      return {};
-    }
-    const copies = await this.#ask(node, { hide: copy.id });
-    if (copies.some((one) => one.id === copy.id && one.hidden !== true))
+    if (copy.volume !== undefined && now !== true)
       throw new GodwitError(
         "refused",
-        `${copy.id} has files of the volume ${copy.volume.name}, which the agent of ${node} can only delete for good: upgrade it, or add --now`,
+        `${copy.id} has files of the volume ${copy.volume.name}: add --now to delete them for good`,
       );
-    return { hidden: true };
+    await this.#ask(node, { remove: copy.id });
+    return {};
   }
 
   async restore({ id, name }: RestoreKeptRequest, signal: AbortSignal): Promise<RestoreKeptResponse> {
@@ -162,7 +153,7 @@ export class KeptService {
   }
 
   async #find(id: string): Promise<KeptInfo & { readonly copy: KeptCopy }> {
-    const { copies, silent } = await this.list({ all: true });
+    const { copies, silent } = await this.list();
     const named = copies.flatMap((one) =>
       one.copy === undefined ? [] : { id: one.copy.id, one: { ...one, copy: one.copy } },
     );
@@ -181,7 +172,7 @@ export class KeptService {
 
 export const keptHandlers = (calls: Calls, kept: KeptService) =>
   ({
-    listKept: [inCluster("view"), calls.unary((request) => kept.list(request))],
+    listKept: [inCluster("view"), calls.unary(() => kept.list())],
     restoreKept: [inCluster("files"), calls.change((request, signal) => kept.restore(request, signal))],
     removeKept: [inCluster("files"), calls.unary((request) => kept.remove(request))],
     setKeep: [inCluster("admin"), calls.change((request) => kept.setKeep(request))],

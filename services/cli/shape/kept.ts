@@ -18,7 +18,6 @@ export const keptRow = (info: KeptInfo): Record<string, unknown> => ({
   leftSeconds: info.copy?.leftSeconds ?? 0,
   volume: info.copy?.volume?.name ?? null,
   stays: info.copy?.stays ?? false,
-  hidden: info.copy?.hidden ?? false,
 });
 
 export const keptColumns = (nowMs: number): Column<KeptInfo>[] => [
@@ -39,5 +38,5 @@ export const keptColumns = (nowMs: number): Column<KeptInfo>[] => [
     cell: ({ copy }) => (copy?.stays ? "-" : formatAge((copy?.leftSeconds ?? 0) * 1_000)),
     right: true,
   },
-  { title: "REASON", cell: ({ copy, reason }) => (copy?.hidden === true ? `${reason} (hidden)` : reason) },
+  { title: "REASON", cell: ({ reason }) => reason },
 ];

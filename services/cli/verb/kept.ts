@@ -15,9 +15,9 @@ interface Options {
   readonly output: OutputFormat;
 }
 
-export async function listKept(options: Options & { readonly all?: true }): Promise<void> {
+export async function listKept(options: Options): Promise<void> {
   using api = await connectApi(options.api);
-  const { copies, keepSeconds, silent } = await api.call("listKept", { all: options.all });
+  const { copies, keepSeconds, silent } = await api.call("listKept", {});
   await printList(options.output, copies, keptColumns(Date.now()), keptRow);
   for (const why of silent) remark(why);
   if (options.output === "json" || copies.length === 0) return;
@@ -50,6 +50,7 @@ export async function removeKept(
   for (const id of ids) {
     const { hidden } = await api.call("removeKept", { id, now: options.now });
     say(`${id} removed`);
+    // A leader of 0.4 hides the files of a volume, where later ones refuse.
     if (hidden === true)
       remark(
         `notice: the files of a volume stay on the disk until their time is up: 'godwit kept rm --now ${id}' deletes them`,
@@ -60,6 +61,7 @@ export async function removeKept(
 export async function keepFor(durationMs: number, options: { readonly api?: string }): Promise<void> {
   if (durationMs < 1_000) throw new GodwitError("invalid", "the duration must be at least 1s");
   using api = await connectApi(options.api);
+  // Without `all`, a leader of 0.4 leaves out the copies that it has hidden.
   const { copies, keepSeconds } = await api.call("listKept", { all: true });
   const { seconds } = await api.call("setKeep", { seconds: Math.ceil(durationMs / 1_000) });
   say(`files left behind on hosts are now kept for ${formatDuration(seconds * 1_000)}`);

@@ -317,7 +317,6 @@ apply --dry-run --no-build -o json built.yaml
 apply --dry-run --no-build -o json routed.yaml
 diff --build --no-cache --overwrite built.yaml
 diff --no-build built.yaml
-kept ls --all -o json
 kept rm --now k1
 network share -o json back team
 network share --end back team
