@@ -207,7 +207,6 @@ export function addBalanceVerbs(program: Command): void {
     });
   program
     .command("stats")
-    .alias("top")
     .description("show the resource use of containers and nodes; on a terminal it is refreshed, like top")
     .argument("[name]", "show only this container and its node", "")
     .option("--once", "print once and exit, also on a terminal", false)

@@ -37,6 +37,8 @@ const INTENDED: readonly RegExp[] = [
   // `kept rm` hides nothing.
   /^godwit kept ls --all\b/,
   /^godwit kept ls\b.*(\.hidden was true, is missing| \(hidden\)")$/,
+  // `top` was another name for `stats`.
+  /^godwit top\b/,
 ];
 
 const unintended = (changes: readonly string[]): string[] =>
@@ -140,7 +142,7 @@ test("columns keep their heading and place, and new ones go last", SLOW, async (
   const recorded = parse(textOf("tables.yaml")) as Tables;
   await using api = await startStandInApi(await protocolOf(join(RECORDINGS, "proto")));
   const now = await tablesOf(REPOSITORY, Object.keys(recorded), api, RECORDINGS);
-  expect(missing(recorded, now)).toEqual([]);
+  expect(unintended(missing(recorded, now).map((change) => `godwit ${change}`))).toEqual([]);
 });
 
 test.for(Object.entries(INTERFACES))("nothing is missing from the %s", SLOW, async ([name, describeIn]) => {

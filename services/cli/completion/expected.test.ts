@@ -6,7 +6,7 @@ import { expectedAfter } from "./expected.ts";
 const program = makeProgram();
 
 test.each([
-  ["", expect.arrayContaining(["run", "top", "node"])],
+  ["", expect.arrayContaining(["run", "stats", "node"])],
   ["node ", expect.arrayContaining(["drain", "ls"])],
   ["move ", "container"],
   ["move --mode cold web ", "node"],

@@ -50,6 +50,7 @@ export const COMMAND_HINTS: Readonly<Record<string, string>> = {
   up: STACK,
   create:
     "'godwit run -d' creates a container and starts it; 'godwit run --dry-run' only says where it would run",
+  top: "'godwit stats' shows the resource use of containers, and 'godwit exec NAME -- ps' lists the processes of one",
   port: "'godwit inspect NAME' shows a container's published ports, which are the same on every node",
   export:
     "'godwit commit NAME IMAGE' makes an image of a container's files, and 'godwit image export' writes it",

@@ -162,8 +162,6 @@ node rm --stolen n1
 node drain --detach --wait-connections 30s n1
 node evacuate --detach --wait-connections 30s n1
 maintenance run --nodes n1 --dry-run --wait-connections 30s -- true
-top -o json
-top --once --interval 5s
 project set --outbound --io-read 10m --io-write 5m --iops-read 200 --iops-write 100 --net-rate 100mbit team
 project set --no-outbound team
 limits ls -o json
