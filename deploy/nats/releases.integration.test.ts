@@ -61,6 +61,21 @@ test("the package refuses a step only on a machine with data of nats-server", as
   expect(await install("2.14.8", "1")).toMatchObject({ code: 0 });
 });
 
+test("the package replaces a release before 0.4 only if that is stopped", async () => {
+  using root = mkdtempDisposableSync(`${tmpdir()}/godwit-preinst-`);
+  writeFileSync(`${root.path}/systemctl`, '#!/bin/sh\n[ "$UNITS" = active ]\n', { mode: 0o755 });
+  const installOver = (version: string, UNITS: string) =>
+    runCommand("sh", ["-c", debianFile("preinst", {}), "preinst", "upgrade", version], {
+      environment: { DPKG_ROOT: root.path, PATH: `${root.path}:/usr/bin:/bin`, UNITS },
+    });
+  expect(await installOver("0.3.900+16aaeab", "active")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("Upgrade to 0.4 first"),
+  });
+  expect(await installOver("0.3.900+16aaeab", "inactive")).toMatchObject({ code: 0 });
+  expect(await installOver("0.4.1200+889424d", "active")).toMatchObject({ code: 0 });
+});
+
 test("the versions of a package's tools are found", async () => {
   using folder = mkdtempDisposableSync(`${tmpdir()}/godwit-tools-`);
   const [tree, file] = [`${folder.path}/tree`, `${folder.path}/godwit.deb`];

@@ -1,4 +1,4 @@
-/** Orders the machines of an upgrade, and finds the moves that different CRIU releases would prevent. Pure. */
+/** Says whether a cluster can be upgraded live, orders its machines, and finds the moves that CRIU releases would prevent. Pure. */
 
 import { canRestore, compareCriu } from "../../proto/contract/criu-release.ts";
 import type { NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
@@ -6,8 +6,6 @@ import type { CheckpointInfo } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { someOf } from "../../scheduler/mod.ts";
 
 export interface Upgrade {
-  /** The package's version of Godwit. */
-  readonly version: string;
   /** The package's version of CRIU; undefined if it has none, so that hosts keep theirs. */
   readonly criu: string | undefined;
   readonly evacuate: boolean;
@@ -15,7 +13,7 @@ export interface Upgrade {
   readonly machines: readonly string[];
   readonly leader: string;
   /** Each scheduler has the name of its control machine. */
-  readonly schedulers: readonly { readonly id: string; readonly version?: string | undefined }[];
+  readonly schedulers: readonly { readonly id: string }[];
   readonly nodes: readonly NodeSummary[];
   readonly checkpoints: readonly CheckpointInfo[];
 }
@@ -28,8 +26,31 @@ export interface Plan {
   readonly notices: readonly string[];
 }
 
-/** Godwit 0.3 and later can restore a dump with a newer CRIU than the one that wrote it. */
-const knowsOlderDumps = (version = "0.1"): boolean => !/^0\.[12](\D|$)/.test(version);
+/** A machine, an agent or a scheduler. One that does not say its version counts as too old. */
+interface Part {
+  readonly name: string;
+  readonly version?: string | undefined;
+}
+
+/** The oldest release that can run in one cluster with this one. The package's preinst names it too. */
+const OLDEST_PEER = "0.4";
+/** The API reports such rights only as one of the status's warnings. */
+const OLD_NATS_RIGHTS = /^the NATS users of .* have more rights than they need/;
+
+const isTooOld = (version = ""): boolean => version.localeCompare(OLDEST_PEER, "en", { numeric: true }) < 0;
+
+/** Returns why the running cluster cannot take the package of this version; undefined if it can. */
+export function liveUpgradeFault(
+  version: string,
+  parts: readonly Part[],
+  warnings: readonly string[],
+): string | undefined {
+  if (isTooOld(version)) return `a running cluster cannot go back to a release before ${OLDEST_PEER}`;
+  const old = new Set(parts.filter((part) => isTooOld(part.version)).map(({ name }) => name));
+  if (old.size > 0)
+    return `Godwit is older than ${OLDEST_PEER} on ${someOf([...old].toSorted())}: upgrade to ${OLDEST_PEER} first, or stop the cluster and install the package on each machine; see docs/upgrades.md`;
+  return warnings.find((warning) => OLD_NATS_RIGHTS.test(warning));
+}
 
 /**
  * Schedulers must understand their agents, so control machines come first, with the leader last among them. Within
@@ -44,22 +65,16 @@ function orderOf({ leader, machines, nodes, schedulers }: Upgrade): string[] {
   );
 }
 
-/** The versions in a cluster, as they change from one machine to the next. */
+/** The hosts' versions of CRIU, as they change from one machine to the next. */
 class Versions {
   readonly #criu: Map<string, string>;
-  readonly #agents: Map<string, string>;
-  readonly #schedulers: Map<string, string | undefined>;
 
-  constructor({ nodes, schedulers }: Upgrade) {
+  constructor({ nodes }: Upgrade) {
     this.#criu = new Map(nodes.map(({ criuVersion, name }) => [name, criuVersion]));
-    this.#agents = new Map(nodes.map(({ godwitVersion, name }) => [name, godwitVersion]));
-    this.#schedulers = new Map(schedulers.map(({ id, version }) => [id, version]));
   }
 
-  install(name: string, { criu, version }: Upgrade): void {
+  install(name: string, { criu }: Upgrade): void {
     this.#criu.set(name, criu ?? this.criuOf(name));
-    this.#agents.set(name, version);
-    if (this.#schedulers.has(name)) this.#schedulers.set(name, version);
   }
 
   criuOf(name: string): string {
@@ -68,10 +83,7 @@ class Versions {
 
   restores(name: string, dumper: string): boolean {
     const own = this.criuOf(name);
-    if (own === dumper) return true;
-    return (
-      canRestore(own, dumper) && [this.#agents.get(name), ...this.#schedulers.values()].every(knowsOlderDumps)
-    );
+    return own === dumper || canRestore(own, dumper);
   }
 }
 
@@ -92,11 +104,8 @@ function obstaclesOf(upgrade: Upgrade, order: readonly string[]): string[] {
     const trap = targets.find((target) => !versions.restores(name, versions.criuOf(target)));
     if (trap === undefined) continue;
     const [there, here] = [versions.criuOf(trap), versions.criuOf(name)];
-    const why = canRestore(here, there)
-      ? "that needs Godwit 0.3 or later there and on all control machines"
-      : "dumps never go to an older release";
     return [
-      `containers could not return from ${trap} (CRIU ${there}) to ${name} (then CRIU ${here}): ${why}`,
+      `containers could not return from ${trap} (CRIU ${there}) to ${name} (then CRIU ${here}): dumps never go to an older release`,
     ];
   }
   return [];

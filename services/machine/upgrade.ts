@@ -17,7 +17,7 @@ import { needRole } from "./control/role.ts";
 import { FILES, readText } from "./files.ts";
 import { checksumOf, natsStepFault, toolsIn, versionIn } from "./package.ts";
 import { order, orderEach } from "./remote/client.ts";
-import { planUpgrade, type Upgrade } from "./upgrade-plan.ts";
+import { liveUpgradeFault, planUpgrade } from "./upgrade-plan.ts";
 import { workFolder } from "./work.ts";
 
 /** A healthy nats-server is behind for a moment after each entry of the log, so one look is not enough. */
@@ -80,6 +80,23 @@ async function versionFault(name: string, version: string, isControl: boolean): 
 const nothingChanged = (why: string): GodwitError =>
   new GodwitError("refused", `nothing was changed: ${why}`);
 
+/** Refuses a cluster that cannot run beside the package's version. Agents and schedulers that were set up by hand count too. */
+async function checkLive(
+  version: string,
+  machines: readonly { readonly name: string; readonly version: string }[],
+): Promise<void> {
+  const { schedulers, warnings } = await readStatus();
+  const parts = [
+    ...machines,
+    ...(await listNodes()).map(({ godwitVersion, name }) => ({ name, version: godwitVersion })),
+    ...schedulers
+      .filter(({ role }) => role !== "silent")
+      .map((one) => ({ name: one.id, version: one.version })),
+  ];
+  const fault = liveUpgradeFault(version, parts, warnings);
+  if (fault !== undefined) throw nothingChanged(fault);
+}
+
 /** Returns the machines that do not run the version yet, each with the version of its nats-server. */
 async function machinesBehind(version: string, control: readonly Member[]) {
   const { settings } = await askApi((api) => api.call("balanceStatus", {}));
@@ -90,6 +107,10 @@ async function machinesBehind(version: string, control: readonly Member[]) {
     );
   const { answers, failures } = await orderEach(await listMembers(), "describe", {});
   if (failures[0] !== undefined) throw nothingChanged(failures[0].error.message);
+  await checkLive(
+    version,
+    answers.map(({ answer, machine }) => ({ name: machine.name, version: answer.version })),
+  );
   for (let looks = 1, fault; (fault = await controlFault(control)) !== undefined; looks += 1) {
     if (looks === CONTROL_LOOKS) throw nothingChanged(fault);
     await delay(1_000);
@@ -104,7 +125,7 @@ async function machinesBehind(version: string, control: readonly Member[]) {
 /** Returns the machines to upgrade, in order. It says what the package's tools entail, and refuses what cannot work. */
 async function prepare(
   file: string,
-  { evacuate, version }: Pick<Upgrade, "evacuate" | "version">,
+  { evacuate, version }: { readonly evacuate: boolean; readonly version: string },
   control: readonly Member[],
 ): Promise<{ machines: Member[]; noWayBack: string | undefined }> {
   const [tools, behind] = [await toolsIn(file), await machinesBehind(version, control)];
@@ -115,7 +136,7 @@ async function prepare(
     if (fault !== undefined) throw nothingChanged(`on ${name}, ${fault}`);
   }
   const plan = planUpgrade({
-    ...{ version, evacuate, leader, criu: tools.get("criu") },
+    ...{ evacuate, leader, criu: tools.get("criu") },
     machines: behind.map(({ name }) => name),
     schedulers: schedulers.filter(({ id }) => has(control, id)),
     nodes: await listNodes(),
@@ -130,13 +151,6 @@ async function prepare(
       `${plan.obstacles.join("; ")}. Without --evacuate, containers keep running where they are`,
     );
   return { machines: plan.order.flatMap((next) => behind.filter(({ name }) => name === next)), noWayBack };
-}
-
-/** Waits until the log says that the node takes dumps of an older CRIU. That follows the last scheduler's upgrade. */
-async function awaitOlderDumps(name: string, timeoutMs: number): Promise<void> {
-  await patiently("it does not take containers from an older CRIU", timeoutMs, async () => {
-    return (await listNodes()).find((one) => one.name === name)?.restoresOlderDumps;
-  });
 }
 
 /** The caller must hold the machine's lock. It can be repeated, and then goes on where it has stopped. */
@@ -163,8 +177,6 @@ export async function upgrade({ evacuate, timeout, to }: UpgradeFlags): Promise<
         return true;
       });
       if (!moves) continue;
-      const { criuVersion } = (await listNodes()).find((one) => one.name === name) ?? node;
-      if (criuVersion !== node.criuVersion) await awaitOlderDumps(name, timeout);
       await godwit("node", "return", name);
       if (!node.schedulable) await godwit("node", "cordon", name);
     } catch (cause) {
