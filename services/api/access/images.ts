@@ -9,7 +9,7 @@ import type { DeepReadonlyState, Scheduler } from "../../../scheduler/mod.ts";
 import type { ImageRecord } from "../view/image.ts";
 import { demand, may, presentScope } from "./scope.ts";
 
-/** Earlier versions gave no project to images that have a container's files. */
+/** An image of a container's files may be stored without a project, and is not shared even then. */
 export const isShared = ({ name, project }: ImageRecord): boolean =>
   project === undefined && !isImageOfContainer(name);
 

@@ -20,7 +20,7 @@ export const VERDICT = "verdict.txt";
 
 /** A part without a manifest may belong to a backup that another cluster is still writing. */
 const ABANDONED_MS = 2 * 86_400_000;
-/** Version 0.2 has the tag "scheduled", and would delete backups with it by the container's name. */
+/** Marks a backup that was taken on schedule. One without an identity has the tag "scheduled" instead. */
 const SCHEDULED = "by=schedule";
 
 export interface ResticSnapshot {

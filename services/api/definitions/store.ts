@@ -1,6 +1,7 @@
 /**
  * Keeps definitions in the backup repository: a restic snapshot for each version of them, and one for each image of a
- * service, which the versions of one cluster share. None has the tag "godwit", so version 0.2 never sees them.
+ * service, which the versions of one cluster share. None has the tag "godwit", so none is taken for a
+ * container's backup.
  */
 
 import { Readable } from "node:stream";

@@ -7,7 +7,7 @@ import type { Repository } from "../backup/repository.ts";
 import { BackupService } from "./backups.ts";
 import type { Copying } from "./snapshots.ts";
 
-/** Those without a project were taken by version 0.2. */
+/** Old backups have no project. */
 const snapshots = [
   { container: "web.shop", project: "shop" },
   { container: "db", project: "shop" },

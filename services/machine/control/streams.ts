@@ -30,7 +30,7 @@ import type { ControlPlane } from "./plane.ts";
 const SNAPSHOT_STREAM = `OBJ_${SNAPSHOT_STORE}`;
 /** While the cluster runs, the log must be copied after the streams derived from it, and before the images it names. */
 const STREAMS = [EVENT_STREAM, SNAPSHOT_STREAM, LOG_STREAM, IMAGE_STREAM];
-/** These streams are made for their first message, so a young cluster or one of 0.2 has none. */
+/** These streams are made for their first message, so a young cluster or its backup has none. */
 const LATER_STREAMS = { [AUDIT_STREAM]: "the audit trail", [JOB_OUTPUT_STREAM]: "the output of jobs" };
 const CHUNK_BYTES = 512 * 1024;
 /** nats-server times out after a few seconds without an ack, and a slow machine needs that long for the default 8 MB. */
