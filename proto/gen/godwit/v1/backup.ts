@@ -104,7 +104,7 @@ export interface BackupManifest {
   spec:
     | ContainerSpec
     | undefined;
-  /** The SHA-256 of each part, in hexadecimal. Version 0.2 wrote none. */
+  /** The SHA-256 of each part, in hexadecimal. A backup without an identity has none. */
   sums: { [key: string]: string };
 }
 
@@ -159,15 +159,15 @@ export interface BackupInfo {
   bytes: number;
   /** It was taken because of `backup_every_seconds`, and is deleted according to `backup_keep`. */
   scheduled: boolean;
-  /** Says whose data it has; see proto/contract/backups.ts. Empty: version 0.2 took it, and it never expires. */
+  /** Says whose data it has; see proto/contract/backups.ts. A backup without one never expires. */
   identity: string;
   /** Why it cannot be restored. Empty: no damage is known. */
   damage: string;
   /** When it was last verified, with `damage` as the result. 0: never. */
   verifiedAtMs: number;
-  /** The names of its volumes. For a backup of version 0.2, see ListBackupsRequest. */
+  /** The names of its volumes. For a backup without an identity, see ListBackupsRequest. */
   volumes: string[];
-  /** The project of its container. Absent: version 0.2 took it. */
+  /** The project of its container. A backup without an identity has none. */
   project?:
     | string
     | undefined;
@@ -194,7 +194,7 @@ export interface BackupProgress {
 
 export interface ListBackupsRequest {
   container: string;
-  /** Also looks up the volumes in each container's newest backup if version 0.2 took it, which is slow. */
+  /** Also looks up the volumes in each container's newest backup if that has no identity, which is slow. */
   withVolumes: boolean;
 }
 

@@ -118,7 +118,7 @@ export interface KeptCopy {
     | undefined;
   /** The files stay for now, whatever left_seconds says. */
   stays: boolean;
-  /** RemoveKept has taken the files off the list. They can be restored until their time is up. */
+  /** RemoveKept of 0.4 has taken the files off the list. Later releases list them all the same. */
   hidden?: boolean | undefined;
 }
 
@@ -150,7 +150,7 @@ export interface KeptAnswer {
 }
 
 export interface ListKeptRequest {
-  /** Also lists hidden copies. */
+  /** Makes a leader of 0.4 list hidden copies too. Later ones always do. */
   all?: boolean | undefined;
 }
 
@@ -168,12 +168,13 @@ export interface ListKeptResponse {
   keepSeconds: number;
 }
 
-/** Deletes the files of a container. Those of a volume are only hidden, unless `now` is set. */
+/** Deletes kept files. For those of a volume it is refused, unless `now` is set. */
 export interface RemoveKeptRequest {
   id: string;
   now?: boolean | undefined;
 }
 
+/** Only a leader of 0.4 sets `hidden`: it hides the files instead of refusing. */
 export interface RemoveKeptResponse {
   hidden?: boolean | undefined;
 }
