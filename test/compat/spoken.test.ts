@@ -39,6 +39,8 @@ const INTENDED: readonly RegExp[] = [
   /^godwit kept ls\b.*(\.hidden was true, is missing| \(hidden\)")$/,
   // `top` was another name for `stats`.
   /^godwit top\b/,
+  // This key had no effect.
+  /^agent\.json: criuTrackingLibrary\b/,
 ];
 
 const unintended = (changes: readonly string[]): string[] =>
