@@ -41,7 +41,7 @@ export async function storeData(released: Command): Promise<string> {
 export async function checkStoredData(user: ClusterUser, backupId: string): Promise<void> {
   const { backups, godwit, write } = commandsOf((...args) => user.must(...args));
   const restoreKept = async (): Promise<void> => {
-    const kept = await user.json<{ id: string; volume: string | null }[]>("kept", "ls", "--all");
+    const kept = await user.json<{ id: string; volume: string | null }[]>("kept", "ls");
     await godwit(`kept restore ${kept.find(({ volume }) => volume === "books")?.id}`);
   };
   await godwit("volume rm books");
