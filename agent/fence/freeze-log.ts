@@ -4,9 +4,11 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
+
+import type { Logger } from "pino";
 
 import { Standstill } from "../../proto/gen/godwit/v1/log.ts";
+import { readIfExists } from "../../shared/files/missing.ts";
 import { replaceFileSync } from "../../shared/files/replace-file.ts";
 
 /** Largest number of records kept; the oldest are dropped first. */
@@ -18,11 +20,19 @@ const MAX_WORDS = 256;
 
 export class FreezeLog {
   readonly #path: string;
-  #all: readonly Standstill[];
+  #all: readonly Standstill[] = [];
 
-  constructor(stateDir: string) {
+  constructor(stateDir: string, logger: Pick<Logger, "warn">) {
     this.#path = `${stateDir}/standstills.json`;
-    this.#all = read(this.#path);
+    try {
+      this.#all = read(this.#path);
+    } catch (error) {
+      // The records only inform people, so the lease must not depend on them.
+      logger.warn(
+        { err: error, path: this.#path },
+        "could not read the fence's earlier freezes; they are not reported",
+      );
+    }
   }
 
   /** The oldest records that no leader has written to its log yet, for the next report. */
@@ -67,10 +77,7 @@ export class FreezeLog {
 }
 
 function read(path: string): Standstill[] {
-  try {
-    const all: unknown = JSON.parse(readFileSync(path, "utf8"));
-    return Array.isArray(all) ? all.map((one) => Standstill.fromJSON(one)).slice(-MAX_KEPT) : [];
-  } catch {
-    return [];
-  }
+  // A power cut can leave the file empty.
+  const all = JSON.parse(readIfExists(path) || "[]") as unknown[];
+  return all.map((one) => Standstill.fromJSON(one)).slice(-MAX_KEPT);
 }

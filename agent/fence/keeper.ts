@@ -74,7 +74,7 @@ export class LeaseKeeper implements AsyncDisposable {
 
   constructor(options: LeaseKeeperOptions) {
     this.#options = options;
-    this.#standstills = new FreezeLog(options.stateDir);
+    this.#standstills = new FreezeLog(options.stateDir, options.logger);
     this.#turning = setInterval(() => this.#turn(), TURN_MS);
     this.#start();
   }

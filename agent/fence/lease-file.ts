@@ -2,10 +2,10 @@
  * Files in the agent's state folder that keep the host's lease and the other hosts' addresses for the next agent.
  */
 
-import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 
 import { isName } from "../../proto/contract/ids.ts";
+import { readIfExists } from "../../shared/files/missing.ts";
 import { readBootId } from "../../shared/linux/proc.ts";
 import type { LeaseMemory } from "./lease.ts";
 import type { LeasePeer } from "./line.ts";
@@ -23,10 +23,12 @@ export class LeaseFile {
     this.#path = `${stateDir}/lease.json`;
   }
 
-  /** Returns undefined if there is no readable file, and so no promise. */
+  /** Returns undefined if the file is missing or damaged. A read error is thrown, because the file may hold a promise. */
   read(): { readonly memory: LeaseMemory; readonly isSameBoot: boolean } | undefined {
+    const text = readIfExists(this.#path);
+    if (text === undefined) return undefined;
     try {
-      const { boot, memory } = JSON.parse(readFileSync(this.#path, "utf8")) as Record<string, unknown>;
+      const { boot, memory } = JSON.parse(text) as Record<string, unknown>;
       return isMemory(memory) ? { memory, isSameBoot: boot === this.#boot } : undefined;
     } catch {
       return undefined;
@@ -76,8 +78,9 @@ export class PeersFile {
   }
 
   read(): LeasePeer[] {
+    const text = readIfExists(this.#path) ?? "[]";
     try {
-      const peers = JSON.parse(readFileSync(this.#path, "utf8")) as (Omit<LeasePeer, "key"> & {
+      const peers = JSON.parse(text) as (Omit<LeasePeer, "key"> & {
         key: string;
       })[];
       return peers.map(({ address, key, node, port }) => ({
@@ -87,7 +90,7 @@ export class PeersFile {
         key: Buffer.from(key, "base64"),
       }));
     } catch {
-      return [];
+      return []; // a power cut has damaged the file
     }
   }
 

@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import { attemptAll, attemptAllSync } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
+import { unlessMissing } from "../../../shared/files/missing.ts";
 import type { Rates } from "../../../proto/contract/rates.ts";
 import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { orUndefined } from "../../../shared/or-undefined.ts";
@@ -584,11 +585,6 @@ const foldersFrom = (folder: string): string[] => [
 ];
 
 function list(folder: string): string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
-      .map((entry) => entry.name);
-  } catch {
-    return [];
-  }
+  const entries = unlessMissing(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
 }

@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import type { Logger } from "pino";
 
 import { GodwitError } from "../../../shared/error.ts";
+import { ignoreMissing } from "../../../shared/files/missing.ts";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { NETLINK_NETFILTER } from "../../../shared/linux/kernel-constants.ts";
 import { joinNetlinkGroups, openNetlink, takeNotifications } from "../../native/netlink-socket.ts";
@@ -125,8 +126,8 @@ export class HostFirewalls implements Disposable {
 
   /** iptables-legacy has its own tables, which nft does not see. */
   async #openLegacy(): Promise<void> {
-    const tables = await readFile("/proc/net/ip_tables_names", "utf8").catch(() => "");
-    if (!tables.split("\n").includes("filter")) return;
+    const tables = await readFile("/proc/net/ip_tables_names", "utf8").catch(ignoreMissing);
+    if (!tables?.split("\n").includes("filter")) return;
     const iptables = (...args: string[]) => runCommand("iptables-legacy", ["-w", "5", ...args]);
     const { stdout } = await iptables("-S");
     const rules = [

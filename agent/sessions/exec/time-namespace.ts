@@ -36,7 +36,7 @@ export async function inTimeNamespaceOf(
   folder: string,
 ): Promise<RuncInvocation> {
   const root = globals[globals.indexOf("--root") + 1] ?? "";
-  const text = await readFile(join(root, containerId, "state.json"), "utf8").catch(() => undefined);
+  const text = await readFile(join(root, containerId, "state.json"), "utf8").catch(ignoreMissing);
   if (text === undefined) return { program, arguments: globals }; // runc reports the reason
   const state = JSON.parse(text) as RuncState;
   const namespace = `/proc/${state.init_process_pid}/ns/time`;
@@ -61,7 +61,7 @@ function startOf(stat: string): number {
 /** Removes the state that `inTimeNamespaceOf` has written to an exec's folder, file by file. */
 export async function removeOwnState(folder: string): Promise<void> {
   const own = join(folder, STATE_FOLDER);
-  for (const containerId of await readdir(own).catch(() => [])) {
+  for (const containerId of (await readdir(own).catch(ignoreMissing)) ?? []) {
     await rm(join(own, containerId, "state.json"), { force: true });
     await rmdir(join(own, containerId));
   }
