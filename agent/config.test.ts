@@ -43,16 +43,16 @@ test("an unknown key is ignored, with a warning that suggests the nearest key", 
   ]);
 });
 
-test("the name of a former shortcut is accepted, and a misspelt one is not", () => {
+test("the name of a shortcut is accepted, and a misspelt one is not", () => {
   const needed = { node: "n1", stateDir: "/a", dataDir: "/b", natsUrl: "c", underlayAddress: "192.0.2.1" };
   const without = (name: string) => () =>
     parseAgentConfig({ ...needed, withoutShortcuts: [name] }, "agent.json", () => undefined);
-  expect(without("own-maps")).not.toThrow();
-  expect(without("own-map")).toThrow("withoutShortcuts");
+  expect(without("threads")).not.toThrow();
+  expect(without("thread")).toThrow("withoutShortcuts");
 });
 
-test.for(["v1", "v2"])("no key of the release %s gets a warning", (release) => {
+test("of the keys of 0.4, only the one that had no effect gets a warning", () => {
   const warn = vi.fn<(message: string) => void>();
-  readAgentConfig(join(import.meta.dirname, `../test/compat/spoken/${release}/agent.json`), warn);
-  expect(warn).not.toHaveBeenCalled();
+  readAgentConfig(join(import.meta.dirname, "../test/compat/spoken/v4/agent.json"), warn);
+  expect(warn.mock.calls.flat()).toEqual([expect.stringContaining("'criuTrackingLibrary' is ignored")]);
 });

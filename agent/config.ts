@@ -7,7 +7,7 @@ import { GodwitError } from "../shared/error.ts";
 import { nearestWord } from "../shared/text/suggest.ts";
 import { isName } from "../proto/contract/ids.ts";
 import { MAX_PORT } from "../proto/contract/limits.ts";
-import { FORMER_SHORTCUTS, type Shortcut, SHORTCUTS } from "./criu/changes.ts";
+import { type Shortcut, SHORTCUTS } from "./criu/changes.ts";
 
 const WRITE_TRACKING = ["write-protect", "soft-dirty", "compare"] as const;
 
@@ -63,8 +63,6 @@ export interface AgentConfig {
   readonly takesAllCrowds?: boolean;
   /** Path of criu. Default: Godwit's own copy, else the one in PATH. */
   readonly criuPath?: string;
-  /** Has no effect: set-up builds the tracking into its one library for CRIU. */
-  readonly criuTrackingLibrary?: string;
   /** Path of runc. Default: Godwit's own copy, else the one in PATH. */
   readonly runcPath?: string;
   /** trace, debug, info (the default), warn, error, fatal or silent. */
@@ -147,7 +145,7 @@ export function parseAgentConfig(
     withoutShortcuts !== undefined &&
     !(
       Array.isArray(withoutShortcuts) &&
-      withoutShortcuts.every((one) => [...SHORTCUTS, ...FORMER_SHORTCUTS].some((name) => name === one))
+      withoutShortcuts.every((one) => SHORTCUTS.some((name) => name === one))
     )
   )
     throw wrong("withoutShortcuts", `a list with some of ${SHORTCUTS.join(", ")}`);
@@ -197,7 +195,6 @@ export function parseAgentConfig(
     writeTracking,
     withoutShortcuts: withoutShortcuts as Shortcut[] | undefined,
     criuPath: optionalText("criuPath"),
-    criuTrackingLibrary: optionalText("criuTrackingLibrary"),
     runcPath: optionalText("runcPath"),
     logLevel: optionalText("logLevel"),
   };

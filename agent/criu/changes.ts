@@ -83,8 +83,6 @@ export type ChangeName = Correction | Shortcut;
 
 export const CHANGES: Readonly<Record<ChangeName, Change>> = { ...CORRECTIONS, ...SHORTCUT_TABLE };
 export const SHORTCUTS = Object.keys(SHORTCUT_TABLE) as Shortcut[];
-/** Earlier releases had these too, so agent.json may still name them. */
-export const FORMER_SHORTCUTS = ["mapped-files", "fdinfo", "own-maps", "forks", "early-files"];
 /** The kinds of crowd, which Godwit moves instead of CRIU (agent/c/crowd). */
 export const CROWD_KINDS = ["threads", "stacks", "siblings", "connections"] as const;
 
