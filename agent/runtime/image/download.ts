@@ -1,14 +1,14 @@
-/** Downloads objects from the image store, and waits while NATS does not answer. */
+/** Downloads objects of the image store through an API, and waits while none answers. */
 
 import { setTimeout as delay } from "node:timers/promises";
 
-import { JetStreamApiError } from "@nats-io/jetstream";
 import type { NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { GodwitError, messageOf } from "../../../shared/error.ts";
-import { causeOf, isDenied } from "../../../shared/net/nats-errors.ts";
-import { findPieces } from "./pieces.ts";
+import { GodwitError, isErrorCode, messageOf } from "../../../shared/error.ts";
+import { isDenied } from "../../../shared/net/nats-errors.ts";
+import { imageSubject } from "../../../proto/contract/subjects.ts";
+import { ImageAnswer, ImageQuestion } from "../../../proto/gen/godwit/v1/agent.ts";
 
 /**
  * Delay before the first retry. The backoff doubles up to LONGEST_PAUSE_MS, so that an outage of an hour does not fill
@@ -21,6 +21,11 @@ const LONGEST_PAUSE_MS = 2_000;
  * may lack what another server has acknowledged: direct gets do not guarantee read after write (NATS ADR-31).
  */
 const REFUSED_MS = 5_000;
+const ANSWER_MS = 5_000;
+
+const RENEW_RIGHTS =
+  "this host's NATS user may not ask for images: on each nats-server, write the users' rights again with " +
+  "deploy/nats/users.ts --keep, include that file as deploy/nats/cluster.conf does, and reload the server";
 
 const unavailable = (object: string, what: string, cause?: unknown): GodwitError =>
   new GodwitError("unavailable", `could not read ${object} from the image store: ${what}`, { cause });
@@ -42,41 +47,44 @@ interface Download {
  * while must not count as a failed start of the container. The data is not checked against the object's own
  * digest, because the caller has a better one.
  *
- * @throws GodwitError `not-found`, or `unavailable` when the connection is closed for good or the server
- * keeps refusing
+ * @throws GodwitError `not-found`, `refused` if this host may not ask, or `unavailable` when the connection is
+ * closed for good
  */
 export async function* downloadObject(download: Download): AsyncGenerator<Uint8Array, void, undefined> {
-  const { connection, node, object, signal } = download;
+  const { object, signal } = download;
   signal.throwIfAborted();
-  const pieces = await insist(download, () => findPieces(connection, node, object));
-  for (let taken = 0, from = 0; taken < pieces.count; taken += 1) {
-    const { data, sequence } = await insist(download, () => pieces.next(from));
+  const { count, pieces } = await insist(download, { object });
+  for (let taken = 0, from = 0; taken < count; taken += 1) {
+    const { data, sequence } = await insist(download, { pieces, from });
     signal.throwIfAborted();
     from = sequence + 1;
     yield data;
   }
 }
 
-/**
- * Whether the server answered and refused: this host may not ask, the store does not exist (for which
- * @nats-io/obj throws a plain Error), or the requested object is missing.
- */
-function isRefusal(error: unknown): boolean {
-  if (error instanceof GodwitError) return !error.retryable;
-  const cause = causeOf(error);
-  if (cause instanceof JetStreamApiError) return cause.code < 500;
-  return isDenied(error) || (cause instanceof Error && cause.constructor === Error);
+/** Asks any API, since all of them can read the store. */
+async function ask({ connection, node }: Download, question: Partial<ImageQuestion>): Promise<ImageAnswer> {
+  const request = ImageQuestion.encode(ImageQuestion.fromPartial(question)).finish();
+  const { data } = await connection
+    .request(imageSubject(node), request, { timeout: ANSWER_MS })
+    .catch((cause: unknown) => {
+      throw isDenied(cause) ? new GodwitError("refused", RENEW_RIGHTS, { cause }) : cause;
+    });
+  const answer = ImageAnswer.decode(data);
+  if (answer.code !== "")
+    throw new GodwitError(isErrorCode(answer.code) ? answer.code : "internal", answer.error);
+  return answer;
 }
 
-/** Retries `ask` until it succeeds or is refused for good. */
-async function insist<T>(
-  { connection, object, logger, signal }: Download,
-  ask: () => Promise<T>,
-): Promise<T> {
+const isRefusal = (error: unknown): boolean => error instanceof GodwitError && !error.retryable;
+
+/** Repeats the question until it is answered or refused for good. */
+async function insist(download: Download, question: Partial<ImageQuestion>): Promise<ImageAnswer> {
+  const { connection, object, logger, signal } = download;
   let refusedSinceMs: number | undefined;
   for (let attempt = 0; ; attempt += 1) {
     try {
-      return await ask();
+      return await ask(download, question);
     } catch (error) {
       refusedSinceMs = isRefusal(error) ? (refusedSinceMs ?? performance.now()) : undefined;
       const isRefused = refusedSinceMs !== undefined && performance.now() - refusedSinceMs > REFUSED_MS;

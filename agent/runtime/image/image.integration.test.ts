@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-import { jetstream } from "@nats-io/jetstream";
+import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { Objm, StorageType, type ObjectStore } from "@nats-io/obj";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { pino } from "pino";
@@ -19,7 +19,9 @@ import { compress } from "zstd-napi";
 import zstd from "zstd-napi/binding.js";
 
 import { parseAcl } from "../../../shared/tar/posix-acl.ts";
-import { IMAGE_STORE } from "../../../proto/contract/subjects.ts";
+import { nextPiece } from "../../../proto/contract/image-pieces.ts";
+import { IMAGE_STORE, imageSubject } from "../../../proto/contract/subjects.ts";
+import { ImageAnswer, ImageQuestion } from "../../../proto/gen/godwit/v1/agent.ts";
 import { Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { paddingOf } from "../../../shared/tar/block.ts";
 import { OPAQUE_ATTRIBUTE } from "../layer/attributes.ts";
@@ -41,11 +43,35 @@ beforeAll(async () => {
   server = await NatsServer.start();
   connection = await connect({ port: server.port, reconnectTimeWait: 50, maxReconnectAttempts: -1 });
   objects = await new Objm(jetstream(connection)).create(IMAGE_STORE, { storage: StorageType.File });
+  await standInForApi();
 });
 afterAll(async () => {
   await connection.close();
   await server[Symbol.asyncDispose]();
 });
+
+/** Answers questions for pieces from the store, as an API does. */
+async function standInForApi(): Promise<void> {
+  const { direct } = await jetstreamManager(connection);
+  const answerTo = async ({ from, object, pieces }: ImageQuestion): Promise<Partial<ImageAnswer>> => {
+    if (object === "") {
+      const piece = await nextPiece(direct, pieces, from);
+      return piece ? { sequence: piece.sequence, data: Buffer.from(piece.data) } : { code: "not-found" };
+    }
+    const info = await objects.info(object);
+    return info ? { pieces: info.nuid, count: info.chunks } : { code: "not-found" };
+  };
+  connection.subscribe(imageSubject("n1"), {
+    callback: (_, message) =>
+      void answerTo(ImageQuestion.decode(message.data))
+        .catch(() => ({ code: "unavailable" }))
+        .then(
+          (answer) =>
+            connection.isClosed() ||
+            message.respond(ImageAnswer.encode(ImageAnswer.fromPartial(answer)).finish()),
+        ),
+  });
+}
 
 type Fields = Partial<TarMember> & { body?: Buffer | string };
 function tarOf(...members: Fields[]): Buffer {
@@ -335,9 +361,10 @@ test("prune keeps layers in use, shared ones too, and follows no links", async (
   expect(existsSync(join(folder.path, "precious/file"))).toBe(true);
 });
 
-test("downloads give up when the server keeps refusing", async () => {
-  await using bare = await NatsServer.start();
-  const toBare = await connect({ port: bare.port });
+test("a host whose NATS user may not ask for images gives up, and names the cure", async () => {
+  const user = '{ user: n1, password: secret, permissions: { publish: ["godwit.report.n1", "$JS.API.>"] } }';
+  await using bare = await NatsServer.start({ extra: `authorization { users: [${user}] }` });
+  const toBare = await connect({ port: bare.port, user: "n1", pass: "secret" });
   try {
     const taking = downloadObject({
       connection: toBare,
@@ -347,8 +374,8 @@ test("downloads give up when the server keeps refusing", async () => {
       signal,
     }).next();
     await expect(taking).rejects.toMatchObject({
-      code: "unavailable",
-      message: expect.stringMatching(/could not read layer.none from the image store: .*not found/) as string,
+      code: "refused",
+      message: expect.stringMatching(/may not ask for images: .*users\.ts --keep/) as string,
     });
   } finally {
     await toBare.close();

@@ -24,7 +24,6 @@ import { CONTAINERS_CGROUP } from "../../runtime/container/paths.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { measureLoad } from "./host-info.ts";
 import type { HostLeaving } from "../../leaving/host-leaving.ts";
-import { NatsRights } from "../../nats/rights.ts";
 import type { Allocation } from "../allocation/allocation.ts";
 import type { Node } from "./node.ts";
 import { OwnLimits } from "../own-limits.ts";
@@ -89,7 +88,6 @@ export class Reporter implements AsyncDisposable {
   readonly #book: ReportBook;
   readonly #leaderClock = new LeaderClock();
   readonly #ownLimits = new OwnLimits();
-  readonly #rights: NatsRights;
   /** Labels in the configuration that are ignored, and why. */
   readonly #labelFaults: readonly string[];
   #leaving: HostLeaving | undefined;
@@ -99,7 +97,6 @@ export class Reporter implements AsyncDisposable {
   constructor(host: AgentContext, info: NodeInfo, incarnation: string, retired?: string) {
     this.#host = host;
     this.#connection = host.connection;
-    this.#rights = new NatsRights(host.connection, host.config.node);
     this.#logger = host.logger;
     this.#labelFaults = checkLabels(host.config.labels ?? {}).faults;
     this.#info = info;
@@ -216,7 +213,6 @@ export class Reporter implements AsyncDisposable {
       ...this.#host.volumes.report(),
       ...this.#leaving?.report(),
       silentStorages: node.silentStorages(),
-      oldNatsRights: this.#rights.areOld(),
       certificateExpiresAtMs: Object.values(expiriesOf(this.#host.config.natsTls)).sort((a, b) => a - b)[0],
     });
     // The lease begins when the report is sent. If it began with the answer, it would end later than the

@@ -1,4 +1,4 @@
-/** Tests how a host fetches an image's layer: through an API, or by itself where it still may. */
+/** Tests how a host fetches an image's layer through an API. */
 
 import { randomBytes } from "node:crypto";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
@@ -54,10 +54,6 @@ test("the API serves a layer in pieces, and reports one that does not exist", as
   spy.unsubscribe();
   expect(new Set(asked)).toEqual(new Set([imageSubject("n1")]));
   await expect(fetched("layer/none")).rejects.toMatchObject({ code: "not-found" });
-});
-
-test("a host reads the store itself when no API answers", async () => {
-  expect((await fetched(OBJECT)).equals(CONTENT)).toBe(true);
 });
 
 test("the API sends answers only to inboxes, not to other subjects", async () => {
