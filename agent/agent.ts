@@ -7,6 +7,7 @@ import { CONTAINERS_CGROUP } from "./runtime/container/paths.ts";
 import type { ExecService } from "./sessions/exec/exec-service.ts";
 import { pruneImages } from "./runtime/image/pruner.ts";
 import { describeNode } from "./supervisor/node/host-info.ts";
+import { migrateDataFolder } from "./migrate/data-folder.ts";
 import { connectToNats } from "./nats/connection.ts";
 import { HostLeaving } from "./leaving/host-leaving.ts";
 import { memoFile } from "./leaving/memo-file.ts";
@@ -26,6 +27,7 @@ import { prefetchImages } from "./runtime/image/prefetch.ts";
 
 export async function runAgent(beginnings: Beginnings): Promise<void> {
   const { config, fence, identity, incarnation, logger, stop } = beginnings;
+  await migrateDataFolder(config, logger, stop.signal);
   await using stack = new AsyncDisposableStack();
   const connection = await connectToNats(config, "agent", logger);
   // Drain first, so that the last messages of the services still go out.

@@ -9,8 +9,8 @@ export interface LearnedCost {
   readonly weights: readonly number[];
   /** Covariance matrix of the weights, row by row. */
   readonly covariance: readonly (readonly number[])[];
-  /** The latest measurements, oldest first. Earlier versions have stored none. */
-  readonly latest?: readonly Measurement[];
+  /** The latest measurements, oldest first. */
+  readonly latest: readonly Measurement[];
 }
 
 interface Measurement {
@@ -47,6 +47,7 @@ export const firstGuess = (prior: Prior): LearnedCost => ({
       (other, column) => (row === column ? deviation ** 2 : 0) + SPEED_DEVIATION ** 2 * weight * other.weight,
     ),
   ),
+  latest: [],
 });
 
 /** The cost for these measures. It is never negative, and never falls when a measure rises. */
@@ -88,7 +89,7 @@ export function learn(
           (row === column && measures[row] !== 0 ? doubt * (prior[row]?.deviation ?? 0) ** 2 : 0),
       ),
     ),
-    latest: [...(cost.latest ?? []), { measures, measured }].slice(-KEPT_MEASUREMENTS),
+    latest: [...cost.latest, { measures, measured }].slice(-KEPT_MEASUREMENTS),
   };
 }
 
@@ -97,7 +98,7 @@ export function learn(
  * measurements, they are lowered until they fit the median one. They are never raised.
  */
 export function usual(cost: LearnedCost): LearnedCost {
-  const shares = (cost.latest ?? [])
+  const shares = cost.latest
     .map(({ measures, measured }) => measured / expectedCost(cost, measures))
     .filter((share) => Number.isFinite(share))
     .toSorted((a, b) => a - b);
@@ -105,29 +106,9 @@ export function usual(cost: LearnedCost): LearnedCost {
   return share < 1 ? { ...cost, weights: cost.weights.map((weight) => weight * share) } : cost;
 }
 
-/**
- * Adds measures that are new since the cost was stored, with the prior's assumptions; the learned weights of
- * the others remain.
- */
-export const withNewMeasures = (cost: LearnedCost, prior: Prior): LearnedCost => {
-  const guess = firstGuess(prior);
-  return {
-    weights: guess.weights.map((weight, index) => cost.weights[index] ?? weight),
-    covariance: prior.map(({ deviation }, row) =>
-      prior.map((_, column) => cost.covariance[row]?.[column] ?? (row === column ? deviation ** 2 : 0)),
-    ),
-    ...(cost.latest && {
-      latest: cost.latest.map((one) => ({
-        ...one,
-        measures: prior.map((_, index) => one.measures[index] ?? 0),
-      })),
-    }),
-  };
-};
-
 /** Whether a value read from a file can be the result of `learn` with this prior. */
 export const isLearnedCost = (value: unknown, prior: Prior): value is LearnedCost => {
-  const { weights, covariance, latest = [] } = (value ?? {}) as Partial<Record<string, unknown>>;
+  const { weights, covariance, latest } = (value ?? {}) as Partial<Record<string, unknown>>;
   const numbers = (list: unknown): list is number[] =>
     Array.isArray(list) && list.length === prior.length && list.every((one) => Number.isFinite(one));
   return (

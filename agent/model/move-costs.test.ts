@@ -155,20 +155,6 @@ test("threads, sockets and descriptors have initial costs, which are corrected b
   }
 });
 
-test.each([4, 7, 8])("costs that an older agent learnt with %i measures are still used", (count) => {
-  const costs = startingCosts();
-  const earlier = ({ weights, covariance }: typeof costs.arrival) => ({
-    weights: [777, ...weights.slice(1, count)],
-    covariance: covariance.slice(0, count).map((line) => line.slice(0, count)),
-  });
-  const read = decodeCosts(
-    JSON.stringify({ ...costs, departure: earlier(costs.departure), arrival: earlier(costs.arrival) }),
-  );
-  expect(arrivalMs({ ...read, hasReceived: true }, { memoryBytes: 0, processes: 1 })).toBe(777);
-  expect(read.departure.weights).toEqual([777, ...costs.departure.weights.slice(1)]);
-  expect(decodeCosts(encodeCosts(read))).toEqual(read);
-});
-
 test("slow rounds of small containers in a drain say nothing about a large one", () => {
   let costs = startingCosts();
   for (let move = 0; move < 30; move += 1) costs = learnScan(costs, 3e6, move % 2 === 0 ? 20 : 200);

@@ -8,7 +8,6 @@ import {
   type LearnedCost,
   type Prior,
   usual,
-  withNewMeasures,
 } from "./learned-cost.ts";
 
 /** The length of a blackout depends on these sizes of the container. */
@@ -110,8 +109,6 @@ const ARRIVAL_PRIOR: Prior = [
   { weight: 10, deviation: 15 }, // the agent's first time
   { weight: 15, deviation: 15 }, // each volume
 ];
-/** Numbers of measures in costs that earlier versions have stored. Later measures were added at the end. */
-const EARLIER_MEASURES = [4, 7, 8, 9, 10, 11];
 /** Milliseconds for a round over memory that has not changed. */
 const SCAN_PRIOR: Prior = [
   { weight: 5, deviation: 20 },
@@ -128,6 +125,15 @@ const FILES_PRIOR: Prior = [
 ];
 /** Milliseconds that a move takes before its first byte and after its last one. */
 const OVERHEAD_PRIOR: Prior = [{ weight: 700, deviation: 500 }];
+
+/** The learned costs that a host stores, each with its prior. */
+export const PRIORS = {
+  departure: DEPARTURE_PRIOR,
+  arrival: ARRIVAL_PRIOR,
+  scan: SCAN_PRIOR,
+  files: FILES_PRIOR,
+  overhead: OVERHEAD_PRIOR,
+} as const;
 
 /** Assumed rate of memory through hashing, compression and one NATS server, until it has been measured. */
 const UNMEASURED_BYTES_PER_SECOND = 200e6;
@@ -315,7 +321,7 @@ export function learnRate(costs: MoveCosts, peer: string, bytesPerSecond: number
 export const encodeCosts = ({ departure, arrival, scan, files, overhead, peers }: MoveCosts): string =>
   JSON.stringify({ departure, arrival, scan, files, overhead, peers });
 
-/** Reads stored costs. Parts that are damaged or of an unknown version start anew from their priors. */
+/** Reads stored costs. Parts that are damaged start anew from their priors. */
 export function decodeCosts(text: string): MoveCosts {
   let parsed: Partial<Record<keyof MoveCosts, unknown>>;
   try {
@@ -323,21 +329,18 @@ export function decodeCosts(text: string): MoveCosts {
   } catch {
     return startingCosts();
   }
-  const kept = (key: "departure" | "arrival" | "scan" | "files" | "overhead", prior: Prior): LearnedCost => {
+  const kept = (key: keyof typeof PRIORS): LearnedCost => {
     const value = parsed[key];
-    if (isLearnedCost(value, prior)) return value;
-    for (const count of EARLIER_MEASURES)
-      if (isLearnedCost(value, prior.slice(0, count))) return withNewMeasures(value, prior);
-    return firstGuess(prior);
+    return isLearnedCost(value, PRIORS[key]) ? value : firstGuess(PRIORS[key]);
   };
   const peers = Array.isArray(parsed.peers) ? (parsed.peers as unknown[]) : [];
   return {
     ...startingCosts(),
-    departure: kept("departure", DEPARTURE_PRIOR),
-    arrival: kept("arrival", ARRIVAL_PRIOR),
-    scan: kept("scan", SCAN_PRIOR),
-    files: kept("files", FILES_PRIOR),
-    overhead: kept("overhead", OVERHEAD_PRIOR),
+    departure: kept("departure"),
+    arrival: kept("arrival"),
+    scan: kept("scan"),
+    files: kept("files"),
+    overhead: kept("overhead"),
     peers: peers.filter(isPeer).slice(-MAX_PEERS),
   };
 }

@@ -21,10 +21,7 @@ export interface ContainerRecord {
   readonly addresses?: Addresses | undefined;
   readonly restartGeneration: number;
   readonly restarts: number;
-  /**
-   * Quick restarts in a row, which determine the delay before the next one. Undefined in records of older
-   * agents, meaning none.
-   */
+  /** Quick restarts in a row, which determine the delay before the next one. Undefined means none. */
   readonly recentRestarts?: number;
   /** Undefined means that the container has no health check, or has not been checked yet. */
   readonly health?: HealthState;
@@ -178,6 +175,7 @@ export function encodeRecord(record: ContainerRecord): string {
   });
 }
 
+/** The version of the data folder vouches for the shape; see agent/migrate. */
 export function decodeRecord(text: string): ContainerRecord {
   const parsed = JSON.parse(text) as ContainerRecord;
   return { ...parsed, spec: ContainerSpec.fromJSON(parsed.spec), image: Image.fromJSON(parsed.image) };

@@ -3,7 +3,7 @@
 export interface VolumeNotes {
   readonly name: string;
   readonly generation: number;
-  /** Kept copies and a restored control plane read these three fields. Earlier versions did not write them. */
+  /** Kept copies and a restored control plane read these three fields. They are absent until `tidyVolume` has run. */
   readonly sizeBytes?: number;
   readonly copies?: number;
   readonly project?: string;

@@ -12,7 +12,7 @@ import { unmountBelow } from "../../agent/native/remove-tree.ts";
 import { missing } from "./spoken/missing.ts";
 import { storedFolder, unpack } from "./stored/archive.ts";
 import { contextsOf } from "./stored/contexts.ts";
-import { clusterOf, hostOf, stateOf } from "./stored/host.ts";
+import { clusterOf, hostOf, migrateHost, stateOf } from "./stored/host.ts";
 import { ingressOf } from "./stored/ingress.ts";
 import {
   backupsOf,
@@ -66,6 +66,13 @@ async function unpacked(release: Release, name: string): Promise<string> {
   return folder;
 }
 
+/** Returns a new folder with a release's host, as today's agent leaves it before it adopts the containers. */
+async function migratedHost(release: Release): Promise<string> {
+  const folder = await unpacked(release, "host");
+  await migrateHost(REPOSITORY, folder);
+  return folder;
+}
+
 const recorded = async <T = unknown>(release: Release, name: string): Promise<T> =>
   parse(await readFile(join(storedFolder(release), name), "utf8")) as T;
 const asJson = (value: object): unknown => JSON.parse(JSON.stringify(value));
@@ -112,7 +119,7 @@ describe.for(RELEASES)("$name", (release) => {
 
   test("a host's containers, files, checkpoints and keys are found", SLOW, async () => {
     const state = await stateOf(REPOSITORY, await unpacked(release, "log"));
-    const found = asJson(await hostOf(REPOSITORY, await unpacked(release, "host"), state)) as {
+    const found = asJson(await hostOf(REPOSITORY, await migratedHost(release), state)) as {
       streamKey: string;
     };
     expect(missing(await recorded(release, "host.yaml"), found)).toEqual([]);
@@ -125,12 +132,7 @@ describe.for(SINCE_V2)("$name", (release) => {
   test("volumes and their replicas have their files and snapshots", SLOW, async () => {
     const state = await stateOf(REPOSITORY, await unpacked(release, "log"));
     const found = {
-      volumes: await volumesOf(
-        REPOSITORY,
-        join(await unpacked(release, "host"), "data/volumes"),
-        "n1",
-        state,
-      ),
+      volumes: await volumesOf(REPOSITORY, join(await migratedHost(release), "data/volumes"), "n1", state),
       replicas: await volumesOf(REPOSITORY, await unpacked(release, "replicas"), "n2", state),
     };
     expect(missing(await recorded(release, "volumes.yaml"), asJson(found))).toEqual([]);
@@ -162,7 +164,7 @@ describe.for(SINCE_V2)("$name", (release) => {
 describe.for(releasesSince("v3"))("$name", (release) => {
   test("a sleeper's memory and dump open with the key that the scheduler derives", SLOW, async () => {
     const cluster = await clusterOf(REPOSITORY, await unpacked(release, "log"));
-    const found = await sleepersOf(REPOSITORY, await unpacked(release, "host"), cluster);
+    const found = await sleepersOf(REPOSITORY, await migratedHost(release), cluster);
     expect(found).toHaveProperty("sleeper");
     expect(missing(await recorded(release, "sleepers.yaml"), asJson(found))).toEqual([]);
   });

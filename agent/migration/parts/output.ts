@@ -44,11 +44,11 @@ export class Output implements Part {
   }
 
   async sendLast({ inTurn }: Frozen): Promise<Described> {
-    const { host, running, runtime } = this.#copy;
+    const { host, runtime } = this.#copy;
     // The frozen container writes no more, so this collects everything, also the beginnings of unfinished lines.
     const { partial } = await host.shim.detach(runtime.id);
     const logStartOffset = await inTurn(() => this.copy());
-    const { stdout: stdoutPipe, stderr: stderrPipe } = runtime.outputNames(running.init);
+    const { stdout: stdoutPipe, stderr: stderrPipe } = runtime.outputNames();
     return {
       stdoutPipe,
       stderrPipe,

@@ -18,7 +18,7 @@ test("a container's output pipes are found when its first process has closed the
   });
   const file = join(folder, "output.json");
   writeOutputNames(file, [readOut, readErr]);
-  const names = readOutputNames(file, 0);
+  const names = readOutputNames(file);
   expect(names.stdout).toMatch(/^pipe:\[\d+\]$/);
   expect(names.stderr).not.toBe(names.stdout);
 

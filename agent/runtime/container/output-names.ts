@@ -26,21 +26,9 @@ export function writeOutputNames(file: string, [stdout, stderr]: readonly [numbe
   replaceFileSync(file, JSON.stringify(names), "unsynced");
 }
 
-/**
- * Reads the saved names. Containers that an older version started have no such file: the names are then taken
- * from the descriptors of their first process.
- */
-export function readOutputNames(file: string, initPid: number): OutputNames {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as OutputNames;
-  } catch {
-    const pipe = (descriptor: number): string => {
-      const target = readLink(`/proc/${initPid}/fd/${descriptor}`);
-      return target.startsWith("pipe:") ? target : "";
-    };
-    return { stdout: pipe(1), stderr: pipe(2) };
-  }
-}
+/** The names are saved before a container runs, so a missing file is an error too. */
+export const readOutputNames = (file: string): OutputNames =>
+  JSON.parse(readFileSync(file, "utf8")) as OutputNames;
 
 /** Returns a path below /proc that opens the pipe through a process that has it open, or "" when none has. */
 export function findPipe(name: string, usual: string, pids: Iterable<number>): string {

@@ -486,13 +486,13 @@ export class ContainerRuntime {
   #findOutput(init: InitProcess, descriptor: 1 | 2): string {
     const spare = this.#spareReaders[descriptor - 1];
     if (spare !== undefined) return `/proc/${process.pid}/fd/${spare}`;
-    const name = this.outputNames(init)[descriptor === 1 ? "stdout" : "stderr"];
+    const name = this.outputNames()[descriptor === 1 ? "stdout" : "stderr"];
     return findPipe(name, `/proc/${init.pid}/fd/${descriptor}`, this.cgroup.processes());
   }
 
   /** Returns the names of the pipes that carry the container's output, whichever of its processes have them open. */
-  outputNames(init: InitProcess): OutputNames {
-    return readOutputNames(this.paths.outputNames, init.pid);
+  outputNames(): OutputNames {
+    return readOutputNames(this.paths.outputNames);
   }
 
   async #attach(

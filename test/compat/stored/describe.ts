@@ -10,7 +10,7 @@ import { stringify } from "yaml";
 import { checkOut, NEWEST } from "../tree.ts";
 import { storedFolder, unpack } from "./archive.ts";
 import { contextsOf } from "./contexts.ts";
-import { clusterOf, hostOf } from "./host.ts";
+import { clusterOf, hostOf, migrateHost } from "./host.ts";
 import { ingressOf } from "./ingress.ts";
 import { backupsOf, restoreCluster, secretsOf, settingsOf, USES, usesOf } from "./outside.ts";
 import { answersOf, QUESTIONS, steady, switchedOffMs } from "./questions.ts";
@@ -28,6 +28,7 @@ export async function describe(tree: string): Promise<void> {
     );
   for (const name of ["host", "replicas", "outside", "log", "snapshots"])
     await unpack(NEWEST, name, folder(name));
+  await migrateHost(tree, folder("host"));
   const outside = folder("outside");
   const cluster = await clusterOf(tree, folder("log"));
   const { state } = cluster;

@@ -6,6 +6,7 @@ import { cp, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NatsConnection } from "@nats-io/transport-node";
+import type { AgentConfig } from "../../../agent/config.ts";
 import { HeldMemory } from "../../../agent/migration/held-memory/held-memory.ts";
 import { unmountBelow } from "../../../agent/native/remove-tree.ts";
 import { portrait } from "../../../agent/runtime/layer/testing/tree.ts";
@@ -51,6 +52,16 @@ export async function clusterOf(tree: string, store: string): Promise<Cluster> {
 
 export const stateOf = async (tree: string, store: string): Promise<Cluster["state"]> =>
   (await clusterOf(tree, store)).state;
+
+/** Migrates a host's folders as the tree's agent does when it starts. Trees up to 0.4 have no migrations. */
+export async function migrateHost(tree: string, folder: string): Promise<void> {
+  type Migrate = typeof import("../../../agent/migrate/data-folder.ts");
+  const path = "agent/migrate/data-folder.ts";
+  if (!existsSync(join(tree, path))) return;
+  const { migrateDataFolder } = await importFrom<Migrate>(tree, path);
+  const config = { stateDir: join(folder, "state"), dataDir: join(folder, "data") } as AgentConfig;
+  await migrateDataFolder(config, silent, signal);
+}
 
 /**
  * Describes a host.
