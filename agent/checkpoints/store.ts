@@ -202,7 +202,7 @@ export class CheckpointStore implements AsyncDisposable {
           signal,
           idleTimeoutMs: attempt === 1 ? SOURCE_SILENT_MS : SOURCE_AGAIN_MS,
         });
-        // The loop ends without an error only if the digest over all chunks is right.
+        // The loop ends without an error only if all chunks have arrived.
         for await (const chunk of receiver.chunks()) {
           writeFileSync(descriptor, chunk);
           sizeBytes += chunk.byteLength;

@@ -26,7 +26,7 @@ export const snapshotErrand =
       writePieces: async (_kind, tar) =>
         (await applyLayer(folder, whileRoom(tar, folder, NO_ROOM), { signal })).bytes,
     };
-    using copy = new TreeCopy({ name: "", folder: upper, place: "" }, sink, { logger, takesBatches: true });
+    using copy = new TreeCopy({ name: "", folder: upper, place: "" }, sink, { logger, makesBatches: true });
     await copy.sendAll(await findWriters(processes()), signal);
     await freeze();
     await copy.sendChange(await findWriters(processes()), signal);

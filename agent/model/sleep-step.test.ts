@@ -118,7 +118,7 @@ const SHARING = { spec: ContainerSpec.fromPartial({ volumes: [{ name: "v", path:
 
 test.each<[Orders, Partial<ContainerRecord>, onRequest: RegExp, atShutdown: RegExp]>([
   [{}, {}, /^$/, /^$/],
-  [{ sleep: undefined }, {}, /earlier version/, /earlier version/],
+  [{ sleep: undefined }, {}, /not sent the key/, /not sent the key/],
   [{ epoch: 2 }, {}, /not on this host/, /not on this host/],
   [{ role: Role.SOURCE, migration: {} }, {}, /moved/, /^$/],
   [{ role: Role.SOURCE, migration: { switched: true } }, {}, /moved/, /moved/],

@@ -95,7 +95,7 @@ export function whyNoSleep(
   if (desired === undefined || record === undefined || record.epoch !== desired.epoch)
     return "it is not on this host";
   if (desired.sleep === undefined)
-    return "a scheduler of an earlier version is in the cluster; upgrade it first";
+    return "the leader has not sent the key for its saved memory yet; try again";
   // The leader may be gone at a shutdown, and then nobody calls a failed move off.
   const mayStay =
     cause === SleepCause.SHUTDOWN && desired.role === Role.SOURCE && desired.migration?.switched !== true;

@@ -42,10 +42,7 @@ export interface AttachRequest {
   /** Paths that open the read ends of the pipes, such as /proc/PID/fd/N; "" means that there is none. */
   readonly stdout: string;
   readonly stderr: string;
-  /**
-   * How much of the log is kept, in bytes. Absent means the default (log-store.ts). Earlier shims ignore this
-   * field.
-   */
+  /** How much of the log is kept, in bytes. Absent means the default (log-store.ts). */
   readonly logBytes?: number;
   /**
    * The answer of `detach`. If it is absent, the shim uses what it remembers of its own last detach of this

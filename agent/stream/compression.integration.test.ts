@@ -52,14 +52,14 @@ function roundTrips(count: number): (raw: Buffer, surroundings: Surroundings) =>
   return async (raw, surroundings) => {
     const buffer = Buffer.alloc(BUFFER_BYTES, 0xff);
     raw.copy(buffer, CONTENT_OFFSET);
-    const fields = { checksum: 2n ** 64n - 1n, rawLength: raw.byteLength, digest: KEY, last: true };
+    const fields = { rawLength: raw.byteLength, last: true };
     const message = readSealed(await maker.make(buffer, fields, surroundings))!;
     const sealed = Buffer.from(message.bytes);
     const content = new Opener(KEY).open(message)!;
     expect(sealed.equals(new Sealer(KEY).seal(SealedKind.chunk, message.number, content))).toBe(true);
     const frame = decodeChunk(content);
     if (frame.kind !== "data") throw new Error("this is no data");
-    expect(frame.data).toMatchObject({ checksum: fields.checksum, rawLength: raw.byteLength });
+    expect(frame.data).toMatchObject(fields);
     expect(raw.equals(await unpackChunk(frame.data, Buffer.alloc(raw.byteLength, 0xff), threads, true))).toBe(
       true,
     );

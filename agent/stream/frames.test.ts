@@ -18,23 +18,20 @@ const frameOf = (head: Omit<DataChunk, "payload">, payload: Uint8Array): Uint8Ar
 
 const chunk = fc
   .record({
-    checksum: fc.option(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), { nil: undefined }),
     payload: fc.uint8Array({ maxLength: 300 }),
     last: fc.boolean(),
   })
   .map(({ last, ...rest }) => ({
     head: {
-      checksum: rest.checksum,
       encoding: Encoding.STORED,
       rawLength: rest.payload.byteLength,
-      digest: last ? new Uint8Array(32).fill(7) : undefined,
       last,
       zeroMap: undefined,
     },
     payload: rest.payload,
   }));
 
-test("a data chunk is decoded as it was encoded, including all 64 bits of its checksum", () => {
+test("a data chunk is decoded as it was encoded", () => {
   fc.assert(
     fc.property(chunk, ({ head, payload }) => {
       const decoded = decodeChunk(frameOf(head, payload));
@@ -46,14 +43,12 @@ test("a data chunk is decoded as it was encoded, including all 64 bits of its ch
 test("a data chunk is encoded as a Chunk of stream.proto", () => {
   const payload = Uint8Array.of(1, 2, 3);
   const head = {
-    checksum: 77n,
     encoding: Encoding.STORED,
     rawLength: 3,
-    digest: undefined,
     last: false,
     zeroMap: undefined,
   };
-  const expected = { checksum: 77, encoding: Encoding.STORED, rawLength: 3, last: false };
+  const expected = { encoding: Encoding.STORED, rawLength: 3, last: false };
   expect(Chunk.decode(frameOf(head, payload))).toMatchObject({
     ...expected,
     payload: Buffer.from(payload),
@@ -61,6 +56,14 @@ test("a data chunk is encoded as a Chunk of stream.proto", () => {
   expect(
     decodeChunk(Chunk.encode(Chunk.fromPartial({ ...expected, payload: Buffer.from(payload) })).finish()),
   ).toEqual({ kind: "data", data: { ...head, payload } });
+});
+
+test("only the last chunk has a digest, the one that a receiver of 0.4 expects without checksums", () => {
+  const head = { encoding: Encoding.ZERO, rawLength: 1, zeroMap: undefined };
+  const digestOf = (last: boolean): string =>
+    Buffer.from(Chunk.decode(frameOf({ ...head, last }, Uint8Array.of())).digest).toString("hex");
+  expect(digestOf(false)).toBe("");
+  expect(digestOf(true)).toBe("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
 });
 
 test("a probe, an abort and a farewell are decoded as they were encoded", () => {
@@ -99,9 +102,6 @@ test.each([
   ["an offer of no port", { directPort: 65_536, directTicket: Buffer.alloc(32) }],
   ["zeros with a payload", { encoding: Encoding.ZERO, rawLength: 1, payload: Buffer.alloc(1) }],
   ["zeros beyond 1 MiB", { encoding: Encoding.ZERO, rawLength: MAX_CHUNK_BYTES + 1 }],
-  ["a digest before the end", { encoding: Encoding.ZERO, rawLength: 1, digest: Buffer.alloc(32) }],
-  ["an end without a digest", { encoding: Encoding.ZERO, rawLength: 1, last: true }],
-  ["a short digest", { encoding: Encoding.ZERO, rawLength: 1, last: true, digest: Buffer.alloc(31) }],
   ["a payload beyond 1 MiB", { encoding: Encoding.ZSTD, payload: Buffer.alloc(MAX_CHUNK_BYTES + 1) }],
 ])("a malformed chunk is refused: %s", (_, fields) => {
   expect(() => decodeChunk(Chunk.encode(Chunk.fromPartial(fields)).finish())).toThrow(GodwitError);

@@ -1,12 +1,13 @@
 /**
  * Encodes and decodes the bytes of a Chunk (proto/godwit/v1/stream.proto). The generated codec is not used:
- * it copies every payload twice and turns the 64-bit checksum into a number, which loses its low bits.
+ * it copies every payload twice.
  */
 
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 
 import { GodwitError } from "../../shared/error.ts";
 import { Encoding, encodingFromJSON } from "../../proto/gen/godwit/v1/stream.ts";
+import { EMPTY_DIGEST } from "./previous-release.ts";
 import { restLength, zeroMapBytes } from "./zero-blocks.ts";
 
 /**
@@ -45,14 +46,10 @@ export interface DirectOffer {
 export const TICKET_BYTES = 32;
 
 export interface DataChunk {
-  /** xxHash64 of the decoded payload; see checksums.ts. */
-  readonly checksum: bigint | undefined;
   readonly encoding: Encoding;
   readonly rawLength: number;
   /** Shares memory with the frame that it was decoded from. */
   readonly payload: Uint8Array;
-  /** SHA-256 over the checksums of all chunks; only on the last chunk. */
-  readonly digest: Uint8Array | undefined;
   readonly last: boolean;
   /** Marks the blocks of zeros that the payload leaves out; see zero-blocks.ts. */
   readonly zeroMap: Uint8Array | undefined;
@@ -65,18 +62,16 @@ export const MAX_CHUNK_BYTES = 1024 * 1024;
 /** Upper limit for all fields of a chunk but its payload. */
 export const FRAME_HEAD_BYTES = 192;
 const MAX_REASON_BYTES = 1024;
-const DIGEST_BYTES = 32;
 const EMPTY = new Uint8Array(0);
 /** A new writer for each frame would cost more than the encoding. */
 const writer = new BinaryWriter();
 
-export type ChunkFields = Pick<DataChunk, "checksum" | "digest" | "last" | "rawLength">;
+export type ChunkFields = Pick<DataChunk, "last" | "rawLength">;
 
 /** Encodes the fields that do not depend on the encoding. agent/c/bulk/chunk.c adds the others. */
-export function encodeChunkFields({ checksum, digest, last, rawLength }: ChunkFields): Uint8Array {
-  if (checksum !== undefined) writer.uint32(17).fixed64(checksum);
+export function encodeChunkFields({ last, rawLength }: ChunkFields): Uint8Array {
   writer.uint32(32).uint32(rawLength);
-  if (digest !== undefined) writer.uint32(50).bytes(digest);
+  if (last) writer.uint32(50).bytes(EMPTY_DIGEST);
   if (last) writer.uint32(56).bool(true);
   return writer.finish();
 }
@@ -105,11 +100,9 @@ const corrupt = (what: string, cause?: unknown): GodwitError =>
 /** @throws GodwitError `corrupt` for anything that is not a well-formed frame within bounds */
 export function decodeChunk(bytes: Uint8Array): Frame {
   let sequence = 0;
-  let checksum: bigint | undefined;
   let encoding: Encoding = Encoding.UNSPECIFIED;
   let rawLength = 0;
   let payload: Uint8Array = EMPTY;
-  let digest: Uint8Array | undefined;
   let last = false;
   let farewell = false;
   let urgent = false;
@@ -123,11 +116,9 @@ export function decodeChunk(bytes: Uint8Array): Frame {
     while (reader.pos < reader.len) {
       const [field, wireType] = reader.tag();
       if (field === 1 && wireType === WireType.Varint) sequence = Number(reader.uint64());
-      else if (field === 2 && wireType === WireType.Bit64) checksum = BigInt(reader.fixed64());
       else if (field === 3 && wireType === WireType.Varint) encoding = encodingFromJSON(reader.int32());
       else if (field === 4 && wireType === WireType.Varint) rawLength = reader.uint32();
       else if (field === 5 && wireType === WireType.LengthDelimited) payload = reader.bytes();
-      else if (field === 6 && wireType === WireType.LengthDelimited) digest = reader.bytes();
       else if (field === 7 && wireType === WireType.Varint) last = reader.bool();
       else if (field === 8 && wireType === WireType.LengthDelimited) zeroMap = reader.bytes();
       else if (field === 9 && wireType === WireType.Varint) farewell = reader.bool();
@@ -167,9 +158,5 @@ export function decodeChunk(bytes: Uint8Array): Frame {
   )
     throw corrupt("a stored chunk is cut short");
   if (encoding === Encoding.ZERO && payload.byteLength !== 0) throw corrupt("a zero chunk has a payload");
-  if (last !== (digest !== undefined))
-    throw corrupt("the last chunk must have a digest, and no other chunk may");
-  if (digest !== undefined && digest.byteLength !== DIGEST_BYTES)
-    throw corrupt("the digest is not a SHA-256 digest");
-  return { kind: "data", data: { checksum, encoding, rawLength, payload, digest, last, zeroMap } };
+  return { kind: "data", data: { encoding, rawLength, payload, last, zeroMap } };
 }

@@ -37,7 +37,7 @@ export class ReceiverWindow {
     return this.#expected;
   }
 
-  /** Number of chunks accepted and not yet consumed. Consuming the last one confirms that the digest was right. */
+  /** Number of chunks accepted and not yet consumed. Consuming the last one completes the stream. */
   get waiting(): number {
     return this.#expected - this.#consumed;
   }

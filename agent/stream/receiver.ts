@@ -3,12 +3,12 @@
 import { GodwitError } from "../../shared/error.ts";
 import { Credit, Encoding } from "../../proto/gen/godwit/v1/stream.ts";
 import { BULK_THREADS, type BulkThreads, WORTH_A_THREAD_BYTES } from "../native/bulk-threads.ts";
-import { Checksums } from "./checksums.ts";
 import { systemClock, tickPeriodMs, type Clock } from "./clock.ts";
 import { isPlain, unpackChunk } from "./compression.ts";
 import { decodeChunk, type DataChunk, type Frame, type Probe } from "./frames.ts";
 import type { StreamEnds } from "./handshake.ts";
 import { InOrder } from "./in-order.ts";
+import { CREDIT_FLAGS } from "./previous-release.ts";
 import { ReceiverWindow } from "./receiver-window.ts";
 import { type Opener, SealedKind, type SealedMessage } from "./sealing.ts";
 import { SecureLink } from "./secure-link.ts";
@@ -17,10 +17,7 @@ import type { StreamHost } from "./stream-host.ts";
 import type { WindowShare } from "./window-shares.ts";
 import { LEAST_CHUNKS } from "./window-size.ts";
 
-export interface ReceiverOptions extends Omit<
-  Abilities,
-  "takesBatches" | "takesCachedFiles" | "takesConnections" | "takesEarlyFiles"
-> {
+export interface ReceiverOptions extends Omit<Abilities, "takesConnections"> {
   readonly streams: StreamHost;
   readonly ends: StreamEnds;
   readonly signal: AbortSignal;
@@ -54,16 +51,15 @@ export interface ImageReceiver extends AsyncDisposable {
  * Opens the target's end of the stream. The sender may be there already, or come later.
  *
  * `chunks` throws GodwitError: `unavailable` if the sender stays silent or NATS goes away for good, `refused` if only
- * unauthenticated peers answer, `cancelled` if the signal fires or the sender gives up, `corrupt` if the digest is
- * wrong.
+ * unauthenticated peers answer, `cancelled` if the signal fires or the sender gives up, `corrupt` if a chunk is
+ * malformed.
  *
  * Disposing before the end tells the sender to give up. After the end, the receiver goes on answering a sender that has
  * missed the completion, until that sender says farewell or has been silent for the idle timeout.
  */
 export async function openReceiver(options: ReceiverOptions): Promise<ImageReceiver> {
-  const checksums = await Checksums.begin();
   options.signal.throwIfAborted();
-  return new StreamReceiver(options, checksums);
+  return new StreamReceiver(options);
 }
 
 interface AcceptedChunk {
@@ -75,7 +71,6 @@ interface AcceptedChunk {
 class StreamReceiver implements ImageReceiver {
   readonly #host: StreamHost;
   readonly #link: SecureLink;
-  readonly #checksums: Checksums;
   readonly #window = new ReceiverWindow(LEAST_CHUNKS);
   readonly #share: WindowShare;
   readonly #threads: BulkThreads;
@@ -99,10 +94,9 @@ class StreamReceiver implements ImageReceiver {
   #heardAtMs: number;
   #arrival = Promise.withResolvers<void>();
 
-  constructor(options: ReceiverOptions, checksums: Checksums) {
+  constructor(options: ReceiverOptions) {
     this.#host = options.streams;
     this.#isPreparing = options.isPreparing === true;
-    this.#checksums = checksums;
     this.#share = this.#held.use(this.#host.windows.receiving.join());
     this.#threads = options.threads ?? BULK_THREADS;
     this.#clock = options.clock ?? systemClock;
@@ -257,17 +251,6 @@ class StreamReceiver implements ImageReceiver {
     let content: Uint8Array;
     try {
       content = isPlain(chunk) ? chunk.payload : await (unpacked ?? this.#unpack(chunk, false));
-      if (chunk.checksum !== undefined && this.#checksums.add(content) !== chunk.checksum)
-        throw new GodwitError(
-          "corrupt",
-          "a chunk of the migration stream has a wrong checksum; try the move again",
-        );
-      if (chunk.digest !== undefined && !this.#checksums.digest().equals(chunk.digest)) {
-        throw new GodwitError(
-          "corrupt",
-          "the migration stream arrived with a wrong digest; try the move again",
-        );
-      }
     } catch (error) {
       // The chunk is what the sender sent, so a resend would not help.
       throw this.#fail(error);
@@ -286,9 +269,7 @@ class StreamReceiver implements ImageReceiver {
     const figures = {
       ...this.#window.credit(),
       ...this.#offers,
-      needsNoChecksums: true,
-      takesBatches: true,
-      takesCachedFiles: true,
+      ...CREDIT_FLAGS,
       takesConnections: true,
       isPreparing: this.#isPreparing || undefined,
       giveWay,

@@ -119,7 +119,7 @@ class ByteSource {
 
 /**
  * Reads records up to the END record, which must be the last bytes of the stream. It then waits for the end
- * of the stream itself, where the digest over everything is checked.
+ * of the stream itself, which shows that nothing is missing.
  * @throws GodwitError `corrupt` for anything malformed or cut short
  */
 export async function* readRecords(

@@ -96,7 +96,7 @@ export class SenderWindow<T> {
     return this.#acknowledged;
   }
 
-  /** True once the receiver has confirmed that it took in the last chunk and that the digest was right. */
+  /** True once the receiver has confirmed that it took in the last chunk. */
   get complete(): boolean {
     return this.#complete;
   }

@@ -5,7 +5,6 @@ import { setImmediate } from "node:timers/promises";
 import { GodwitError } from "../../shared/error.ts";
 import { Credit } from "../../proto/gen/godwit/v1/stream.ts";
 import { BULK_THREADS, type BulkThreads } from "../native/bulk-threads.ts";
-import { Checksums } from "./checksums.ts";
 import { BUFFER_BYTES, CONTENT_OFFSET, OVERHEAD_BYTES } from "./chunk-buffers.ts";
 import { systemClock, tickPeriodMs, type Clock } from "./clock.ts";
 import { ChunkMaker } from "./compression.ts";
@@ -50,7 +49,12 @@ export interface SenderOptions {
 }
 
 /** The capabilities that the receiver has announced; stream.proto explains each. A missing field means unsupported. */
-export type Abilities = Partial<Pick<Credit, "offersPages" | Extract<keyof Credit, `takes${string}`>>>;
+export type Abilities = Partial<
+  Pick<
+    Credit,
+    "offersPages" | "takesArchive" | "takesConnections" | "takesCrowd" | "takesInherited" | "takesSegments"
+  >
+>;
 
 export interface ImageSender extends AsyncDisposable {
   /**
@@ -67,7 +71,7 @@ export interface ImageSender extends AsyncDisposable {
   drain(): Promise<void>;
   /** Resolves when the target of a move has its image, and can take more than files. Returns whether it had to wait. */
   untilPrepared?(): Promise<boolean>;
-  /** Sends the digest, and resolves when the receiver has taken everything in and confirmed the digest. */
+  /** Sends the last chunk, and resolves when the receiver has confirmed that it has taken everything in. */
   finish(): Promise<void>;
   /**
    * Call this when the container is frozen. From then on chunks are optimised for latency, not size. No rate limit
@@ -107,9 +111,8 @@ interface HeldFrame {
  * `refused` if only others answer in its name, `cancelled` if the signal fires or the receiver gives up.
  */
 export async function openSender(options: SenderOptions): Promise<LinkedSender> {
-  const checksums = await Checksums.begin();
   options.signal.throwIfAborted();
-  const sender = new StreamSender(options, checksums);
+  const sender = new StreamSender(options);
   await sender.open();
   return sender;
 }
@@ -117,7 +120,6 @@ export async function openSender(options: SenderOptions): Promise<LinkedSender> 
 class StreamSender implements LinkedSender {
   readonly #host: StreamHost;
   readonly #link: SecureLink;
-  readonly #checksums: Checksums;
   readonly #window: SenderWindow<HeldFrame>;
   readonly #share: WindowShare;
   readonly #clock: Clock;
@@ -165,7 +167,7 @@ class StreamSender implements LinkedSender {
   #progress = Promise.withResolvers<void>();
   rawBytes = 0;
 
-  constructor(options: SenderOptions, checksums: Checksums) {
+  constructor(options: SenderOptions) {
     const { bytesPerSecond = 0, streams, threads = BULK_THREADS } = options;
     // The server refuses messages above max_payload; its default of 1 MiB leaves room.
     const maxPayloadBytes = streams.maxPayloadBytes ?? BUFFER_BYTES;
@@ -180,7 +182,6 @@ class StreamSender implements LinkedSender {
         `nats-server accepts messages of at most ${maxPayloadBytes} bytes: raise max_payload in its configuration`,
       );
     this.#host = streams;
-    this.#checksums = checksums;
     this.#window = new SenderWindow(options.leastChunks ?? LEAST_CHUNKS);
     this.#rate = new LinkRate(bytesPerSecond);
     this.#pace = new Pace(bytesPerSecond);
@@ -338,10 +339,8 @@ class StreamSender implements LinkedSender {
       this.#pendingBytes,
     ];
     [this.#pending, this.#pendingBytes] = [undefined, 0];
-    const content = buffer.subarray(CONTENT_OFFSET, CONTENT_OFFSET + rawLength);
-    const checksum = this.#said?.needsNoChecksums === true ? undefined : this.#checksums.add(content);
     const last = why === "last";
-    const fields = { checksum, rawLength, last, digest: last ? this.#checksums.digest() : undefined };
+    const fields = { rawLength, last };
     const made = this.#maker.make(buffer, fields, {
       linkMsPerByte: this.#rate.msPerByte,
       backlogBytes: this.#rate.backlogBytes(this.roundTripMs),

@@ -112,7 +112,7 @@ export class Replication implements Disposable {
   async #receive({ group: ids, node, session: name, volumeId: id }: SnapshotQuestion): Promise<Group> {
     const group = this.#groupLedBy(this.#host.volumes.find({ id }, VolumeRole.REPLICA, VolumeRole.ARRIVING));
     // After a move, the new node may ask before this host has the new orders. Refuse, or it would wait for a stream.
-    const isPeer = node === "" || node === group?.[0].order.peerNode;
+    const isPeer = node === group?.[0].order.peerNode;
     if (!isId(name) || !isPeer || group?.[0].order.group.join() !== ids.join())
       throw new GodwitError("refused", "no such replication is ordered");
     void this.#endThoseOf(group);

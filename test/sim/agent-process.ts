@@ -133,7 +133,6 @@ const hostOf = (
     },
     checkpoints: new SimCheckpoints(machine, changed),
     kept: {
-      isOn: true,
       keep: ({ containerId }: { containerId: string }) => {
         context().kernel.keepFiles(machine, containerId);
         return done();
@@ -163,7 +162,6 @@ const hostOf = (
       follow: done,
       reopen: done,
       confirmRules: done,
-      expectDirectory: () => undefined,
       report: () => ({}),
     },
     costs: { learn: () => undefined, distances: { reported: () => undefined } },

@@ -7,7 +7,7 @@ import { innerId, listFolder } from "../../../shared/linux/proc.ts";
 import { affinityOf, setAffinityOf, setIoPriorityOf } from "../../native/scheduling.ts";
 import { cpusHere, type ProcessSettings, settingsFile, type ThreadSettings } from "./settings.ts";
 
-/** Reads the settings that came with a dump. There are none from a host with an older version of Godwit. */
+/** Reads the settings that came with a dump. A stored dump may have none. */
 export function settingsIn(imagesDir: string): readonly ProcessSettings[] {
   return JSON.parse(readIfExists(settingsFile(imagesDir)) ?? "[]") as readonly ProcessSettings[];
 }

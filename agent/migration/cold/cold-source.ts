@@ -61,7 +61,7 @@ export async function copyStopped(inputs: Omit<OutgoingMove, "sampler">): Promis
     const files = undo.use(
       new TreeCopy({ name: "", folder: runtime.paths.upper, place: "" }, writer, {
         logger: host.logger,
-        takesBatches: sender.peer.takesBatches,
+        makesBatches: true,
       }),
     );
     const volumes = undo.use(await OutgoingVolumes.open(inputs, sender, signal));

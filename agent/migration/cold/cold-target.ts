@@ -36,7 +36,7 @@ export async function receiveStopped(
     needsImage();
     return host.images.ensure(record.image, untilOver);
   });
-  await preparation.untilFilesMayCome(order);
+  await preparation.untilFilesMayCome();
   using unswitched = new DisposableStack();
   const hold = order.asleep === true ? unswitched.use(holdAtTunnel(record)) : undefined;
   const sleeper = hold && new IncomingSleep(inputs, hold);

@@ -33,7 +33,7 @@ export class CachedFiles implements Disposable {
 
   constructor(copy: Copy) {
     this.#copy = copy;
-    if (copy.sender.peer.takesCachedFiles === true) this.#list = this.#make();
+    if (copy.purpose.kind === "move") this.#list = this.#make();
   }
 
   /** Call this before the last rounds, so that sending the list does not lengthen the freeze. */

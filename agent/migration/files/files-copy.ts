@@ -12,7 +12,6 @@ import { findWriters, type KnownWriters, type Writers } from "../../runtime/laye
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
-import type { ImageSender } from "../../stream/sender.ts";
 import { type Tree, TreeCopy, type TreeState } from "./tree-copy.ts";
 
 const MAX_PASSES = 4;
@@ -22,7 +21,7 @@ const LITTLE_BYTES = 1024 * 1024;
 interface FilesMeans {
   readonly host: { readonly logger: Logger };
   readonly runtime: ContainerRuntime;
-  readonly sender: Pick<ImageSender, "peer">;
+  readonly purpose: { readonly kind: "move" | "checkpoint" | "sleep" };
 }
 
 /** Dispose of it after the freeze, because that can take time. */
@@ -38,7 +37,7 @@ export class FilesCopy implements Disposable {
 
   /** @param base what the other end has already */
   constructor(
-    { host: { logger }, runtime, sender }: FilesMeans,
+    { host: { logger }, purpose, runtime }: FilesMeans,
     trees: readonly Tree[],
     writer: RecordWriter,
     base: Pick<Copied, "trees"> | undefined,
@@ -50,7 +49,8 @@ export class FilesCopy implements Disposable {
         new TreeCopy(tree, this.#records, {
           base: base?.trees.get(tree.name),
           logger,
-          takesBatches: sender.peer.takesBatches,
+          // Batches are not a part of the stored formats of checkpoints and sleepers.
+          makesBatches: purpose.kind === "move",
         }),
     );
   }

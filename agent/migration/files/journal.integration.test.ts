@@ -57,7 +57,7 @@ async function scene(kind: Kind) {
   const logger = { info: (fields: unknown) => void reasons.push((fields as { reason: string }).reason) };
   const folder = at(kind === "overlay" ? "upper" : "mount");
   const tree = { name: "", folder, place: at("mount").slice(1), isInMemory: kind === "tmpfs" };
-  const copy = undo.use(new TreeCopy(tree, sink, { logger, takesBatches: true }));
+  const copy = undo.use(new TreeCopy(tree, sink, { logger, makesBatches: true }));
   const lines = (root: string): string[] =>
     portrait(root, (name) => !isPortable(name)).map((line) =>
       line.length > 200 ? `${line.slice(0, 100)} ${hash("sha1", line)}` : line,

@@ -52,8 +52,8 @@ export interface TreeSink extends Pick<RecordWriter, "write" | "writePieces"> {
 export interface TreeCopyOptions {
   /** The other end has this state of the tree already. */
   readonly base?: TreeState | undefined;
-  /** The other end takes small files in batches. */
-  readonly takesBatches?: boolean | undefined;
+  /** Whether small files are sent in batches. */
+  readonly makesBatches?: boolean;
   /** Logs each fallback to a slower way of finding changes. */
   readonly logger: Pick<Logger, "info">;
 }
@@ -74,17 +74,17 @@ export class TreeCopy implements Disposable {
   readonly #written: WrittenBlocks | undefined;
   readonly #logger: TreeCopyOptions["logger"];
   readonly #hasBase: boolean;
-  readonly #takesBatches: boolean;
+  readonly #makesBatches: boolean;
   #journal: Journal | undefined;
   /** The files that were open when the last pass began. */
   #open: OpenInTree | undefined;
 
-  constructor(tree: Tree, writer: TreeSink, { base, logger, takesBatches = false }: TreeCopyOptions) {
+  constructor(tree: Tree, writer: TreeSink, { base, logger, makesBatches = false }: TreeCopyOptions) {
     this.#tree = tree;
     this.#writer = writer;
     this.#logger = logger;
     this.#hasBase = base !== undefined;
-    this.#takesBatches = takesBatches;
+    this.#makesBatches = makesBatches;
     this.#sent = new SentEntries(base?.sent);
     this.#blocks = base?.blocks.fork() ?? new SentBlocks();
     this.#open = base?.open;
@@ -217,7 +217,7 @@ export class TreeCopy implements Disposable {
       written: this.#written,
       isCompared: (path, { inode }) => isAlwaysCompared || this.#open?.isUnsteady(path, inode) === true,
       lookedAtMs: writers?.lookedAtMs,
-      makesBatches: this.#takesBatches && !isAlwaysCompared,
+      makesBatches: this.#makesBatches && !isAlwaysCompared,
       lendsPieces: this.#writer.copiesBodies === true,
     });
     return await this.#writer.writePieces(RecordKind.LAYER, pack, name);

@@ -24,7 +24,7 @@ const ENOUGH_MS = 300;
 /** Over a distance, the first burst takes up to this many round trips more, in which TCP speeds up. */
 const SLOW_START_TRIPS = 12;
 
-/** Returns undefined when the peer does not answer: it may run an older version, or be busy. */
+/** Returns undefined when the peer does not answer: it may be down, or busy. */
 async function ask(
   connection: NatsConnection,
   peer: string,

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 
-import { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { openReceiver } from "../../stream/receiver.ts";
@@ -36,7 +35,7 @@ function fetching() {
 
 async function copying(id: string, kinds: readonly RecordKind[]) {
   const { image, preparation } = fetching();
-  await preparation.untilFilesMayCome(MigrationOrder.create({ sourceWaits: true }));
+  await preparation.untilFilesMayCome();
   const [stack, ends] = [new AsyncDisposableStack(), pairOfEnds(id)];
   onTestFinished(() => stack.disposeAsync());
   const host = () => stack.use(new TestHost(server.port));
@@ -85,12 +84,4 @@ test("the source learns why the target cannot store what it sends", async () => 
   await expect(received).rejects.toThrow("the disk is full");
   await receiver[Symbol.asyncDispose]();
   await expect(sender.finish()).rejects.toThrow("the disk is full");
-});
-
-test("a source of an earlier version may not begin before the image is here", async () => {
-  const { preparation } = fetching();
-  await Promise.all([
-    expect(preparation.untilFilesMayCome(MigrationOrder.create())).rejects.toThrow("has failed"),
-    preparation[Symbol.asyncDispose](),
-  ]);
 });

@@ -57,10 +57,10 @@ export class Preparation<T> implements AsyncDisposable {
     return this.#made.value;
   }
 
-  /** Resolves when the stream may be opened. That is early only with `sourceWaits`: an older source would freeze too soon. */
-  async untilFilesMayCome({ sourceWaits }: MigrationOrder): Promise<void> {
+  /** Resolves when the stream may be opened. That is early if the image has to be fetched first. */
+  async untilFilesMayCome(): Promise<void> {
     const { host, record } = this.#inputs;
-    const isEarly = sourceWaits === true && !(await host.images.has(record.image.digest));
+    const isEarly = !(await host.images.has(record.image.digest));
     await (isEarly ? Promise.race([this.#needsImage.promise, this.#done]) : this.#done);
   }
 

@@ -36,7 +36,7 @@ export async function openReception(
   const isPostcopy = order.mode === MigrationMode.POSTCOPY;
   await beginReceiving(inputs);
   const preparation = undo.use(preparePlace(inputs));
-  await preparation.untilFilesMayCome(order);
+  await preparation.untilFilesMayCome();
   const hold = undo.use(holdAtTunnel(record, runtime.attachment.hostInterface));
   const volumes = undo.use(await receiveVolumes({ host, record, order }, signal));
   const lazyPages = undo.use(new LazyPages(runtime.paths.images));

@@ -100,7 +100,7 @@ export class RestorePlace implements AsyncDisposable {
       faultDevice: CriuSession.inheritedAs(inherit.length),
     } as const;
     if (hasUserNamespace(record.spec)) inherit.push(lend("/dev/userfaultfd"));
-    // Containers of version 0.1 have no sandbox, and no cgroup namespace.
+    // A container without a sandbox has no cgroup namespace.
     const without = [
       ...(host.config.withoutShortcuts ?? []),
       ...(record.spec.sandbox ? [] : ["cgroup-namespace" as const]),

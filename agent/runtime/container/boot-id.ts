@@ -1,7 +1,7 @@
 /**
  * Gives a container its own boot id, which is new at each start and survives moves and checkpoints. Programs such as
  * systemd remember it, and treat a change as a reboot. It is a host file, out of the container's reach, that is
- * bind-mounted over the kernel's. Containers that an earlier version has started have no such file.
+ * bind-mounted over the kernel's. If the file is missing or empty, the container sees its host's boot id.
  */
 
 import { randomUUID } from "node:crypto";

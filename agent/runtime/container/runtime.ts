@@ -181,9 +181,7 @@ export class ContainerRuntime {
         throw withEntrypointHint(GodwitError.from(error), record);
       });
     const init = this.initProcess(pid);
-    // With a boot id of its own, the container could not move to a host of an earlier version.
-    const mayHaveBootId = this.#host.network.peers.every(({ takesBootIds }) => takesBootIds === true);
-    await renewBootId(this.paths, pid, mayHaveBootId ? this.#host.bindProgram : undefined);
+    await renewBootId(this.paths, pid, this.#host.bindProgram);
     await this.attachOutput(record, pipes, init);
     return init;
   }

@@ -64,7 +64,7 @@ async function fetchValue(
   }
 }
 
-/** Containers that were made while a host of version 0.2 was in the cluster have a link instead of a mount. */
+/** Makes a link to the secret, for a container that has no mount for it. */
 function link(rootfs: string, mount: SecretMount, owner: number): void {
   using folder = folderInside(rootfs, dirname(mount.path));
   const wrong = (why: string): GodwitError =>

@@ -90,15 +90,9 @@ export class KeptStore implements AsyncDisposable {
     await this.#work;
   }
 
-  /**
-   * Sets how long files are kept. 0 means that the leader does not tell hosts which containers' files to
-   * discard, so no files can be kept.
-   */
+  /** Sets how long files are kept. Nothing expires before a leader has said that. */
   follow(keepSeconds: number): void {
     this.#keepMs = keepSeconds * 1_000;
-  }
-  get isOn(): boolean {
-    return this.#keepMs > 0;
   }
 
   list(): KeptCopy[] {
@@ -278,7 +272,7 @@ export class KeptStore implements AsyncDisposable {
     const notes = nowMs - this.#notedAtMs > NOTE_AGE_MS;
     if (notes) this.#notedAtMs = nowMs;
     const age = async (id: string, kept: Kept): Promise<void> => {
-      if (this.isOn && !kept.copy.stays && ageOf(kept) >= this.#keepMs) {
+      if (this.#keepMs > 0 && !kept.copy.stays && ageOf(kept) >= this.#keepMs) {
         this.#logger.info({ copy: id }, "removing kept files that have expired");
         await this.#remove(id);
       } else if (notes) this.#describe(kept);

@@ -11,7 +11,7 @@ import { type Difference, differencesOf, linkFacts } from "./facts.ts";
 import { BRIDGE } from "./names.ts";
 import type { Survey } from "./survey.ts";
 
-/** Links of earlier versions have none of these groups, and neither have those that were never plugged in. */
+/** A link may have none of these groups, such as one that was never plugged in. */
 export const LinkGroup = { plugged: 4781, unplugged: 4782, unfinished: 4783, asleep: 4784 } as const;
 
 const numberOf = (link: string, name: string): number => Number(readText(`/sys/class/net/${link}/${name}`));

@@ -101,7 +101,7 @@ export class HostNetwork implements Disposable {
   readonly #means: Means;
   readonly #owned = new DisposableStack();
   readonly #overlay: OverlayNetwork;
-  #reader: DirectoryReader;
+  readonly #reader: DirectoryReader;
   readonly #file: DirectoryFile;
   readonly #filter = new PacketFilter();
   readonly #routes = new LanRoutes();
@@ -137,8 +137,6 @@ export class HostNetwork implements Disposable {
   #followed: readonly DesiredAllocation[] = [];
   /** This node's address on the container network. Undefined until the bridge has it. */
   #nodeAddress: string | undefined;
-  /** False while the leader is one that sends no directory. */
-  #expectsDirectory = true;
   #listening: string[] = [];
   #natsAddresses: string[] = [];
   #settings: Fact[] = [];
@@ -225,15 +223,6 @@ export class HostNetwork implements Disposable {
     if (hasOverlayChanged) await this.#upkeep.overlay.run();
     // Skip needless updates: a move brings several orders, and generating the rules takes longer with each container.
     if (hasOverlayChanged || !isDeepStrictEqual(this.#notable, this.#followed)) void this.#update();
-  }
-
-  /** Records whether the leader that has just answered sends the directory. */
-  expectDirectory(isSent: boolean): void {
-    if (isSent === this.#expectsDirectory) return;
-    this.#expectsDirectory = isSent;
-    // A leader that sends no directory creates containers that the old directory would lack, so drop that.
-    if (!isSent) this.#reader = new DirectoryReader();
-    void this.#update();
   }
 
   /** Call this when the fence was lifted. */
@@ -350,14 +339,13 @@ export class HostNetwork implements Disposable {
 
   /** Whether enough is known to set the rules. Until then, the previous agent's rules stay in force. */
   get #isInformed(): boolean {
-    return this.#nodeAddress !== undefined && (this.#reader.isFresh || !this.#expectsDirectory);
+    return this.#nodeAddress !== undefined && this.#reader.isFresh;
   }
 
   /** @param id a container that the directory must list */
   async #whenReady(id?: string): Promise<void> {
     for (const untilMs = performance.now() + READY_WITHIN_MS; performance.now() < untilMs; await delay(10)) {
-      const isListed =
-        id === undefined || !this.#expectsDirectory || this.#reader.directory.containers.has(id);
+      const isListed = id === undefined || this.#reader.directory.containers.has(id);
       if (this.#isInformed && isListed) return;
     }
     throw new GodwitError(
@@ -474,8 +462,7 @@ export class HostNetwork implements Disposable {
   get #notable(): DesiredAllocation[] {
     const { notable } = this.#reader.directory;
     return this.#allocations.filter(
-      ({ containerId, spec }) =>
-        notable.has(containerId) || spec?.networking === undefined || spec.ports.length > 0,
+      ({ containerId, spec }) => notable.has(containerId) || (spec?.ports.length ?? 0) > 0,
     );
   }
 

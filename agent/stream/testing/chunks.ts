@@ -1,4 +1,4 @@
-/** Encodes chunks field by field, as version 0.2 does, for tests. */
+/** Encodes chunks field by field, for tests. */
 
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 

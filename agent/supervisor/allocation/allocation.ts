@@ -661,7 +661,7 @@ export class Allocation {
   /** Saves the container's files as a kept copy, unless another host has them too, or they are discarded and hold no data. */
   async #keepFiles(): Promise<void> {
     const { host, record } = this.#container;
-    if (record === undefined || !host.kept.isOn) return;
+    if (record === undefined) return;
     const { image, spec, status } = record;
     // With --rm, the user has asked for the data to go too.
     const data = spec.autoRemove === true ? [] : unmountedVolumes(spec, image);

@@ -109,7 +109,7 @@ export class Sharers {
       const sleepers = [...this.#all.values()].filter((one) => uses.some((use) => isDisturbed(one, use)));
       if (sleepers.length === 0) return;
       waitsFor(sleepers[0]?.record?.spec.name ?? "");
-      // A sleeper reports its own failure. The cause is unspecified because clients of version 0.3 cannot show a new one.
+      // A sleeper reports its own failure. WakeCause has no value for this reason.
       for (const sleeper of sleepers) void sleeper.wake(WakeCause.UNSPECIFIED);
       await delay(LOOK_MS, undefined, { signal });
     }

@@ -28,7 +28,7 @@ const hostThat = (answers: () => Promise<ReportReply>): AgentContext =>
     images: { list: () => Promise.resolve([]) },
     kept: { load: {}, follow: () => undefined },
     volumes: { report: () => ({}), kept: { count: 0 }, hear: () => undefined },
-    network: { fault: "", report: () => ({}), expectDirectory: () => undefined },
+    network: { fault: "", report: () => ({}) },
     fence: {
       armedMs: undefined,
       fault: "",

@@ -261,7 +261,6 @@ export class Reporter implements AsyncDisposable {
         );
       this.#host.kept.follow(reply.keepSeconds);
       this.#host.volumes.hear(reply);
-      this.#host.network.expectDirectory(reply.hasDirectory);
       await node.followAnswer(reply);
       // Lift the fence only when the orders are as new as the lease, because they decide what may still run here.
       if (this.#host.fence.isClosed && node.revision === reply.desiredRevision) await node.reopen();

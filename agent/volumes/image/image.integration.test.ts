@@ -15,7 +15,7 @@ async function beginMove() {
   const source = await mountedVolume({ fileSystem: "xfs" });
   const target = await mountedVolume({ fileSystem: "xfs", role: VolumeRole.ARRIVING, migrationId: "m" });
   execFileSync("sh", ["-ec", "mkdir busy; seq 2000 | xargs touch"], { cwd: source.files.live });
-  // The agents of 0.3 name no features.
+  // A host that names no features takes no image.
   expect(await OutgoingImage.open(source, Buffer.alloc(0))).toBeUndefined();
   const outgoing = await OutgoingImage.open(source, target.disk.xfsFeatures ?? Buffer.alloc(0));
   if (outgoing === undefined) throw new Error("this kernel does not let us watch a device");

@@ -20,10 +20,8 @@ const NO_THREADS = new BulkThreads(0);
 
 const chunk = (fields: Partial<DataChunk>, payload: Uint8Array): Uint8Array =>
   encodeChunk({
-    checksum: 0xfedc_ba98_7654_3210n,
     encoding: Encoding.STORED,
     rawLength: payload.byteLength,
-    digest: undefined,
     last: false,
     zeroMap: undefined,
     payload,
@@ -52,7 +50,7 @@ export const target: Target = {
       encodeAbort("refused: the budget"),
       encodeFarewell(),
       chunk({}, text),
-      chunk({ last: true, digest: Buffer.alloc(32, 7) }, text),
+      chunk({ last: true }, text),
       chunk({ encoding: Encoding.ZERO, rawLength: 65_536 }, Buffer.alloc(0)),
       chunk({ rawLength: 2_048 + text.byteLength, zeroMap: Uint8Array.of(3) }, text),
       chunk({ encoding: Encoding.ZSTD, rawLength: text.byteLength }, zstdCompressSync(text)),

@@ -42,7 +42,7 @@ function addressesOf(
     const replicas = [...(directory.replicas.get(name) ?? [])].filter((one) =>
       directory.mayReach(asker, one),
     );
-    // Replicas of an earlier version cannot answer at the service's address.
+    // Replicas without `networking` cannot answer at the service's address.
     if (replicas.some(({ networking }) => networking)) return [service.address];
     if (replicas.length > 0) return replicas.filter(({ serves }) => serves).map(({ address }) => address);
   }

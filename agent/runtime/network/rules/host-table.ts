@@ -1,6 +1,5 @@
 /** The rules for a host's routing and NAT, and for containers' access to the host. Pure. */
 
-import { withoutPrefix } from "../../../../shared/net/ipv4.ts";
 import {
   CONTAINER_CIDR,
   ENTRY_GATEWAY,
@@ -151,22 +150,18 @@ function serviceChains({ directory }: HostView): (readonly [name: string, Chain,
   });
 }
 
-function addressSets({ allocations, departed, directory, hosts, links, peers }: HostView) {
+function addressSets({ departed, directory, hosts, links, peers }: HostView) {
   const all = [...directory.notable.values()];
   const lan = [...all.map(({ addresses }) => addresses?.lan), directory.connectivity.entry?.lan];
   const here = [...links.keys(), ...departed].flatMap((id) => directory.containers.get(id) ?? []);
   const outbound = here.filter((one) => directory.hasWayOut(one));
-  // Leaders of earlier versions send no directory, so also take containers from the orders.
-  const withoutGateway = [
-    ...all.filter(({ networking }) => networking === undefined),
-    ...allocations.filter(({ spec }) => spec?.networking === undefined),
-  ];
+  const withoutGateway = all.filter(({ networking }) => networking === undefined);
   return {
     hosts,
     peers,
     lan: lan.flatMap((one) => one?.address ?? []),
     outbound: outbound.flatMap(({ address, addresses }) => [address, addresses?.lan?.address ?? []].flat()),
-    without_gateway: withoutGateway.map(({ address }) => withoutPrefix(address)),
+    without_gateway: withoutGateway.map(({ address }) => address),
   };
 }
 

@@ -172,7 +172,7 @@ function linkChains({ directory, links }: HostView): [string, Chain][] {
       return both(sending(container, directory.isOpen(container)), receiving(directory, container));
     // The container was removed while this host was away.
     if (container === undefined && directory.listings.size > 0) return both(["drop"], ["drop"]);
-    // A container of an earlier version is only kept out of private networks.
+    // A container without `networking` is only kept out of private networks.
     const apart = [`${isPrivateSender} drop`, `${isPrivateReceiver} drop`];
     return hasPrivateNetworks ? both(apart, apart) : [];
   });

@@ -65,7 +65,7 @@ const REPLICA = { service: "web", serves: true };
 
 test.each<[string, Given[], number[]]>([
   ["the oldest of unrelated containers", [{ createdAtMs: 2 }, { createdAtMs: 1 }], [2]],
-  ["no container of an earlier version", [{ networking: undefined }], []],
+  ["no container without networking", [{ networking: undefined }], []],
   ["the healthy replicas of a service", [REPLICA, { service: "web" }, REPLICA, {}], [1, 3]],
   ["all replicas while none is healthy", [{ service: "web" }, { service: "web" }], [1, 2]],
 ])("on other nodes a port leads to %s", (_, containers, wanted) => {

@@ -353,14 +353,14 @@ export function recordKindToNumber(object: RecordKind): number {
 export interface Chunk {
   /** in a probe: the chunk that would be transmitted next */
   sequence: number;
-  /** xxHash64 of the decoded payload. Absent once the target has said `needs_no_checksums`. */
+  /** Not sent and not read: the cipher's tag proves that a chunk has arrived as it was sent. */
   checksum: number;
   encoding: Encoding;
   /** length of the decoded payload */
   rawLength: number;
   /** at most 1 MiB */
   payload: Buffer;
-  /** In the last chunk: SHA-256 over all checksums, each as 8 bytes in little-endian order. */
+  /** In the last chunk: the SHA-256 of nothing. Only a target of 0.4 reads it. */
   digest: Buffer;
   last: boolean;
   /**
@@ -396,7 +396,7 @@ export interface Credit {
   resend: boolean;
   /** The receiver has given up. */
   error: string;
-  /** The last chunk was taken in, and the digest was correct. */
+  /** The last chunk was taken in. */
   complete: boolean;
   /**
    * The target still holds pages of the container, and opens a stream of its own to list
@@ -430,15 +430,15 @@ export interface Credit {
   takesConnections?:
     | boolean
     | undefined;
-  /** The target takes a CACHED_FILES record. */
+  /** The target takes a CACHED_FILES record. Always set; only a source of 0.4 reads it. */
   takesCachedFiles?:
     | boolean
     | undefined;
-  /** Only 0.3 sets and reads this: the target takes the dump files of single processes ahead of the rest. */
+  /** Not sent and not read. */
   takesEarlyFiles?:
     | boolean
     | undefined;
-  /** The target takes chunks without a checksum. The digest then covers those that have one. */
+  /** The target takes chunks without a checksum. Always set; only a source of 0.4 reads it. */
   needsNoChecksums?:
     | boolean
     | undefined;
@@ -446,7 +446,10 @@ export interface Credit {
   giveWay?:
     | boolean
     | undefined;
-  /** The target takes LAYER records with batches of small files, as agent/runtime/layer/small-files.ts describes them. */
+  /**
+   * The target takes LAYER records with batches of small files, as agent/runtime/layer/small-files.ts describes them.
+   * Always set; only a source of 0.4 reads it.
+   */
   takesBatches?:
     | boolean
     | undefined;
@@ -504,7 +507,7 @@ export interface CheckpointDescription {
   /** Number of files that inotify watches. Restoring a watched file takes as long as restoring a descriptor. */
   watchedFiles: number;
   rememberedFiles: RememberedFile[];
-  /** The source's platform. Absent: the source is of an earlier version. */
+  /** The source's platform. A stored dump may lack it. */
   platform?:
     | Platform
     | undefined;
@@ -556,10 +559,7 @@ export interface Digests {
    * (MADV_FREE). Such a page may hold zeros or its old content, so the target may still have that.
    */
   droppedPages: number;
-  /**
-   * The kernel's state of each task and descriptor (agent/migration/verify/state). Empty: the source is of an
-   * earlier version.
-   */
+  /** The kernel's state of each task and descriptor (agent/migration/verify/state). A stored dump may lack it. */
   state: { [key: string]: string };
 }
 

@@ -316,7 +316,7 @@ export interface SnapshotQuestion {
   volumeId: string;
   session: string;
   group: string[];
-  /** the one that asks for a session; empty from version 0.2 */
+  /** the one that asks for a session */
   node: string;
   /** In a move: the volume's programs align their direct I/O to sectors of 4 KiB. Otherwise the node must offer 512 bytes. */
   hasLargeSectors?: boolean | undefined;
@@ -327,7 +327,7 @@ export interface SnapshotAnswer {
   snapshots: string[];
   error: string;
   others: string[];
-  /** The feature bits of the host's own XFS. It takes the volume as an image that has no others. Empty before version 0.4. */
+  /** The feature bits of the host's own XFS. It takes the volume as an image that has no others. Empty on a replica. */
   xfsFeatures: Buffer;
 }
 
@@ -337,7 +337,7 @@ export interface VolumeRound {
   snapshots: string[];
   atMs: number;
   /**
-   * The modification time of the top folder in that state, in decimal nanoseconds; empty from version 0.2. `btrfs receive`
+   * The modification time of the top folder in that state, in decimal nanoseconds. `btrfs receive`
    * changes it, because it makes new files there and then moves them to their places.
    */
   topModifiedNs: string;
@@ -393,7 +393,7 @@ export interface VolumeAnswer {
   keptCopy: string;
   /** For `restore`: names of the snapshots that were deleted to make room for another one. */
   dropped: string[];
-  /** The one that the node's copy has. Absent from version 0.2, which has only btrfs. */
+  /** The one that the node's copy has. */
   fileSystem?:
     | string
     | undefined;
