@@ -100,7 +100,7 @@ test("after an abort the source is the owner again and the target has nothing", 
   expect(on("n2")).toEqual([]);
 });
 
-test("a container that is being removed is in no node's orders", () => {
+test("a container that is being removed is only to be discarded", () => {
   for (const prepare of [
     () => undefined,
     (drive: Drive) => void drive.startMove(7, 1, "n2"),
@@ -112,7 +112,7 @@ test("a container that is being removed is in no node's orders", () => {
     const { drive, on } = setup();
     prepare(drive);
     drive.must(command("containerRemoveRequested", { id: idOf(1), force: true }));
-    expect([...on("n1"), ...on("n2")]).toEqual([]);
+    expect(new Set([...on("n1"), ...on("n2")].map(({ discard }) => discard))).toEqual(new Set([true]));
   }
 });
 

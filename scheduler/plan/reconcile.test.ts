@@ -14,6 +14,7 @@ const setup = (
   ...nodes: string[]
 ): { drive: Drive; observed: FakeObservedCluster; round: (nowMs?: number) => Command["command"][] } => {
   const drive = new Drive(...nodes);
+  drive.must(command("sleepSecretSet", { secret: Buffer.alloc(32, 1) }));
   const observed = new FakeObservedCluster();
   let next = 900;
   return {

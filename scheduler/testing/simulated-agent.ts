@@ -168,7 +168,7 @@ export class SimulatedAgent implements AsyncDisposable {
   }
 
   #follow(): void {
-    const { allocations } = this.#orders;
+    const allocations = new Map(this.#orders.allocations.entries().filter(([, { discard }]) => !discard));
     for (const id of this.held.keys()) if (!allocations.has(id)) this.held.delete(id);
     const orders = new Set([...allocations.values()].map((allocation) => allocation.migration?.id));
     for (const id of this.#migrations.keys()) if (!orders.has(id)) this.#migrations.delete(id);

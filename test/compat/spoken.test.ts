@@ -15,7 +15,7 @@ import { parseConfig } from "../../services/api/config.ts";
 import { configurationsOf, type Configurations } from "./spoken/configuration.ts";
 import { commandsOf, converse, recordedExchanges, speak, spokenFolder } from "./spoken/conversation.ts";
 import { routesOf } from "./spoken/http.ts";
-import { INTERFACES, logVersionsOf, type LogVersions } from "./spoken/interfaces.ts";
+import { INTERFACES, spokenIn } from "./spoken/interfaces.ts";
 import { missing } from "./spoken/missing.ts";
 import { missingLines, recordedOutputs, steadyText } from "./spoken/output.ts";
 import { protocolOf, startStandInApi, type Asked } from "./spoken/stand-in-api.ts";
@@ -167,10 +167,7 @@ test("HTTP routes answer as before", SLOW, async () => {
   expect(missing(parse(textOf("http.yaml")), await routesOf(REPOSITORY, NEWEST))).toEqual([]);
 });
 
-test("the log's version rises at most once for each release", async () => {
-  const released = parse(textOf("log.yaml")) as LogVersions;
-  const now = await logVersionsOf(REPOSITORY);
-  expect([released.version, released.version + 1]).toContain(now.version);
-  // Each number that released schedulers announce is a level, and whatever came later has the one level above them.
-  expect(Object.values(now.since)).toEqual([...new Set([...Object.values(released.since), now.version])]);
+test("what peers speak rises at most once for each release", async () => {
+  const { version } = parse(textOf("log.yaml")) as { version: number };
+  expect([version, version + 1]).toContain(await spokenIn(REPOSITORY));
 });

@@ -9,13 +9,14 @@ const specOf = (secrets: Partial<SecretMount>[], bound?: true): ContainerSpec =>
   });
 
 test.each<[Partial<SecretMount>[], boolean]>([
-  [[{}, { name: "b", path: "/etc/b" }], false],
+  [[{}, { name: "b" }], false],
+  [[{}, { name: "b", path: "/etc/b" }], true],
   [[{ path: "db/password" }], true],
   [[{ path: "/data/a" }], true],
   [[{ config: true, path: "/run/secrets/x" }], true],
   [[{ path: "/a" }, { path: "/b" }], true],
   [[{ mode: 0 }], true],
-])("%j is allowed, and needs more than links: %s", (secrets, isNeeded) => {
+])("%j is allowed, and needs mounts: %s", (secrets, isNeeded) => {
   checkSecretMounts(specOf(secrets, true));
   expect(needsBoundFiles(specOf(secrets))).toBe(isNeeded);
 });

@@ -124,6 +124,7 @@ test("a move in the format of earlier schedulers is applied as they apply it", a
   const moves = await plannedMoves();
   const { world, operations } = uneven();
   await operations().set(BalanceSettings.fromPartial({ parallel: 1 }), ["parallel"]);
-  for (const move of moves) world.drive.must(commandForAll(command("migrationStarted", move), 0));
+  for (const move of moves)
+    world.drive.must(command("migrationStarted", { ...move, settingsAtMs: undefined }));
   expect(world.migrations).toHaveLength(2);
 });

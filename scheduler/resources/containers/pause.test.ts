@@ -18,7 +18,7 @@ const set = (desired: DesiredState, restartGeneration = 0, kill?: boolean) =>
   command("containerDesiredSet", { id, desired, restartGeneration, kill });
 
 function setUp(): Drive {
-  const drive = new Drive("old");
+  const drive = new Drive("n2");
   drive.must(command("nodeJoined", { info: sampleNode("n1"), incarnation: "i" }));
   drive.run(1, "web", "n1");
   return drive;
@@ -30,7 +30,7 @@ describe("a pause", () => {
     const drive = setUp();
     drive.must(pause(true));
     expect(ordersOf(drive)?.paused).toBe(true);
-    expect(drive.startMove(9, 1, "old")?.message).toContain("web is paused");
+    expect(drive.startMove(9, 1, "n2")?.message).toContain("web is paused");
     expect(idleness(drive.container(1))).toMatchObject({
       kind: "failed",
       why: expect.stringContaining("paused"),
@@ -52,10 +52,8 @@ describe("a pause", () => {
     expect(ordersOf(drive)?.paused).toBeUndefined();
   });
 
-  test("is refused where the agent would ignore it, and for a container that does not run", () => {
+  test("is refused for a container that does not run", () => {
     const drive = setUp();
-    drive.run(2, "db", "old");
-    expect(drive.try(pause(true, 2))?.message).toContain("the agent of old is too old");
     drive.observe(1, AllocationState.EXITED);
     expect(drive.try(pause(true))?.message).toBe("web is not running");
   });

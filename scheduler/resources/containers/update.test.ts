@@ -10,9 +10,9 @@ const ports = (...numbers: number[]): Pick<ContainerSpec, "ports"> => ({
   ports: numbers.map((hostPort) => ({ hostPort, containerPort: 80, protocol: "tcp" })),
 });
 
-/** The node n1 has 1 GiB, of which "web" and "db" have 400 MiB each. The node "old" has an earlier agent. */
+/** The node n1 has 1 GiB, of which "web" and "db" have 400 MiB each. */
 function setUp(): Drive {
-  const drive = new Drive("old");
+  const drive = new Drive("n2");
   drive.must(command("nodeJoined", { info: sampleNode("n1"), incarnation: "i" }));
   drive.run(1, "web", "n1", { ...memoryLimit(400), ...ports(80) });
   drive.run(2, "db", "n1", {
@@ -78,14 +78,12 @@ test("a project's quota counts only the increase", () => {
   expect(update(drive, memoryLimit(0))).toMatch(/need one too/);
 });
 
-test("an update is refused after somebody else's, during a move, and on a node that would ignore it", () => {
+test("an update is refused after somebody else's, and during a move", () => {
   const drive = setUp();
   const before = ContainerSpec.fromPartial(drive.container(1).spec ?? {});
   update(drive, memoryLimit(300));
   const late = command("containerUpdated", { id: idOf(1), before, after: before, restart: false });
   expect(drive.try(late)?.message).toMatch(/changed by somebody else/);
-  expect(drive.startMove(11, 1, "old")).toBeUndefined();
+  expect(drive.startMove(11, 1, "n2")).toBeUndefined();
   expect(update(drive, memoryLimit(200))).toMatch(/being moved/);
-  drive.run(3, "other", "old");
-  expect(update(drive, memoryLimit(200), { number: 3 })).toMatch(/earlier version/);
 });

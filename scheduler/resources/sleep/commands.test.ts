@@ -8,7 +8,7 @@ import { sleepWarnings } from "../../plan/sleep-warnings.ts";
 import { strandingOf } from "../../plan/stranded.ts";
 import { isAvailable } from "../../state/availability.ts";
 import { useOf } from "../../state/capacity.ts";
-import { Drive, idOf } from "../../testing/drive.ts";
+import { idOf } from "../../testing/drive.ts";
 import { MIB, sampleNode } from "../../testing/sample.ts";
 import { SleepWorld } from "../../testing/sleep-world.ts";
 
@@ -19,26 +19,20 @@ function setUp(...[spec]: [Parameters<SleepWorld["start"]>[3]?]): SleepWorld {
 }
 const reservedMib = ({ cluster }: SleepWorld, node = "n1"): number => useOf(cluster, node).memoryBytes / MIB;
 
-test("each container has a key of its own, which never changes and which old agents do not get", () => {
+test("each container has a key of its own, which never changes", () => {
   const world = setUp();
   world.start(2, "n1", 10);
-  world.must(command("nodeJoined", { info: sampleNode("old"), incarnation: "i" }));
-  world.run(3, "c3", "old");
   const key = world.orders(1, "n1")?.sleep?.key;
   expect(key).toHaveLength(32);
   expect(world.orders(2, "n1")?.sleep?.key).not.toEqual(key);
   expect(world.try(command("sleepSecretSet", { secret: Buffer.alloc(32, 2) }))?.code).toBe("exists");
   world.startMove(9, 1, "n2");
   expect(world.orders(1, "n2")?.sleep?.key).toEqual(key);
-  expect(world.orders(3, "old")).not.toHaveProperty("sleep");
-  expect(world.ask(3, false)).toContain("the agent of old is too old");
-  world.sleeps(2);
-  expect(world.startMove(8, 2, "old")?.message).toContain("cannot have containers that sleep");
 });
 
-test("a request to sleep ends when the container moves to an old agent", () => {
+test("in an old log, a request to sleep ends with a move to an agent without sleep", () => {
   const world = setUp();
-  world.must(command("nodeJoined", { info: sampleNode("old"), incarnation: "i" }));
+  world.must(command("nodeJoined", { info: { ...sampleNode("old"), features: [] }, incarnation: "i" }));
   world.ask(1, false);
   expect(world.startMove(9, 1, "old")).toBeUndefined();
   world.must(command("migrationSwitched", { id: idOf(9) }));
@@ -130,12 +124,6 @@ test("a sleeper is removed only by force", () => {
   expect(world.try(command("containerRemoveRequested", { id: idOf(1), force: false }))?.message).toContain(
     "c1 is asleep",
   );
-});
-
-test("a container with --sleep-after is placed only where it can sleep", () => {
-  const drive = new Drive("old");
-  drive.create(1, "db", { sleepAfterSeconds: 60 });
-  expect(() => drive.place(1, "old")).toThrow("cannot have containers that sleep");
 });
 
 describe("the sleeper of a lost node", () => {

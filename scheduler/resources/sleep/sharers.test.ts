@@ -8,12 +8,9 @@ import { sharersWaitCheck } from "../volumes/sharers.ts";
 const volumes = [VolumeMount.create({ name: "data", path: "/data", sizeBytes: 2 ** 26, shared: true })];
 
 /** Two containers share a volume on n1. */
-function group(
-  upgraded: readonly string[],
-  failover: FailoverPolicy = FailoverPolicy.UNSPECIFIED,
-): SleepWorld {
+function group(failover: FailoverPolicy = FailoverPolicy.UNSPECIFIED): SleepWorld {
   const world = new SleepWorld("n1", "n2", "n3");
-  for (const [name, { info }] of Object.entries(world.cluster.state.nodes)) {
+  for (const { info } of Object.values(world.cluster.state.nodes)) {
     info?.features.push(Feature.volumes);
     Object.assign(info ?? {}, { diskBytes: 2 ** 30 });
   }
@@ -25,7 +22,7 @@ test.each([
   [FailoverPolicy.UNSPECIFIED, /c1.* is asleep/],
   [FailoverPolicy.AUTO, /^$/],
 ])("a group waits for its lost host as its sleeper with %s would alone", (failover, why) => {
-  const world = group(["n1"], failover);
+  const world = group(failover);
   world.sleeps(1);
   expect(sharersWaitCheck(world.cluster, world.container(2))?.message ?? "").toMatch(why);
 });

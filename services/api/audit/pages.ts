@@ -28,7 +28,7 @@ export function pageful(records: readonly AuditRecord[]): AuditRecord[] {
   return records.slice(0, filling < 0 ? undefined : filling + 1);
 }
 
-/** Makes the page that follows record `number`. It begins with a gap if version 0.2 has dropped records. */
+/** Makes the page that follows record `number`. It begins with a gap if records were dropped before there was an archive. */
 export function pageAfter(number: number, records: AuditRecord[]): AuditPage {
   const [next] = records;
   if (next === undefined || next.number <= number + 1) return { records, gaps: [] };

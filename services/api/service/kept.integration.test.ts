@@ -12,7 +12,7 @@ test("a volume's copy is listed although 0.4 has hidden it, and is deleted only 
   const server = await NatsServer.start();
   await using cluster = await ApiCluster.start(
     () => Promise.resolve(server),
-    (url, name) => SimulatedAgent.start(url, name, { info: { features: [Feature.keptVolumes] } }),
+    (url, name) => SimulatedAgent.start(url, name),
   );
   const connection = await server.connect();
   cluster.stack.defer(() => connection.close());

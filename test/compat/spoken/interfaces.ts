@@ -126,14 +126,6 @@ async function metrics(tree: string): Promise<string[]> {
 /** Each of these is recorded in NAME.txt. A later version may have more lines, but never fewer. */
 export const INTERFACES = { library, page, metrics };
 
-export interface LogVersions {
-  readonly version: number;
-  /** The version of each release. */
-  readonly since: { readonly [release: string]: number };
-}
-
-export async function logVersionsOf(tree: string): Promise<LogVersions> {
-  type Versions = typeof import("../../../scheduler/state/log-version.ts");
-  const { LOG_VERSION, SINCE } = await importFrom<Versions>(tree, "scheduler/state/log-version.ts");
-  return { version: LOG_VERSION, since: SINCE };
-}
+/** Returns the number that says what the tree's schedulers and agents speak. */
+export const spokenIn = async (tree: string): Promise<number> =>
+  (await importFrom<{ SPEAKS: number }>(tree, "proto/contract/speaks.ts")).SPEAKS;

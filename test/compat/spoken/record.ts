@@ -13,7 +13,7 @@ import { CASES } from "./cases.ts";
 import { configurationsOf } from "./configuration.ts";
 import { commandsOf, converse, spokenFolder, type Exchange } from "./conversation.ts";
 import { routesOf } from "./http.ts";
-import { INTERFACES, libraryTypesOf, logVersionsOf } from "./interfaces.ts";
+import { INTERFACES, libraryTypesOf, spokenIn } from "./interfaces.ts";
 import { recordOutputs } from "./output.ts";
 import { protocolOf, startStandInApi } from "./stand-in-api.ts";
 import { tablesOf, type Tables } from "./tables.ts";
@@ -74,7 +74,7 @@ checkCoverage(commands);
 for (const [name, linesOf] of Object.entries(INTERFACES))
   await write(`${name}.txt`, lines(await linesOf(folder)));
 await write("library-types.ts", await libraryTypesOf(folder));
-await write("log.yaml", stringify(await logVersionsOf(folder)));
+await write("log.yaml", stringify({ version: await spokenIn(folder) }));
 
 type AgentConfig = typeof import("../../../agent/config.ts");
 type ApiConfig = typeof import("../../../services/api/config.ts");
