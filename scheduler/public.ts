@@ -12,7 +12,7 @@ import type { SleepReport } from "../proto/gen/godwit/v1/sleep.ts";
 import type { Blocker, MemoryKills } from "../proto/gen/godwit/v1/spec.ts";
 import type { EventBacklog, EventQuery } from "./log/event-log.ts";
 import type { WhyView } from "./plan/movable.ts";
-import type { ResourceOperations } from "./resources/all.ts";
+import type { ResourceOperations } from "./operations/all.ts";
 import type { PowerSwitch } from "./leader/hosts/power-switch.ts";
 import { WhatIfResponse } from "../proto/gen/godwit/v1/failover.ts";
 
@@ -151,7 +151,7 @@ export interface Runtime {
 /** The part of a scheduler that a dry run has too. */
 export type Operable = ResourceOperations & Pick<Scheduler, "changes" | "idOf" | "runtime" | "state">;
 
-/** See scheduler/resources/dry-run.ts. */
+/** See scheduler/operations/dry-run.ts. */
 export interface DryRun extends Operable {
   /** Goes on as if the image had been imported, or with `keepsConfig` as if only its files had changed. */
   assumeImage(name: string, keepsConfig?: boolean): void;

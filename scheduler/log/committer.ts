@@ -12,7 +12,7 @@ import type { Logger } from "pino";
 import { encoded } from "../../proto/encoded.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { Command, LogEntry } from "../../proto/gen/godwit/v1/log.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { reject, type Outcome } from "../state/rejection.ts";
 import { Appender, backOff, type Fate } from "./appender.ts";
 import { Confirmation } from "./confirmation.ts";

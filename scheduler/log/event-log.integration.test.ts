@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { EVENT_STREAM, EVENT_SUBJECT } from "../../proto/contract/subjects.ts";
 import { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
-import { event } from "../resources/event.ts";
+import { event } from "../operations/event.ts";
 import { silent } from "../testing/sample.ts";
 import { EventLog, type EventQuery } from "./event-log.ts";
 

@@ -11,7 +11,7 @@ import type { Logger } from "pino";
 import { fairTurns } from "../../shared/async/fair-turns.ts";
 import { GodwitError } from "../../shared/error.ts";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
-import type { EventDraft } from "../resources/event.ts";
+import type { EventDraft } from "../operations/event.ts";
 import { batchesOf, endOf, EventHistory, isAfter, type Place, type Placed, START } from "./event-history.ts";
 import { EventStream, gapBefore, type Tail } from "./event-stream.ts";
 import { pauseOn, thisMachine } from "./machine.ts";

@@ -1,7 +1,7 @@
 /** Makes the gap event, which marks missing events. It is the only one that no command causes. */
 
 import type { Event, EventGap } from "../../proto/gen/godwit/v1/api.ts";
-import { event } from "../resources/event.ts";
+import { event } from "../operations/event.ts";
 
 export function gapEvent(gap: EventGap, project?: string): Omit<Event, "atMs" | "sequence"> {
   const since = gap.fromMs === 0 ? "before this" : `since ${new Date(gap.fromMs).toISOString()}`;

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { GodwitError } from "../../shared/error.ts";
 import { LOG_STREAM, LOG_SUBJECT } from "../../proto/contract/subjects.ts";
 import { LogEntry } from "../../proto/gen/godwit/v1/log.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { until } from "../../test/support/until.ts";
 import { join, LogMembers, nodesOf, type Member } from "../testing/log-members.ts";
 import { sampleImage } from "../testing/sample.ts";

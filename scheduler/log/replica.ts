@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { GodwitError } from "../../shared/error.ts";
 import { LogEntry, type Command } from "../../proto/gen/godwit/v1/log.ts";
-import { applyEntry } from "../resources/apply.ts";
+import { applyEntry } from "../state/apply.ts";
 import { emptyCluster, replaceCluster, type Cluster } from "../state/cluster.ts";
 import { canonicalPieces } from "../state/hash.ts";
 import type { Outcome } from "../state/rejection.ts";

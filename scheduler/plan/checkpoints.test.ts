@@ -7,7 +7,7 @@ import { desiredFor } from "../testing/desired-for.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { placeWithCheckpoint, planCheckpoints } from "./checkpoints.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 
 const EVERY_MS = 10_000;
 const FINISHED = { id: idOf(7), figures: undefined };

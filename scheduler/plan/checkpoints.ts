@@ -21,7 +21,7 @@ import { checkpointDueAtMs, failoverCheckpoints } from "../state/checkpoint-sche
 import type { Cluster } from "../state/cluster.ts";
 import { formatSeconds } from "../model/quantity.ts";
 import { zoneOf } from "../state/zones.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { lost } from "./migrations.ts";
 import { placeOne, type PlacementOptions } from "./placement/choose-node.ts";
 import { observedOn, type ObservedCluster, type ObservedNodes } from "./observed-cluster.ts";

@@ -5,7 +5,7 @@ import { desiredFor } from "../testing/desired-for.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { digestOf, sampleImage } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { peersOf } from "./desired.ts";
 
 const ID = idOf(7);

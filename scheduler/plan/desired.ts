@@ -32,7 +32,7 @@ import { needsItsFiles } from "../state/failover.ts";
 import { chainOf } from "../state/checkpoint-chain.ts";
 import { UpdateOrder } from "../../proto/gen/godwit/v1/service.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { specWithDefaults } from "../resources/limits/commands.ts";
+import { specWithDefaults } from "../state/rules/limits.ts";
 import { mayBeReleased } from "./arrived.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 import { movesWith } from "../state/sharing.ts";

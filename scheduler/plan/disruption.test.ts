@@ -5,7 +5,7 @@ import { ServiceSpec as ServiceSpecMessage } from "../../proto/gen/godwit/v1/ser
 import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { digestOf } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { disruptionCheck, disruptionsAllowed, PlannedDisruptions } from "./disruption.ts";
 
 /** A service "web" whose containers 1 to `replicas` run on n1 and n2 in turn. */

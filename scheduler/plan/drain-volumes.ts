@@ -3,7 +3,7 @@
 import { type Drain, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { someOf } from "../model/quantity.ts";
-import { volumeTargetCheck } from "../resources/volumes/move.ts";
+import { volumeTargetCheck } from "../state/rules/volume-move.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { migrationOf, userOf, usersBeside } from "../state/sharing.ts";

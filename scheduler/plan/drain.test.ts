@@ -20,12 +20,12 @@ import {
   MigrationPolicy,
   Sandbox,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import { plannedDrain, plannedReturn } from "../resources/maintenance/progress.ts";
+import { plannedDrain, plannedReturn } from "../operations/maintenance/progress.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { digestOf, memoryLimit, MIB, sampleNode, sampleSpec } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
 import { OVERTIME_MS, planDrains, viewDrain, WORK_OVERTIME_MS } from "./drain.ts";
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";

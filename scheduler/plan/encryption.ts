@@ -9,13 +9,15 @@ import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import { type Command, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { EncryptionStage } from "../../proto/gen/godwit/v1/network.ts";
 import { someOf } from "../model/quantity.ts";
-import { encryptionCheck } from "../resources/networks/commands.ts";
-import { saysEncryptionOff } from "../resources/networks/events.ts";
+import { encryptionCheck } from "../state/rules/networks.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { wireGuardPortFault } from "../state/port-owners.ts";
 import { isStolen } from "../state/removed-hosts.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";
+
+const saysEncryptionOff = ({ kind, message }: Event): boolean =>
+  kind === "network.changed" && message.includes("encryption off");
 
 /** Returns undefined if the matter is settled. */
 function openStage({ state: { connectivity } }: Cluster): EncryptionStage | undefined {

@@ -3,7 +3,7 @@
 import { featuresOfAddresses, featuresOfConnectivity } from "../../proto/contract/network.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { isDown } from "../state/power.ts";
 
 const canHold = (node: Node | undefined, { connectivity }: Cluster["state"]): boolean =>

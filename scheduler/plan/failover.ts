@@ -7,12 +7,12 @@ import { BOOT_GRACE_MS } from "../../proto/contract/leaving.ts";
 import { ShutdownKind } from "../../proto/gen/godwit/v1/leaving.ts";
 import { NodeState, type Command, type Node } from "../../proto/gen/godwit/v1/log.ts";
 import { formatSeconds, someOf } from "../model/quantity.ts";
-import { votersOf } from "../resources/failover/voters.ts";
+import { votersOf } from "../state/rules/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isGivenUp } from "../state/failover.ts";
 import { someNodeStays } from "../state/leaving.ts";
 import { isStolen } from "../state/removed-hosts.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import type { ObservedCluster } from "./observed-cluster.ts";
 
 const MAX_FAULT = 256;

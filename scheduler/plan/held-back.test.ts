@@ -5,7 +5,7 @@ import { AllocationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { reconcile } from "./reconcile.ts";
 import { strandingOf } from "./stranded.ts";

@@ -6,7 +6,7 @@
 import type { Command, Container } from "../../proto/gen/godwit/v1/log.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { isSuspect } from "../state/held-back.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { formatTime } from "../model/quantity.ts";
 
 const FIRST_WAIT_MS = 2 * 60_000;

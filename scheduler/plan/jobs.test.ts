@@ -5,14 +5,14 @@ import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit
 import { FailoverPolicy, PreemptionPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { Secret } from "../../proto/gen/godwit/v1/secret.ts";
 import { withRequest } from "../leader/requests/request.ts";
-import { JobOperations } from "../resources/jobs/resource.ts";
+import { JobOperations } from "../operations/jobs/operations.ts";
 import { decodeCluster } from "../state/decode.ts";
 import { canonicalPieces } from "../state/hash.ts";
 import { isOpen, liveAttempt } from "../state/jobs.ts";
 import { idOf } from "../testing/drive.ts";
 import { jobSpec, JobWorld } from "../testing/job-world.ts";
 import { contextOf } from "../testing/operations-context.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { viewDrain } from "./drain.ts";
 import { planScheduleRewrites } from "./jobs.ts";
 import { UNSEEN } from "./movable.ts";

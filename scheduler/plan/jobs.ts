@@ -20,7 +20,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { isOver } from "../model/allocation-state.ts";
 import { formatSeconds } from "../model/quantity.ts";
-import { newContainerCheck } from "../resources/containers/commands.ts";
+import { newContainerCheck } from "../state/rules/containers.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
 import {
@@ -34,7 +34,7 @@ import {
 } from "../state/jobs.ts";
 import { unmetOf } from "../state/order.ts";
 import { CHECKS_PORTS } from "../state/port-owners.ts";
-import { command, LONGEST_REASON } from "./command.ts";
+import { command, LONGEST_REASON } from "../state/command.ts";
 
 /** The wait before the first retry doubles with each further one, up to the longest. */
 const FIRST_RETRY_MS = 1_000;

@@ -10,12 +10,12 @@ import {
 } from "../../proto/gen/godwit/v1/leaving.ts";
 import { AllocationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { type ContainerSpec, MigrationMode, MigrationPolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { leavingStatusOf } from "../resources/leaving/progress.ts";
+import { leavingStatusOf } from "../operations/leaving/progress.ts";
 import { whyItWaits } from "../state/failover.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { memoryLimit, sampleVoter } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { PlannedDisruptions } from "./disruption.ts";
 import { planDrains } from "./drain.ts";
 import { planFences } from "./failover.ts";

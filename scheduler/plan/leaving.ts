@@ -14,11 +14,11 @@ import {
   NodeState,
 } from "../../proto/gen/godwit/v1/log.ts";
 import { someOf } from "../model/quantity.ts";
-import { votersOf } from "../resources/failover/voters.ts";
+import { votersOf } from "../state/rules/voters.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { isShuttingDown, someNodeStays } from "../state/leaving.ts";
 import { type CheckpointOptions, startCheckpoint } from "./checkpoints.ts";
-import { command, LONGEST_REASON } from "./command.ts";
+import { command, LONGEST_REASON } from "../state/command.ts";
 import { type DrainRound, type DrainView, lingers, PASSING_MS, planDepartures, viewDrain } from "./drain.ts";
 import { leavingCheckpointOf } from "./leaving-rest.ts";
 import type { ObservedCluster, ObservedMoves, ObservedNodes } from "./observed-cluster.ts";

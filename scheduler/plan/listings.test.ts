@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { forgetRelisted } from "../state/touched.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { listingsOf } from "./listings.ts";
 
 test("hosts hear of a replica only when it has a node", () => {

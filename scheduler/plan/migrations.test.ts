@@ -11,7 +11,7 @@ import {
 import { MigrationForecast } from "../../proto/gen/godwit/v1/spec.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { stalledReason } from "./stalled-migration.ts";
 import { planMigrations, PROGRESS_LIMIT_MS, READY_LIMIT_MS, RELEASE_SILENCE_MS } from "./migrations.ts";
 

@@ -13,10 +13,10 @@ import {
 import { type MigrationForecast, MigrationFigures, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { checkedForecast } from "../model/forecast-check.ts";
 import { formatSeconds } from "../model/quantity.ts";
-import { isHeldBySource, sleepMismatch } from "../resources/migrations/commands.ts";
+import { isHeldBySource, sleepMismatch } from "../state/rules/migrations.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isWhole, memoryLost } from "./arrived.ts";
-import { command, LONGEST_REASON } from "./command.ts";
+import { command, LONGEST_REASON } from "../state/command.ts";
 import { traceOf } from "./blackout-trace.ts";
 import { observedOn, type MigrationSeen, type ObservedCluster } from "./observed-cluster.ts";
 import { secondTry } from "./second-try.ts";

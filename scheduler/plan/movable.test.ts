@@ -5,7 +5,7 @@ import { Blocker, MigrationMode, MigrationPolicy, Platform } from "../../proto/g
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { memoryLimit, sampleNode } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { viewDrain } from "./drain.ts";
 import { blockersOf, chooseTarget, stayCheck, targetRefusals, UNSEEN, whyOf } from "./movable.ts";
 

@@ -21,7 +21,7 @@ import { choosePlacement, placeOne, type Placement, type PlacementOptions } from
 import { stalledReason } from "./stalled-migration.ts";
 import { strandingOf } from "./stranded.ts";
 import type { Loss } from "../../proto/gen/godwit/v1/failover.ts";
-import { describeLoss } from "../resources/failover/losses.ts";
+import { describeLoss } from "../state/rules/losses.ts";
 import { atMostCpus } from "../state/host-match.ts";
 import { observedOn, type ObservedMoves } from "./observed-cluster.ts";
 import { staysStopped } from "../state/conditions.ts";

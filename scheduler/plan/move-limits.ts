@@ -7,12 +7,10 @@ import type { Cluster } from "../state/cluster.ts";
 import { turnMsOf } from "../state/tenant-times.ts";
 import type { ObservedMoves } from "./observed-cluster.ts";
 import { tenantOf } from "../../proto/contract/tenant.ts";
+import { MOVES_PER_LINK } from "../state/leaving.ts";
 
 /** Concurrent moves into one node, from any source: each one copies memory in and restores there. */
 export const MOVES_PER_TARGET = 4;
-/** Concurrent moves between any two nodes, unless a drain sets another limit: they share one link. */
-export const MOVES_PER_LINK = 2;
-
 /** Whether only the restore, the switch or the clean-up is left of the move. A post-copy sends until its end. */
 const hasSentAll = ({ id, mode, state }: Migration, seen: ObservedMoves): boolean =>
   mode !== MigrationMode.POSTCOPY &&

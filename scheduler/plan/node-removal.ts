@@ -1,8 +1,8 @@
 /** Says what the removal of a lost node means for its containers and volumes. Pure. */
 
 import { type Container, DesiredState } from "../../proto/gen/godwit/v1/log.ts";
-import { isHeldBySource } from "../resources/migrations/commands.ts";
-import { replicaFitCheck } from "../resources/volumes/commands.ts";
+import { isHeldBySource } from "../state/rules/migrations.ts";
+import { replicaFitCheck } from "../state/rules/volumes.ts";
 import { newestCheckpoint } from "../state/checkpoint-fit.ts";
 import { failoverCheckpoints } from "../state/checkpoint-schedule.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";

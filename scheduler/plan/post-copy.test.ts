@@ -5,9 +5,9 @@ import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { desiredFor } from "../testing/desired-for.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { viewDrain } from "./drain.ts";
-import { eventsOf } from "../resources/events.ts";
+import { eventsOf } from "../operations/events.ts";
 import { planMigrations, RELEASE_SILENCE_MS } from "./migrations.ts";
 import { stalledReason } from "./stalled-migration.ts";
 

@@ -5,7 +5,7 @@ import { MigrationPolicy, RestartPolicy } from "../../proto/gen/godwit/v1/spec.t
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { memoryLimit } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { viewDrain } from "./drain.ts";
 import { UNSEEN } from "./movable.ts";
 import { reconcile } from "./reconcile.ts";

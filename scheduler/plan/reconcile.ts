@@ -7,7 +7,7 @@ import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import type { Event } from "../../proto/gen/godwit/v1/api.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { arePortsSettled } from "../state/port-owners.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { planDrains } from "./drain.ts";
 import { planCheckpoints } from "./checkpoints.ts";
 import { planEncryption } from "./encryption.ts";

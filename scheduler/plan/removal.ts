@@ -9,7 +9,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { isOver } from "../model/allocation-state.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { observedOn, type ObservedCluster } from "./observed-cluster.ts";
 
 /** Lists every node that may hold a copy: the owner, and the source of a switched migration. */

@@ -3,7 +3,7 @@
 import { type Command, type Container, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { newReplicaCheck, takeOverCheck } from "../resources/volumes/commands.ts";
+import { newReplicaCheck, takeOverCheck } from "../state/rules/volumes.ts";
 import { unpromisedDisk } from "../state/capacity.ts";
 import { type Cluster, nameOf, nextEpoch } from "../state/cluster.ts";
 import { isFenced, isGivenUp, needsItsFiles, unfencedStorage } from "../state/failover.ts";
@@ -11,7 +11,7 @@ import { ownDataOf } from "../state/own-data.ts";
 import { targetCheck } from "../state/move-check.ts";
 import { userOf, usersBeside, volumesNeededBy } from "../state/sharing.ts";
 import { groupOf } from "../state/volumes.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
 import { allCopiedAtMs, faultOf } from "./volume-health.ts";
 import { hasHadItsRun } from "../state/jobs.ts";

@@ -8,7 +8,7 @@ import { someOf } from "../model/quantity.ts";
 import { nameOf, type Cluster } from "../state/cluster.ts";
 import { evacuatedFrom } from "../state/evacuation.ts";
 import { nodeStateObstacle } from "../state/fit/node-state.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { disruptionCheck, groupDisruptionCheck, PlannedDisruptions } from "./disruption.ts";
 import { attemptsOf, drainItem, movedItem, type DrainRound } from "./drain.ts";
 import { idleness, MOVE_ATTEMPTS } from "./drain-course.ts";

@@ -10,13 +10,13 @@ import {
   HealthState,
   RestartPolicy,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import { eventsOf } from "../resources/events.ts";
-import { lossWarnings } from "../resources/failover/losses.ts";
+import { eventsOf } from "../operations/events.ts";
+import { lossWarnings } from "../state/rules/losses.ts";
 import { checkpointDueAtMs } from "../state/checkpoint-schedule.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { checkpointWarnings } from "./checkpoint-warnings.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { whyOf } from "./movable.ts";
 import { PlannedUse } from "./placement/choose-node.ts";
 import { planPlacements } from "./placement/unplaced.ts";

@@ -7,7 +7,7 @@ import { secondTryOf, WITH_CROWD } from "../../proto/contract/crowd-fault.ts";
 import type { Command, MigrationAborted } from "../../proto/gen/godwit/v1/log.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { movesWith } from "../state/sharing.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 
 /** Returns the retry. It goes into the same log entry as the abort, so that no watcher sees the move as over. */
 export function secondTry(cluster: Cluster, aborted: MigrationAborted): Command[] {

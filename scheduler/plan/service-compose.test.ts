@@ -4,7 +4,7 @@ import { AllocationState, NodeState, RolloutState } from "../../proto/gen/godwit
 import { HealthState, ImageConfig, RestartPolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { sampleImage } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 
 function started(restart: RestartPolicy) {
   const world = new ServiceWorld();

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { Condition } from "../../proto/gen/godwit/v1/job.ts";
 import { RolloutState } from "../../proto/gen/godwit/v1/log.ts";
 import { JobWorld } from "../testing/job-world.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 
 const MINUTE = 60_000;
 const after = (name: string, condition: Condition) => ({ after: [{ name, condition }] });

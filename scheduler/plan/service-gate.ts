@@ -5,7 +5,7 @@ import { formatSeconds } from "../model/quantity.ts";
 import { updateRules } from "../model/service-policy.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isGated, type Unmet, unmetOf } from "../state/order.ts";
-import { command, LONGEST_REASON } from "./command.ts";
+import { command, LONGEST_REASON } from "../state/command.ts";
 
 /** Returns the dependency for which the service's new revision waits. */
 export const gateOf = (cluster: Cluster, service: Service): Unmet | undefined =>

@@ -8,7 +8,7 @@ import { isFenced } from "../state/failover.ts";
 import { underRule } from "../state/isolation-rule.ts";
 import { demandOf } from "../state/fit/demand.ts";
 import { firstBlocking, lastingFiltersFor, spotOf } from "../state/fit/fit.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import type { Members } from "./service-members.ts";
 
 const LABEL = "godwit.global";

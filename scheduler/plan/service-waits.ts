@@ -6,7 +6,7 @@ import { isOwnVolume } from "../../proto/contract/volumes.ts";
 import { type Container, NodeState, RolloutState, type Service } from "../../proto/gen/godwit/v1/log.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
 import { updateRules } from "../model/service-policy.ts";
-import { creationCheck } from "../resources/containers/commands.ts";
+import { creationCheck } from "../state/rules/containers.ts";
 import { isAvailable } from "../state/availability.ts";
 import { byName, type Cluster, nameOf } from "../state/cluster.ts";
 import { disruptionCheck, PlannedDisruptions } from "./disruption.ts";

@@ -5,13 +5,13 @@ import { describe, expect, test } from "vitest";
 import { NodeState, Project, RolloutState, State } from "../../proto/gen/godwit/v1/log.ts";
 import { OnFailure, UpdateOrder, type UpdatePolicy } from "../../proto/gen/godwit/v1/service.ts";
 import { budgetOf, TRIAL_MS } from "../model/service-policy.ts";
-import { operationsOf } from "../resources/all.ts";
+import { operationsOf } from "../operations/all.ts";
 import { clusterOf } from "../state/cluster.ts";
 import { idOf } from "../testing/drive.ts";
 import { contextOf } from "../testing/operations-context.ts";
 import { ENDED, ServiceWorld, webSpec, type Behaviour } from "../testing/service-world.ts";
-import type { LeaderReports } from "../resources/operations.ts";
-import { command } from "./command.ts";
+import type { LeaderReports } from "../operations/operations.ts";
+import { command } from "../state/command.ts";
 
 const update = (rest: Partial<UpdatePolicy>): { update: UpdatePolicy } => ({
   update: {

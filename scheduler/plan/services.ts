@@ -19,7 +19,7 @@ import { isAvailable } from "../state/availability.ts";
 import { byName, nameOf, type Cluster } from "../state/cluster.ts";
 import { hasCompleted, hasEnded, isReviving } from "../state/ended.ts";
 import { hasOwnData } from "../state/own-data.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { disruptionCheck, needsStandIn, type PlannedDisruptions } from "./disruption.ts";
 import { planGate } from "./service-gate.ts";
 import { followNodes, nodesOfGlobal } from "./service-global.ts";

@@ -5,10 +5,10 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { type DesiredAllocation, Role } from "../../proto/gen/godwit/v1/agent.ts";
 import { type Command, type Container, DesiredState, type Migration } from "../../proto/gen/godwit/v1/log.ts";
-import { isHeldBySource } from "../resources/migrations/commands.ts";
+import { isHeldBySource } from "../state/rules/migrations.ts";
 import { type Cluster, limitsOf } from "../state/cluster.ts";
 import { isDormant, openRequestOf } from "../state/sleep.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 
 export const planSleepSecret = ({ state }: Cluster, newKey: () => Uint8Array): Command[] =>
   state.sleepSecret === undefined ? [command("sleepSecretSet", { secret: Buffer.from(newKey()) })] : [];

@@ -2,7 +2,7 @@
 
 import { MigrationPhase } from "../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState, MigrationState, type Migration } from "../../proto/gen/godwit/v1/log.ts";
-import { leavesFencedNode } from "../resources/failover/commands.ts";
+import { leavesFencedNode } from "../state/rules/failover.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { hasArrived, mayBeReleased } from "./arrived.ts";
 import { lost } from "./migrations.ts";

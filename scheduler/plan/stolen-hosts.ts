@@ -3,7 +3,7 @@
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import type { Cluster } from "../state/cluster.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { stoppingCheck } from "../state/power.ts";
 
 export const planStolenHosts = ({ index, state }: Cluster): Command[] =>

@@ -12,8 +12,8 @@ import {
 import { Drive, idOf } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { sampleNode } from "../testing/sample.ts";
-import { command } from "./command.ts";
-import { eventsOf } from "../resources/events.ts";
+import { command } from "../state/command.ts";
+import { eventsOf } from "../operations/events.ts";
 import { WaitingRoom } from "./placement/waiting-room.ts";
 import { reconcile } from "./reconcile.ts";
 import { strandedWarning, strandingOf } from "./stranded.ts";

@@ -5,7 +5,7 @@
 
 import { DesiredState, NodeState, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { takeOverCheck } from "../resources/volumes/commands.ts";
+import { takeOverCheck } from "../state/rules/volumes.ts";
 import { isStolen } from "../state/removed-hosts.ts";
 import { newestCheckpoint } from "../state/checkpoint-fit.ts";
 import { failoverCheckpoints } from "../state/checkpoint-schedule.ts";

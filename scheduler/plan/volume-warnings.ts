@@ -2,7 +2,7 @@
 
 import type { Volume } from "../../proto/gen/godwit/v1/volume.ts";
 import { formatSeconds, someOf, formatTime } from "../model/quantity.ts";
-import { replicaFitCheck } from "../resources/volumes/commands.ts";
+import { replicaFitCheck } from "../state/rules/volumes.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { userOf, usersBeside, usersOf, volumesNeededBy } from "../state/sharing.ts";
 import type { ObservedNodes } from "./observed-cluster.ts";

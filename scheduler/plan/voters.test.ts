@@ -3,7 +3,7 @@ import { NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { Drive } from "../testing/drive.ts";
 import { FakeObservedCluster } from "../testing/fake-observed-cluster.ts";
 import { sampleNode, sampleVoter } from "../testing/sample.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { ADD_AFTER_MS, voterCount, VoterPlanner } from "./voters.ts";
 
 const LEASE_MS = 15_000;

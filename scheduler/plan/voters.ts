@@ -8,10 +8,10 @@
 
 import { NodeState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { MAX_VOTERS } from "../model/lease.ts";
-import { canVouch, votersOf } from "../resources/failover/voters.ts";
+import { canVouch, votersOf } from "../state/rules/voters.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { isFenced } from "../state/failover.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import type { ObservedCluster, ObservedNodes } from "./observed-cluster.ts";
 import { isDown, isSavingPower } from "../state/power.ts";
 

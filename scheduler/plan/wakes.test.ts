@@ -5,7 +5,7 @@ import { MigrationMode, MigrationPolicy, PreemptionPolicy } from "../../proto/ge
 import { idOf } from "../testing/drive.ts";
 import { memoryLimit, MIB } from "../testing/sample.ts";
 import { SleepWorld } from "../testing/sleep-world.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { sleepWarnings } from "./sleep-warnings.ts";
 
 const LACKS = { lacks: "600 MiB of memory" };

@@ -18,7 +18,7 @@ import { byName, type Cluster, limitsOf, nextEpoch } from "../state/cluster.ts";
 import { movesAsGroup } from "../state/group-move.ts";
 import { priorityOf } from "../state/placement-index.ts";
 import { isAsleep, isWaking, openRequestOf } from "../state/sleep.ts";
-import { command } from "./command.ts";
+import { command } from "../state/command.ts";
 import { findTarget, stayCheck, usualMode } from "./movable.ts";
 import { MoveLimits } from "./move-limits.ts";
 import { type ObservedCluster, type ObservedNodes, observedOn } from "./observed-cluster.ts";

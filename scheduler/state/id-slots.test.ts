@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SLOTS } from "../../proto/contract/isolation.ts";
 import { Feature } from "../../proto/contract/sandbox.ts";
 import { Sandbox } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { placeAtOnce } from "../plan/placement/on-creation.ts";
 import { desiredFor } from "../testing/desired-for.ts";
 import { Drive, idOf } from "../testing/drive.ts";

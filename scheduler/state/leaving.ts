@@ -26,3 +26,6 @@ export const someNodeStays = ({ state }: Pick<Cluster, "state">): boolean =>
   Object.values(state.nodes).some(
     (node) => node.state === NodeState.READY && node.leaving === undefined && !isDown(node),
   );
+
+/** Concurrent moves between any two nodes, unless a drain sets another limit: they share one link. */
+export const MOVES_PER_LINK = 2;

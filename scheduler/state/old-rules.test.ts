@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { ContainerSpec, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { sampleNode } from "../testing/sample.ts";
 import { oldReplicaCheck } from "./old-rules.ts";

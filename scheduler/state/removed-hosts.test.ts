@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NodeState, type NodeInfo } from "../../proto/gen/godwit/v1/log.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { knownPeer } from "../plan/desired.ts";
 import { planStolenHosts } from "../plan/stolen-hosts.ts";
 import { Drive, idOf } from "../testing/drive.ts";

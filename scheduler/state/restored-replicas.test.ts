@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { digestOf, sampleImage } from "../testing/sample.ts";
 import { ServiceWorld, webSpec } from "../testing/service-world.ts";
-import { definitionsWarnings } from "../resources/backups/definitions.ts";
+import { definitionsWarnings } from "./rules/definitions.ts";
 import { imageOf } from "./image-of.ts";
 
 const restoring = (name: string, expectedVersion = 0) => {

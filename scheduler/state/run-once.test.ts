@@ -9,10 +9,10 @@ import {
   RestartPolicy,
   VolumeMount,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { hypotheticalDrain, viewDrain } from "../plan/drain.ts";
 import { askedStayCheck, UNSEEN } from "../plan/movable.ts";
-import { NodeOperations } from "../resources/nodes/resource.ts";
+import { NodeOperations } from "../operations/nodes/operations.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { JobWorld } from "../testing/job-world.ts";
 import { contextOf } from "../testing/operations-context.ts";

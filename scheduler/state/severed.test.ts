@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 
 import { AllocationState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { everything, listingsOf } from "../plan/listings.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { sampleNode } from "../testing/sample.ts";

@@ -15,7 +15,7 @@ import {
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import { checkVolumeMounts } from "../../proto/settings/check/volumes.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { desiredAllocation } from "../plan/desired.ts";
 import { PlannedDisruptions } from "../plan/disruption.ts";
 import { planDrains } from "../plan/drain.ts";

@@ -5,7 +5,7 @@ import { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { ContainerSpec, Image, MigrationFigures } from "../../proto/gen/godwit/v1/spec.ts";
 import { SETTINGS } from "../../proto/settings/all.ts";
 import { hasNewField } from "../../proto/settings/table.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { sampleNode } from "../testing/sample.ts";
 import { commandDuringUpgrade } from "./upgrade.ts";
 

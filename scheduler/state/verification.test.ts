@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { templateChange } from "../model/service-policy.ts";
 import { changedSettings } from "../model/spec-update.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { Drive, idOf } from "../testing/drive.ts";
 import { sampleSpec } from "../testing/sample.ts";
 import { isVerified } from "./verification.ts";

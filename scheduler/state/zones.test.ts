@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { AllocationState, DesiredState, NodeState } from "../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode, type Constraint, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "./command.ts";
 import { chooseTarget, UNSEEN, whyOf } from "../plan/movable.ts";
 import { placeOne } from "../plan/placement/choose-node.ts";
 import { Drive, idOf } from "../testing/drive.ts";

@@ -4,7 +4,7 @@ import fc from "fast-check";
 
 import { AuditRecord, AuditSegment, Binding } from "../../proto/gen/godwit/v1/access.ts";
 import { Secret } from "../../proto/gen/godwit/v1/secret.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 
 const subject = fc.constantFrom("token:ci", "cert:alice", "group:ops", "nobody");
 const grants = fc.array(

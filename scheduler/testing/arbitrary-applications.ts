@@ -1,7 +1,7 @@
 /** Random commands of applications, for property tests. Their components are those that other commands create and remove. */
 
 import * as fc from "fast-check";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 
 const application = {
   name: fc.constantFrom("blog", "wiki"),

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { BalanceForecast, BalancePolicy } from "../../proto/gen/godwit/v1/spec.ts";
 import { DEFAULT_BALANCE } from "../model/balance-settings.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { PowerPhase } from "../../proto/gen/godwit/v1/power.ts";
 
 const node = fc.constantFrom("n1", "n2", "n3");

@@ -13,7 +13,7 @@ import {
 import { BalanceForecast, HealthState, MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { balanceCommands } from "./arbitrary-balance.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { nextEpoch } from "../state/cluster.ts";
 import { accessCommands } from "./arbitrary-access.ts";
 import { applicationCommands } from "./arbitrary-applications.ts";

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { JobSpec, Overlap } from "../../proto/gen/godwit/v1/job.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { idOf } from "./drive.ts";
 import { digestOf } from "./sample.ts";
 

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { IngressSettings } from "../../proto/gen/godwit/v1/ingress.ts";
 import { EncryptionStage, Network } from "../../proto/gen/godwit/v1/network.ts";
 import { Networking } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { idOf } from "./drive.ts";
 import { digestOf, sampleSpec } from "./sample.ts";
 

@@ -9,7 +9,7 @@ import {
   PreemptionPolicy,
   Routing,
 } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { idOf, type Drive } from "./drive.ts";
 
 const web = [{ key: "app", value: "web" }];

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { AllocationObserved, AllocationState } from "../../proto/gen/godwit/v1/log.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { idOf } from "./drive.ts";
 
 const containerId = fc.integer({ min: 1, max: 7 }).map(idOf);

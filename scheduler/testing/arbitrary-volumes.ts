@@ -6,7 +6,7 @@ import { BackupSeries } from "../../proto/gen/godwit/v1/backup.ts";
 import type { Command } from "../../proto/gen/godwit/v1/log.ts";
 import { VolumeMount } from "../../proto/gen/godwit/v1/spec.ts";
 import { Volume } from "../../proto/gen/godwit/v1/volume.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { idOf } from "./drive.ts";
 import { digestOf, MIB, sampleSpec } from "./sample.ts";
 

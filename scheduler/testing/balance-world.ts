@@ -13,7 +13,7 @@ import {
 import { DEFAULT_BALANCE } from "../model/balance-settings.ts";
 import { Balancer } from "../plan/balance/balancer.ts";
 import { LoadBook } from "../plan/balance/load.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { Drive, idOf } from "./drive.ts";
 import { FakeObservedCluster } from "./fake-observed-cluster.ts";

@@ -24,7 +24,7 @@ import type { Incoming } from "../log/link.ts";
 import { peersOf } from "../plan/desired.ts";
 import { planObserved } from "../plan/observe.ts";
 import type { ObservedCluster } from "../plan/observed-cluster.ts";
-import { apply } from "../resources/apply.ts";
+import { apply } from "../state/apply.ts";
 import type { Cluster } from "../state/cluster.ts";
 import { desiredFor } from "./desired-for.ts";
 import { Drive } from "./drive.ts";

@@ -2,8 +2,8 @@
 
 import { AllocationState, type Command, type Container } from "../../proto/gen/godwit/v1/log.ts";
 import { HealthState, MigrationMode, type ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
-import { apply } from "../resources/apply.ts";
+import { command } from "../state/command.ts";
+import { apply } from "../state/apply.ts";
 import { emptyCluster, type Cluster } from "../state/cluster.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { digestOf, sampleImage, sampleNode, sampleSpec } from "./sample.ts";

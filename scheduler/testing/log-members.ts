@@ -8,7 +8,7 @@ import type { LogStore } from "../log/log-store.ts";
 import { NatsLink } from "../log/link.ts";
 import { thisMachine } from "../log/machine.ts";
 import { Replica } from "../log/replica.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { sampleNode, silent } from "./sample.ts";
 

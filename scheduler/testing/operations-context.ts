@@ -2,7 +2,7 @@
 
 import { expect } from "vitest";
 import { requestId, takeRequestId } from "../leader/requests/request.ts";
-import type { OperationsContext } from "../resources/operations.ts";
+import type { OperationsContext } from "../operations/operations.ts";
 import type { Drive } from "./drive.ts";
 
 export const contextOf = (drive: Drive, given: Partial<OperationsContext> = {}): OperationsContext => ({

@@ -10,7 +10,7 @@ import {
 } from "../../proto/gen/godwit/v1/spec.ts";
 import { DEFAULT_BALANCE } from "../model/balance-settings.ts";
 import type { ContainerLoad } from "../plan/balance/load.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { PlannedDisruptions } from "../plan/disruption.ts";
 import { planDrains } from "../plan/drain.ts";
 import { MoveLimits } from "../plan/move-limits.ts";
@@ -21,7 +21,7 @@ import { WaitingRoom } from "../plan/placement/waiting-room.ts";
 import { PowerPlanner } from "../plan/power/planner.ts";
 import type { PowerTimes } from "../plan/power/scene.ts";
 import { VoterPlanner } from "../plan/voters.ts";
-import { eventsOf } from "../resources/events.ts";
+import { eventsOf } from "../operations/events.ts";
 import { type Cluster, nameOf } from "../state/cluster.ts";
 import { isDown } from "../state/power.ts";
 import { Drive, idOf } from "./drive.ts";

@@ -13,7 +13,7 @@ import {
 } from "../../proto/gen/godwit/v1/log.ts";
 import { ServiceSpec } from "../../proto/gen/godwit/v1/service.ts";
 import { HealthState } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { PlannedDisruptions } from "../plan/disruption.ts";
 import { planServices } from "../plan/services.ts";
 import { isAvailable } from "../state/availability.ts";

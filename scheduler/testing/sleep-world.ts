@@ -4,10 +4,10 @@ import { type DesiredAllocation, ObservedAllocation } from "../../proto/gen/godw
 import { AllocationState, type Command } from "../../proto/gen/godwit/v1/log.ts";
 import { Asleep, type SleepReport } from "../../proto/gen/godwit/v1/sleep.ts";
 import type { ContainerSpec } from "../../proto/gen/godwit/v1/spec.ts";
-import { command } from "../plan/command.ts";
+import { command } from "../state/command.ts";
 import { desiredAllocation } from "../plan/desired.ts";
 import { reconcile } from "../plan/reconcile.ts";
-import { eventsOf } from "../resources/events.ts";
+import { eventsOf } from "../operations/events.ts";
 import { Drive, idOf } from "./drive.ts";
 import { FakeObservedCluster } from "./fake-observed-cluster.ts";
 import { memoryLimit, MIB, sampleNode } from "./sample.ts";

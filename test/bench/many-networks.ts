@@ -22,7 +22,7 @@ import { clusterForwards } from "../../agent/runtime/network/rules/ports.ts";
 import { DirectoryPage, Network } from "../../proto/gen/godwit/v1/network.ts";
 import { Networking } from "../../proto/gen/godwit/v1/spec.ts";
 import { DirectorySender } from "../../scheduler/leader/hosts/directory-sender.ts";
-import { command } from "../../scheduler/plan/command.ts";
+import { command } from "../../scheduler/state/command.ts";
 import { networkOf } from "../../scheduler/plan/desired.ts";
 import { Drive } from "../../scheduler/testing/drive.ts";
 import { silent } from "../../scheduler/testing/sample.ts";

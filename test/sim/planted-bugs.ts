@@ -17,7 +17,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A scheduler that was overtaken goes on writing, and what it writes is applied",
     rewrites: [
       {
-        file: "scheduler/resources/apply.ts",
+        file: "scheduler/state/apply.ts",
         line: "if (context.epoch !== cluster.state.epoch)",
         instead: "if (context.epoch > cluster.state.epoch)",
       },
@@ -213,7 +213,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A source that gets its container back takes its own copy for an old one",
     rewrites: [
       {
-        file: "scheduler/resources/migrations/commands.ts",
+        file: "scheduler/state/rules/migrations.ts",
         line: "inheritsEpoch: epoch - 1,",
         instead: "inheritsEpoch: 0,",
       },
@@ -525,7 +525,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A keeper deletes what a newer checkpoint builds upon as soon as it is replaced",
     rewrites: [
       {
-        file: "scheduler/resources/checkpoints/commands.ts",
+        file: "scheduler/state/rules/checkpoints.ts",
         line: "if (isBuiltUpon(cluster, checkpoint)) {",
         instead: "if (isBuiltUpon(cluster, checkpoint) && checkpoint.superseded) {",
       },
@@ -547,7 +547,7 @@ export const PLANTED: readonly Planted[] = [
     what: "A container that is stopped during its restore begins from its image at its next start",
     rewrites: [
       {
-        file: "scheduler/resources/containers/commands.ts",
+        file: "scheduler/state/rules/containers.ts",
         line: "seen.restorePending !== true",
         instead: "true",
       },

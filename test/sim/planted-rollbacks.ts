@@ -19,7 +19,7 @@ export const PLANTED_ROLLBACKS: readonly Planted[] = [
     what: "A failover leaves no record of what it has lost",
     rewrites: [
       {
-        file: "scheduler/resources/containers/commands.ts",
+        file: "scheduler/state/rules/containers.ts",
         line: "if (placed.notesLoss === true)",
         instead: "if (false)",
       },

@@ -15,7 +15,7 @@ import {
 import { CheckpointState } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { MigrationMode } from "../../proto/gen/godwit/v1/spec.ts";
 import { companionsOf } from "../../scheduler/state/group-move.ts";
-import { balanceSettingsOf } from "../../scheduler/resources/balancing/commands.ts";
+import { balanceSettingsOf } from "../../scheduler/state/rules/balancing.ts";
 import { isAvailable } from "../../scheduler/state/availability.ts";
 import { beginsAnew } from "../../scheduler/state/failover.ts";
 import { Replica, stateHash } from "../../scheduler/log/replica.ts";

@@ -4,8 +4,8 @@ import { USUAL_DEADLINE_SECONDS } from "../../../proto/contract/leaving.ts";
 import { ANY_CERTIFICATE } from "../../../proto/contract/rights.ts";
 import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
-import { command } from "../../plan/command.ts";
-import { RECOMMENDED_LIMITS } from "../../resources/limits/commands.ts";
+import { command } from "../../state/command.ts";
+import { RECOMMENDED_LIMITS } from "../../state/rules/limits.ts";
 import { SHORT_LEASE_MS } from "../../../proto/contract/lease.ts";
 
 export const initialSettings = (): Command[] => [

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
-import { command } from "../../plan/command.ts";
+import { command } from "../../state/command.ts";
 import { anyCommand, fitting } from "../../testing/arbitrary-command.ts";
 import { DeltaWorld } from "../../testing/delta-world.ts";
 import { idOf } from "../../testing/drive.ts";

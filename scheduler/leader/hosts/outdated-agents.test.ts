@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { command } from "../../plan/command.ts";
+import { command } from "../../state/command.ts";
 import { Drive } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
 import { outdatedAgents } from "./outdated-agents.ts";

@@ -6,7 +6,7 @@ import { reportSubject } from "../../../proto/contract/subjects.ts";
 import { type LeaderTime, LeaseBeat, Report, ReportReply } from "../../../proto/gen/godwit/v1/agent.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { Incoming } from "../../log/link.ts";
-import { command } from "../../plan/command.ts";
+import { command } from "../../state/command.ts";
 import { planLeases } from "../../plan/observe.ts";
 import { Drive } from "../../testing/drive.ts";
 import { sampleNode, silent } from "../../testing/sample.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MigrationPhase, Report } from "../../../proto/gen/godwit/v1/agent.ts";
 import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
-import { command } from "../../plan/command.ts";
+import { command } from "../../state/command.ts";
 import { placeOne, PlannedUse } from "../../plan/placement/choose-node.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";

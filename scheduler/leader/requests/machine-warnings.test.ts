@@ -5,7 +5,7 @@ import type { ObservedMoves } from "../../plan/observed-cluster.ts";
 import { machineWarnings, stuckWarnings } from "./machine-warnings.ts";
 import { Drive } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
-import { command } from "../../plan/command.ts";
+import { command } from "../../state/command.ts";
 import { UNSEEN } from "../../plan/movable.ts";
 
 const GIB = 2 ** 30;

@@ -7,7 +7,7 @@ import type { Load } from "../../../proto/gen/godwit/v1/agent.ts";
 import { DesiredState, NodeState, type Node } from "../../../proto/gen/godwit/v1/log.ts";
 import { formatBytes, formatSeconds } from "../../model/quantity.ts";
 import { describeLostNode, expectedUntilMs, type VotersAwaited } from "../../plan/failover.ts";
-import { votersOf } from "../../resources/failover/voters.ts";
+import { votersOf } from "../../state/rules/voters.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { describeLeaving } from "../../state/leaving.ts";
 import type { Reports } from "../hosts/reports.ts";

@@ -5,7 +5,7 @@ import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { BalanceWorld } from "../../testing/balance-world.ts";
 import { idOf } from "../../testing/drive.ts";
 import { digestOf, sampleNode } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 
 const QUICK: Partial<BalanceSettings> = { roundMs: 1_000, policy: BalancePolicy.RECOMMEND };
 

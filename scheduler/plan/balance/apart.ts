@@ -6,10 +6,10 @@
 
 import { MigrationState, type Command, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
-import { settingsAtMsOf } from "../../resources/balancing/commands.ts";
+import { settingsAtMsOf } from "../../state/rules/balancing.ts";
 import { isAvailable } from "../../state/availability.ts";
 import { nameOf, nextEpoch, type Cluster } from "../../state/cluster.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { findTarget, stayCheck, usualMode } from "../movable.ts";
 import { MoveLimits } from "../move-limits.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";

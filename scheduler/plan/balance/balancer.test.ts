@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BalancePolicy, MigrationPolicy, type BalanceSettings } from "../../../proto/gen/godwit/v1/spec.ts";
 import { BalanceWorld } from "../../testing/balance-world.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const QUICK: Partial<BalanceSettings> = {

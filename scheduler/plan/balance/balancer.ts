@@ -12,9 +12,9 @@ import {
 } from "../../../proto/gen/godwit/v1/spec.ts";
 import { isWithin } from "../../model/maintenance-window.ts";
 import { formatPoints, formatTime } from "../../model/quantity.ts";
-import { balanceSettingsOf, settingsAtMsOf } from "../../resources/balancing/commands.ts";
+import { balanceSettingsOf, settingsAtMsOf } from "../../state/rules/balancing.ts";
 import { nameOf, type Cluster } from "../../state/cluster.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import type { ObservedMoves } from "../observed-cluster.ts";
 import { ApartPlanner } from "./apart.ts";
 import { budgetOf, chooseMoves, type BalanceMove, type Choice, type Source } from "./choose.ts";

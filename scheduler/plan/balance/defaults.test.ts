@@ -5,7 +5,7 @@ import { Feature } from "../../../proto/contract/sandbox.ts";
 import { MigrationPolicy, Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import { memoryLimit, sampleNode } from "../../testing/sample.ts";
 import { WaitingWorld, type Needs } from "../../testing/waiting-world.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 
 const NODES = ["n1", "n2", "n3"];
 /** Something happens at this time. */

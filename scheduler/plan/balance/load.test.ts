@@ -4,7 +4,7 @@ import { AllocationState } from "../../../proto/gen/godwit/v1/log.ts";
 import { DEFAULT_BALANCE } from "../../model/balance-settings.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { sampleNode } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { NodePicture } from "../node-seen.ts";
 import { LoadBook } from "./load.ts";
 

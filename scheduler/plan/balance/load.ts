@@ -7,7 +7,7 @@
 
 import type { Load, ObservedAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { NodeInfo } from "../../../proto/gen/godwit/v1/log.ts";
-import { balanceSettingsOf } from "../../resources/balancing/commands.ts";
+import { balanceSettingsOf } from "../../state/rules/balancing.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import type { News } from "../node-seen.ts";
 import { Field, LoadTable } from "./load-table.ts";

@@ -11,7 +11,7 @@ import {
 import { DEFAULT_BALANCE } from "../../model/balance-settings.ts";
 import { MIB, sampleNode } from "../../testing/sample.ts";
 import { WaitingWorld } from "../../testing/waiting-world.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 
 const NODES = ["n1", "n2", "n3"];
 /** This is twice what a node has. */

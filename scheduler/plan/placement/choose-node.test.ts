@@ -7,7 +7,7 @@ import { limitsOf } from "../../state/cluster.ts";
 import { Drive } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { digestOf, memoryLimit, MIB, sampleNode } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { choosePlacement, PlannedUse, type PlacementOptions } from "./choose-node.ts";
 
 const cordon = (drive: Drive, node: string): void =>

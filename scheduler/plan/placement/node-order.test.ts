@@ -11,7 +11,7 @@ import type { Cluster } from "../../state/cluster.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { digestOf, MIB, sampleImage, sampleNode } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { placeOne, PlannedUse, type PlacementOptions } from "./choose-node.ts";
 import { NodeOrder } from "./node-order.ts";
 import { showInOrder, withCandidate, withoutCandidate, type Candidate, type NodeTree } from "./node-tree.ts";

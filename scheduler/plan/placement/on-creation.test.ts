@@ -6,7 +6,7 @@ import { anyRules } from "../../testing/arbitrary-placement.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { digestOf, memoryLimit, sampleSpec } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { planPlacements } from "./unplaced.ts";
 import { placeAtOnce } from "./on-creation.ts";
 import { PlannedUse } from "./choose-node.ts";

@@ -5,7 +5,7 @@
 
 import { Container, DesiredState, type Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { nextEpoch, type Cluster } from "../../state/cluster.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { optionsFor } from "./unplaced.ts";
 import { placeOne, PlannedUse } from "./choose-node.ts";
 import type { ObservedNodes } from "../observed-cluster.ts";

@@ -13,7 +13,7 @@ import { desiredFor } from "../../testing/desired-for.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { memoryLimit } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { PlannedDisruptions } from "../disruption.ts";
 import { stayCheck } from "../movable.ts";
 import { planPlacements } from "./unplaced.ts";

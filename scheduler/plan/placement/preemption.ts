@@ -14,7 +14,7 @@ import { isOver } from "../../model/allocation-state.ts";
 import { nextEpoch, type Cluster } from "../../state/cluster.ts";
 import { isResting, needsItsFiles } from "../../state/failover.ts";
 import { isSpent } from "../../state/run-once.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import type { PlannedDisruptions } from "../disruption.ts";
 import { usualMode } from "../movable.ts";
 import { NODES_LOOKED_AT, planRoom, type RoomPlan } from "./make-room.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { digestOf, memoryLimit } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { choosePlacement, PlannedUse } from "./choose-node.ts";
 
 describe("the spread of a service", () => {

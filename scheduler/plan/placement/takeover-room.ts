@@ -1,14 +1,14 @@
 /** Makes room on the node of a replica for the container whose host is lost. It can continue nowhere else. Pure. */
 
 import { type Command, MigrationState } from "../../../proto/gen/godwit/v1/log.ts";
-import { replicaFitCheck, restartDemand } from "../../resources/volumes/commands.ts";
+import { replicaFitCheck, restartDemand } from "../../state/rules/volumes.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { volumesNeededBy } from "../../state/sharing.ts";
 import type { ObservedCluster } from "../observed-cluster.ts";
 import { dueTakeOver, replicated } from "../replicas.ts";
 import { planRoomOn } from "./make-room.ts";
 import { carryOut, type PreemptionPlanning, roomIsMadeFor } from "./preemption.ts";
-import { sharersWaitCheck } from "../../resources/volumes/sharers.ts";
+import { sharersWaitCheck } from "../../state/rules/volume-sharers.ts";
 
 const REASON = "failover";
 /** A container whose move has failed is left alone for this long. */

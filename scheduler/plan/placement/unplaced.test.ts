@@ -8,7 +8,7 @@ import { anyRules } from "../../testing/arbitrary-placement.ts";
 import { Drive, idOf } from "../../testing/drive.ts";
 import { FakeObservedCluster } from "../../testing/fake-observed-cluster.ts";
 import { memoryLimit, MIB, sampleNode } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { planPlacements } from "./unplaced.ts";
 import { placeOne, PlannedUse } from "./choose-node.ts";
 import { WaitingRoom } from "./waiting-room.ts";

@@ -17,7 +17,7 @@ import { priorityOf } from "../../state/placement-index.ts";
 import { obstaclesToResume } from "../../state/resting.ts";
 import { failoverCheckpoints } from "../../state/checkpoint-schedule.ts";
 import { placeWithCheckpoint } from "../checkpoints.ts";
-import { command, LONGEST_REASON } from "../command.ts";
+import { command, LONGEST_REASON } from "../../state/command.ts";
 import { holdingOf } from "../held-back.ts";
 import { explainFailure, placeOne, type PlacementOptions, type PlannedUse } from "./choose-node.ts";
 import { pinOf, TELL_AGAIN_MS, TOLD_AGAIN, type Kind, type WaitingRoom } from "./waiting-room.ts";

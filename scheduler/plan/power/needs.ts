@@ -2,7 +2,7 @@
 
 import { type Container, DesiredState, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import type { PowerSettings } from "../../model/power-settings.ts";
-import { canVouch, votersOf } from "../../resources/failover/voters.ts";
+import { canVouch, votersOf } from "../../state/rules/voters.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { isInReserve, isSavingPower } from "../../state/power.ts";
 import { viewDrain } from "../drain.ts";

@@ -4,7 +4,7 @@ import type { Container, PlannedMove } from "../../../proto/gen/godwit/v1/log.ts
 import { PlacementStrategy } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { PowerSettings } from "../../model/power-settings.ts";
 import { formatPercent } from "../../model/quantity.ts";
-import { canVouch, votersOf } from "../../resources/failover/voters.ts";
+import { canVouch, votersOf } from "../../state/rules/voters.ts";
 import { type Cluster, nameOf } from "../../state/cluster.ts";
 import { countByPlace, placeOf, spreadRulesOf } from "../../state/fit/spread-demand.ts";
 import { type Departure, hypotheticalDrain, viewDrain } from "../drain.ts";

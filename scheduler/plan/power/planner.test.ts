@@ -11,7 +11,7 @@ import { idOf } from "../../testing/drive.ts";
 import { PowerWorld, TIMES } from "../../testing/power-world.ts";
 import { memoryLimit, MIB } from "../../testing/sample.ts";
 import { webSpec } from "../../testing/service-world.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 import { powerWarnings } from "./warnings.ts";
 
 const warningsOf = ({ cluster, planner, times }: PowerWorld): string[] => [

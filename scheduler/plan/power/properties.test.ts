@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { isDown } from "../../state/power.ts";
 import { PowerWorld, TIMES } from "../../testing/power-world.ts";
 import { memoryLimit } from "../../testing/sample.ts";
-import { command } from "../command.ts";
+import { command } from "../../state/command.ts";
 
 const HOSTS = 5;
 const node = fc.integer({ min: 1, max: HOSTS }).map((at) => `n${at}`);

@@ -9,8 +9,8 @@
 import { type Node, NodeState } from "../../../proto/gen/godwit/v1/log.ts";
 import { type NodePower, PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
 import { formatSeconds } from "../../model/quantity.ts";
-import { balanceSettingsOf } from "../../resources/balancing/commands.ts";
-import { switchesHostsOff } from "../../resources/power/commands.ts";
+import { balanceSettingsOf } from "../../state/rules/balancing.ts";
+import { switchesHostsOff } from "../../state/rules/power.ts";
 import { dutyOf } from "../../state/power.ts";
 import { frozenBecause } from "../balance/balancer.ts";
 import type { Scene } from "./scene.ts";

@@ -1,7 +1,7 @@
 /** Warns of hosts that do not follow their power commands. Pure. */
 
 import { PowerPhase } from "../../../proto/gen/godwit/v1/power.ts";
-import { switchesHostsOff } from "../../resources/power/commands.ts";
+import { switchesHostsOff } from "../../state/rules/power.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { phaseOf, powerFaultOf } from "../../state/power.ts";
 import type { PowerPlanner } from "./planner.ts";

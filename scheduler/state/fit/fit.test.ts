@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Image, type ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NodeState } from "../../../proto/gen/godwit/v1/log.ts";
-import { command } from "../../plan/command.ts";
+import { command } from "../command.ts";
 import { choosePlacement } from "../../plan/placement/choose-node.ts";
 import { Drive } from "../../testing/drive.ts";
 import { digestOf, memoryLimit, MIB, sampleImage, sampleNode } from "../../testing/sample.ts";

@@ -13,7 +13,7 @@ import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type Image } from "../../../proto/gen/godwit/v1/spec.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
-import { bindingSet } from "../../../scheduler/resources/access/commands.ts";
+import { bindingSet } from "../../../scheduler/state/rules/access.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import type { ApplyContext } from "../../../scheduler/state/rejection.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";

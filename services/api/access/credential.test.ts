@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 
 import { ANY_CERTIFICATE, EVERYTHING, grantText, parseGrant } from "../../../proto/contract/rights.ts";
 import { Binding } from "../../../proto/gen/godwit/v1/access.ts";
-import { AccessOperations } from "../../../scheduler/resources/access/resource.ts";
+import { AccessOperations } from "../../../scheduler/operations/access/operations.ts";
 import { Drive } from "../../../scheduler/testing/drive.ts";
 import { contextOf } from "../../../scheduler/testing/operations-context.ts";
 import { type Credential, standingOf, subjectOf } from "./credential.ts";

@@ -10,7 +10,7 @@ import { BalancePolicy, MigrationFigures } from "../../../proto/gen/godwit/v1/sp
 import { DEFAULT_BALANCE } from "../../../scheduler/model/balance-settings.ts";
 import { Balancer } from "../../../scheduler/plan/balance/balancer.ts";
 import { LoadBook } from "../../../scheduler/plan/balance/load.ts";
-import { command } from "../../../scheduler/plan/command.ts";
+import { command } from "../../../scheduler/state/command.ts";
 import { UNSEEN } from "../../../scheduler/plan/movable.ts";
 import { averaged, waitingTasks } from "../../../scheduler/testing/cpu-queue.ts";
 import { Drive, idOf } from "../../../scheduler/testing/drive.ts";

@@ -3,7 +3,7 @@
 import { commonMoment, snapshotAt } from "../../../agent/volumes/snapshot-names.ts";
 import type { Volume } from "../../../proto/gen/godwit/v1/volume.ts";
 import { STALE_MS } from "../../../scheduler/plan/volume-warnings.ts";
-import { newReplicaCheck } from "../../../scheduler/resources/volumes/commands.ts";
+import { newReplicaCheck } from "../../../scheduler/state/rules/volumes.ts";
 import type { Cluster } from "../../../scheduler/state/cluster.ts";
 import { groupOf } from "../../../scheduler/state/volumes.ts";
 import type { SimCluster } from "../cluster.ts";
