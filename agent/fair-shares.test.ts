@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 import { ContainerSpec } from "../proto/gen/godwit/v1/spec.ts";
 import { WatchedPaths } from "./criu/watches.ts";
-import { ForecastTurns } from "./migration/forecast/forecast-turns.ts";
+import { ForecastTurns } from "./migration/sampling/forecast-turns.ts";
 import { Inspector } from "./migration/preflight/inspector.ts";
 import { type RehearsableContainer, Rehearser } from "./migration/rehearsal/rehearser.ts";
 import { StreamHost } from "./stream/stream-host.ts";

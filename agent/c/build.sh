@@ -59,9 +59,10 @@ build() { # NAME OUTPUT WHY SOURCE_OR_FLAG...
 tasks=("$c"/tasks/* "$c"/kernel/* "$c/bytes.h")
 crowd=("$c"/crowd/{lending,registers,tcp,workers}.c "$c"/crowd/*.h "$c"/crowd/inside/* "${tasks[@]}" -pthread)
 build criu lib/libgodwit-criu.so "corrects CRIU, and makes it faster" "$c"/criu/{,corrections/,shortcuts/}*.[ch] "${crowd[@]}" \
-  "$c"/crowd/{hide,restore/*}.c "$c"/sockets/terminal-queues.[ch] -fvisibility=hidden -Wl,--no-undefined
+  "$c"/criu/crowd/{,restore/}*.c "$c"/criu/crowd/*.h "$c/report-file.h" "$c"/sockets/terminal-queues.[ch] \
+  -fvisibility=hidden -Wl,--no-undefined
 build crowd bin/godwit-crowd "dumps many threads, processes and connections beside CRIU" "${crowd[@]}" "$c"/crowd/dump/* \
-  "$c/criu/report-file.h"
+  "$c/report-file.h"
 build holder bin/godwit-holder "provokes the faults that Godwit corrects in CRIU" "$c"/holder/* -pthread -static -s
 build fence bin/godwit-fence "freezes the containers of a host that has lost the cluster" "$c/fence/fence.c"
 build sockets bin/godwit-sockets "keeps what CRIU loses of sockets and other open files" "$c"/sockets/* "$c/crowd/hidden.h" \

@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { GodwitError } from "../../shared/error.ts";
 import type { CheckpointOrder, CheckpointPeer } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import { filled } from "../pager/lazy-pages.ts";
-import type { ContainerRuntime } from "../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 import { diskError } from "../runtime/layer/apply.ts";
 import { makeDumpFolder } from "../migration/files/dump-folder.ts";
 import type { Copied } from "../migration/files/copied.ts";

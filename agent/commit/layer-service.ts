@@ -13,7 +13,7 @@ import { LayerAnswer, LayerQuestion } from "../../proto/gen/godwit/v1/commit.ts"
 import { VolumeRole } from "../../proto/gen/godwit/v1/volume.ts";
 import type { VolumeHost } from "../volumes/volume-host.ts";
 import { unmountAndRemove } from "../native/remove-tree.ts";
-import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
+import type { RuntimeHost } from "../runtime/runtime-host.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
 import { lendLayer } from "../runtime/mounts/root-volume.ts";
 import { type PreparedSnapshot, prepareSnapshot } from "../volumes/taking.ts";

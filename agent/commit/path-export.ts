@@ -9,7 +9,7 @@ import { unmountAndRemove } from "../native/remove-tree.ts";
 import { carryConfig } from "../runtime/container/carried-configs.ts";
 import { containerPaths } from "../runtime/container/paths.ts";
 import { prepareOverlay } from "../runtime/container/rootfs.ts";
-import type { RuntimeHost } from "../runtime/container/runtime-host.ts";
+import type { RuntimeHost } from "../runtime/runtime-host.ts";
 import { tarOfFolder } from "../volumes/volume-tar.ts";
 import { type Committable, inLayerPieces, type LayerPieces } from "./committed-layer.ts";
 

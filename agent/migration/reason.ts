@@ -1,7 +1,7 @@
 /** Picks and words the reason why a move failed. */
 
 import { GodwitError } from "../../shared/error.ts";
-import type { ContainerRuntime } from "../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 import type { InitProcess } from "../model/record.ts";
 
 /**

@@ -1,4 +1,4 @@
-/** Names and keys of both ends of each stream that a migration opens. */
+/** Names, keys and rate of the streams that a migration opens. */
 
 import type { MigrationOrder } from "../../proto/gen/godwit/v1/agent.ts";
 import { followingPagesStream, heldPagesStream, wantedPagesStream } from "../../proto/contract/subjects.ts";
@@ -55,3 +55,12 @@ export function sessionEnds(
     },
   };
 }
+
+/** Cap on the rate of the compressed stream outside the blackout. 0 means no cap. */
+export const bandwidthOf = ({
+  order,
+  host,
+}: {
+  readonly order: MigrationOrder;
+  readonly host: MigrationHost;
+}): number => order.bandwidthBytesPerSecond || (host.config.moveBytesPerSecond ?? 0);

@@ -34,3 +34,6 @@ export const MOUNT_CALLS = [
 ]; // prettier-ignore
 /** A guest can move with up to this many mounts in all of its namespaces. A sandboxed systemd unit has about 40. */
 export const MAX_MOUNTS = 4_096;
+
+/** /proc/uptime is left out: lxcfs counts from the start of the first process, so each move would look like a reboot. */
+export const LXCFS_FILES = ["/proc/cpuinfo", "/proc/meminfo", "/proc/stat"];

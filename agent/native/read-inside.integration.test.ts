@@ -127,8 +127,8 @@ test("a container's /proc is used only if it is the kernel's", () => {
 const NAMES_THE_ROOT = new Set([
   "agent/criu/forking.ts", // procInside
   "agent/sessions/exec/exec-request.ts", // readInside
-  "agent/migration/source/dump-options.ts", // stat of the kernel's files
-  "agent/migration/source/prepared-dump.ts", // for CRIU
+  "agent/migration/copy/dump-options.ts", // stat of the kernel's files
+  "agent/migration/copy/prepared-dump.ts", // for CRIU
   "agent/migration/self-test/self-test.ts", // the same
   "agent/migration/preflight/inspect.ts", // stat
   "agent/criu/watches.ts", // folderInside

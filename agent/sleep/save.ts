@@ -19,7 +19,7 @@ import { toleranceOf, type VolumeUse } from "../model/volume-tolerance.ts";
 import { roomIn } from "../../shared/files/disk-room.ts";
 import { syncFileSystemAt } from "../native/files.ts";
 import { filled } from "../pager/lazy-pages.ts";
-import type { ContainerRuntime } from "../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 import { diskError } from "../runtime/layer/apply.ts";
 import { volumesOf } from "../volumes/moving-volumes.ts";
 import { RemapLinks } from "./remap-links.ts";

@@ -26,7 +26,7 @@ import {
 import { LazyPages } from "../pager/lazy-pages.ts";
 import { OutputPipes } from "../runtime/container/output-pipes.ts";
 import { syncRecord } from "../runtime/container/record-store.ts";
-import type { ContainerRuntime } from "../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 import { collect } from "../stream/record-bodies.ts";
 import { readRecords } from "../stream/records.ts";
 import { lateSegmentsIn, listSavedPages } from "./saved-pages.ts";

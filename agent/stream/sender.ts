@@ -513,3 +513,6 @@ class StreamSender implements LinkedSender {
     this.#wake();
   }
 }
+
+/** Gives `work` exclusive use of the stream. `work` must not wait for CRIU. */
+export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;

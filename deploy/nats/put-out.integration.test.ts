@@ -12,7 +12,7 @@ import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { expect, test } from "vitest";
 import { NatsServer } from "../../test/support/nats-server.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
-import { rightsOf, SCHEDULER_USER } from "./rights.ts";
+import { rightsOf, SCHEDULER_USER } from "../../proto/contract/nats-rights.ts";
 
 const PROGRAM = fileURLToPath(new URL("put-out.ts", import.meta.url));
 const USERS = [SCHEDULER_USER, agentUser("n1"), agentUser("n10")];

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { isName } from "../../proto/contract/ids.ts";
-import { rightsOf, SCHEDULER_USER } from "./rights.ts";
+import { rightsOf, SCHEDULER_USER } from "../../proto/contract/nats-rights.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 
 const PASSWORD = "$2a$11$REPLACE.WITH.THE.OUTPUT.OF.nats.server.passwd";

@@ -13,7 +13,8 @@ import { type Cluster, mapsOf } from "../state/cluster.ts";
 import { volumeQuotaCheck } from "../state/quota.ts";
 import type { Outcome } from "../state/rejection.ts";
 import { nothingRelisted } from "../state/touched.ts";
-import { type Apply, COMMANDS, operationsOf, type ResourceOperations } from "./all.ts";
+import { type Apply, COMMANDS } from "../state/rules/all.ts";
+import { operationsOf, type ResourceOperations } from "./all.ts";
 import type { OperationsContext } from "./operations.ts";
 import { newVolumeCheck, volumeChangeCheck } from "../state/rules/volumes.ts";
 

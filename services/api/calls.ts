@@ -19,7 +19,7 @@ import type { Logger } from "pino";
 import { GodwitError } from "../../shared/error.ts";
 import { withRequest } from "../../scheduler/mod.ts";
 import { inTurn, metered } from "./access/call-meter.ts";
-import type { Guard, GuardedCall } from "./access/guard.ts";
+import type { Guard, GuardedCall } from "./guard.ts";
 import type { LeaderGate } from "./leader-gate.ts";
 import { statusOf } from "./status.ts";
 

@@ -2,7 +2,7 @@
 
 import { isName } from "../../proto/contract/ids.ts";
 import { isLoopback } from "../../shared/net/loopback.ts";
-import type { OidcConfig } from "../web/oidc.ts";
+import type { OidcConfig } from "../client/oidc.ts";
 import { checkAbsolute, Fields, refuseUnknown, wrong } from "./config-fields.ts";
 
 export interface HookConfig {

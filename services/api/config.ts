@@ -3,7 +3,7 @@
 import { messageOf } from "../../shared/error.ts";
 import { isIpv4 } from "../../shared/net/ipv4.ts";
 import { MAX_PORT } from "../../proto/contract/limits.ts";
-import type { OidcConfig } from "../web/oidc.ts";
+import type { OidcConfig } from "../client/oidc.ts";
 import { DEFAULT_RETENTION, type Retention } from "./audit/retention.ts";
 import {
   checkAbsolute,

@@ -9,8 +9,9 @@ import { GodwitError } from "../../shared/error.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { startProgress } from "../local/progress.ts";
 import { formatBytes } from "../../shared/text/quantity.ts";
-import { remark, say } from "./say.ts";
-import { connectApi, waitInterruptibly } from "./session.ts";
+import { remark, say } from "../local/say.ts";
+import { waitInterruptibly } from "./interruptible.ts";
+import { connectApi } from "../local/connect.ts";
 
 interface Piece {
   readonly data: Buffer;

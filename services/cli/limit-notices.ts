@@ -3,7 +3,7 @@
 import { diskQuotaOf } from "../../proto/contract/rates.ts";
 import type { Resources } from "../../proto/gen/godwit/v1/spec.ts";
 import type { ApiClient } from "../client/api-client.ts";
-import { remark } from "./say.ts";
+import { remark } from "../local/say.ts";
 
 export async function remarkOnLimits(api: ApiClient, ...given: (Resources | undefined)[]): Promise<void> {
   const all = given.filter((limits) => limits !== undefined);

@@ -1,7 +1,7 @@
 /** Prints results on standard output: one JSON document, or a table in the style of kubectl. */
 
 import { GodwitError } from "../../shared/error.ts";
-import { harmlessJson, oneLine } from "./say.ts";
+import { harmlessJson, oneLine } from "../local/say.ts";
 
 const FORMATS = ["table", "wide", "json"] as const;
 export type OutputFormat = (typeof FORMATS)[number];

@@ -4,7 +4,7 @@ import { stopGraceMs } from "../../proto/contract/stop-grace.ts";
 import type { ContainerInfo } from "../../proto/gen/godwit/v1/api.ts";
 import { EXIT, ExitWith } from "./failure.ts";
 import { formatDuration } from "../../shared/text/quantity.ts";
-import { remark } from "./say.ts";
+import { remark } from "../local/say.ts";
 
 /** A reason is printed when it has held for this long. */
 const SAY_AFTER_MS = 15_000;

@@ -7,7 +7,7 @@ import { parseDurationMs } from "../../shared/text/quantity.ts";
 import { roleOption } from "./program-access.ts";
 import { apiOption, outputOption } from "./shared-flags.ts";
 
-const verbs = () => import("../machine/verbs.ts");
+const verbs = () => import("./verb/machine.ts");
 const clusterVerbs = () => import("../machine/cluster-verbs.ts");
 const collect = (text: string, before: readonly string[] | undefined): string[] => [...(before ?? []), text];
 
@@ -126,7 +126,7 @@ export function addMachineVerbs(program: Command): void {
         output: OutputFormat;
         try: boolean;
       }>();
-      if (options.try) return await (await import("../machine/trial/verb.ts")).tryHosts(node, options);
+      if (options.try) return await (await import("./trial/verb.ts")).tryHosts(node, options);
       if ((own.api ?? options.context) !== undefined)
         throw new ExitWith(EXIT.usage, "'doctor' takes --api and --context only with --try");
       await (await verbs()).doctor(node, options.output);
@@ -137,7 +137,7 @@ export function addMachineVerbs(program: Command): void {
     .argument("[file]", "a new file (default: godwit-report-TIME.txt)")
     .addOption(apiOption())
     .action(async (file: string | undefined, _: unknown, self: Command) => {
-      const { report } = await import("../report/verb.ts");
+      const { report } = await import("./report/verb.ts");
       await report(file, self.optsWithGlobals());
     });
   const certificate = program

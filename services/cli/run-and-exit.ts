@@ -1,7 +1,7 @@
 /** Runs a verb, says why it has failed, and ends the process with its exit code. */
 
 import { EXIT, ending, ExitWith } from "./failure.ts";
-import { remark } from "./say.ts";
+import { remark } from "../local/say.ts";
 
 export async function runAndExit(verb: () => Promise<void>): Promise<void> {
   // In `godwit ps | head -1`, the reader closes the pipe early. That is not a failure to report.
@@ -15,7 +15,7 @@ export async function runAndExit(verb: () => Promise<void>): Promise<void> {
   try {
     await verb();
   } catch (error) {
-    const { lastAddress } = await import("./session.ts");
+    const { lastAddress } = await import("../local/connect.ts");
     const end = ending(error, lastAddress.value);
     exitCode = end.exitCode;
     const line = end.line.replace(/\s*[\r\n]+\s*/g, " ").trim();

@@ -1,6 +1,6 @@
 /** Makes a container's output safe for the terminal of whoever reads its log. Pure. */
 
-import { harmless } from "./say.ts";
+import { harmless } from "../local/say.ts";
 
 // oxlint-disable-next-line no-control-regex
 const KEPT = /(\u001b\[[0-9;]{0,32}m|\r\n)/;

@@ -8,7 +8,7 @@ import { certificatesIn, fingerprintOf } from "../../proto/contract/authorities.
 import { isOwn } from "../client/address.ts";
 import { isUnreachable } from "../client/call-failure.ts";
 import { describeLogin } from "../client/describe-login.ts";
-import { remark } from "./say.ts";
+import { remark } from "../local/say.ts";
 
 export interface TrustOptions {
   readonly ca?: string | undefined;

@@ -12,8 +12,6 @@ import { runCommand, type CommandResult } from "./testing/run-command.ts";
 
 let cluster: ApiCluster;
 let server: NatsServer;
-let natsUrl: string;
-/** The agent of n3, which has an earlier version. */
 let difference: string | undefined;
 
 beforeAll(async () => {
@@ -22,10 +20,7 @@ beforeAll(async () => {
   };
   cluster = await ApiCluster.start(
     async () => (server = await NatsServer.start()),
-    (url, name) =>
-      SimulatedAgent.start((natsUrl = url), name, {
-        script,
-      }),
+    (url, name) => SimulatedAgent.start(url, name, { script }),
   );
   await cluster.importTar("base", await tarOf([{ name: "bin/app", content: "app" }]));
 });

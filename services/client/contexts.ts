@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 
 import { GodwitError, messageOf } from "../../shared/error.ts";
-import type { OidcClient, Tokens } from "../web/oidc.ts";
+import type { OidcClient, Tokens } from "./oidc.ts";
 
 export interface Environment {
   readonly [name: string]: string | undefined;

@@ -6,7 +6,7 @@
  */
 
 import { GodwitError } from "../../shared/error.ts";
-import { discover, refresh } from "../web/oidc.ts";
+import { discover, refresh } from "./oidc.ts";
 import { lockContext } from "./context-writer.ts";
 import { readContext } from "./contexts.ts";
 import { isDue } from "./renewal.ts";

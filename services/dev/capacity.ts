@@ -6,7 +6,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { ioSettings } from "../../agent/runtime/limits/cgroup-rates.ts";
+import { ioSettings } from "../../agent/runtime/container/cgroup-rates.ts";
 import { diskOf } from "../../agent/runtime/limits/data-disk.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { parseBytes, parseCpuMillis, parseRate } from "../../shared/text/quantity.ts";

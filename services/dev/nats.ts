@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { rightsOf, SCHEDULER_USER } from "../../deploy/nats/rights.ts";
+import { rightsOf, SCHEDULER_USER } from "../../proto/contract/nats-rights.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { type ClusterPlan } from "./plan.ts";
 import { PORTS } from "../../proto/contract/ports.ts";

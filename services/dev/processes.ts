@@ -7,7 +7,7 @@ import { join } from "node:path";
 
 import { hierarchiesOfHosts } from "./capacity.ts";
 import { daemonEnvironment, lastWords, launch, type Launched, type LaunchOrder } from "./launch.ts";
-import { SCHEDULER_USER } from "../../deploy/nats/rights.ts";
+import { SCHEDULER_USER } from "../../proto/contract/nats-rights.ts";
 import { GodwitError } from "../../shared/error.ts";
 import { agentUser } from "../../proto/contract/subjects.ts";
 import { findProgram } from "../../shared/programs/installed.ts";

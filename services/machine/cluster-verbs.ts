@@ -5,8 +5,8 @@
 
 import { resolve } from "node:path";
 
-import { say } from "../cli/say.ts";
-import { changeControlPlane, finishChange } from "./control/change.ts";
+import { say } from "../local/say.ts";
+import { changeControlPlane, finishChange } from "./control-change.ts";
 import { namesOf, type Wish } from "./control/plane.ts";
 import { needRole, readRole } from "./control/role.ts";
 import { replaceAuthority } from "./new-authority.ts";

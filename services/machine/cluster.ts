@@ -4,13 +4,13 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import type { ClusterStatus, NodeSummary } from "../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../client/api-client.ts";
 import { isUnreachable } from "../client/call-failure.ts";
-import { remark } from "../cli/say.ts";
-import { connectApi } from "../cli/session.ts";
+import { remark } from "../local/say.ts";
 import { patiently } from "./control-client.ts";
 import type { Member } from "./control/plane.ts";
 import { FILES, readText } from "./files.ts";
 import { orderEach } from "./remote/client.ts";
 import { checkRunning, CONTROL_UNITS } from "./units.ts";
+import { connectApi } from "../local/connect.ts";
 
 const API_UP_WITHIN_MS = 600_000;
 

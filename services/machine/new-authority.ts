@@ -6,7 +6,7 @@ import { rmSync } from "node:fs";
 import { GodwitError } from "../../shared/error.ts";
 import { keyHashOf } from "../../proto/contract/join-token.ts";
 import { newKey, selfSigned, sign } from "../api/membership/authority.ts";
-import { remark } from "../cli/say.ts";
+import { remark } from "../local/say.ts";
 import { awaitAgents, awaitControlPlane, listMembers } from "./cluster.ts";
 import { type ControlPlane, has, type Member, namesOf } from "./control/plane.ts";
 import { needRole, newSecrets, nextSerial } from "./control/role.ts";

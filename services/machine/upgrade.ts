@@ -9,7 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { mustRun, runCommand } from "../../shared/programs/command.ts";
 import { GodwitError, messageOf } from "../../shared/error.ts";
 import { BalancePolicy } from "../../proto/gen/godwit/v1/spec.ts";
-import { remark, say } from "../cli/say.ts";
+import { remark, say } from "../local/say.ts";
 import { askApi, listMembers, listNodes, readStatus } from "./cluster.ts";
 import { patiently } from "./control-client.ts";
 import { has, type Member, namesOf } from "./control/plane.ts";

@@ -17,7 +17,7 @@ import {
   revokeRefreshToken,
   scopeFor,
   tokensIn,
-} from "./oidc.ts";
+} from "../client/oidc.ts";
 import { LOGOUT_PATH, REFRESH_PATH, type RefreshRequest } from "./protocol.ts";
 
 const RETURN_PATH = "/login/return";

@@ -9,7 +9,7 @@ import { GodwitError, messageOf } from "../../shared/error.ts";
 import { AnswerTexts } from "./answer-texts.ts";
 import { type Asset, CONTENT_POLICY, loadAssets } from "./assets.ts";
 import type { Login } from "./login.ts";
-import type { OidcConfig } from "./oidc.ts";
+import type { OidcConfig } from "../client/oidc.ts";
 import { type ApiPlace, UiSession } from "./session.ts";
 import { http } from "../../shared/net/http.ts";
 

@@ -4,7 +4,6 @@ import type { Server } from "node:http";
 
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 
-import type { Disk } from "../../proto/gen/godwit/v1/scheduler.ts";
 import { messageOf } from "../error.ts";
 import { VERSION } from "./version.ts";
 import { http } from "../net/http.ts";
@@ -17,7 +16,9 @@ export function gauge(registry: Registry, name: string, help: string, ...labelNa
 }
 
 /** Returns the function that sets the gauges of one disk. Schedulers and agents have the same ones. */
-export function diskGauges(registry: Registry): (disk: Pick<Disk, "bytes" | "freeBytes" | "path">) => void {
+export function diskGauges(
+  registry: Registry,
+): (disk: { bytes: number; freeBytes: number; path: string }) => void {
   const size = gauge(registry, "disk_bytes", "Size of a file system with Godwit's data.", "path");
   const free = gauge(registry, "disk_free_bytes", "Free space of a file system with Godwit's data.", "path");
   return ({ bytes, freeBytes, path }) => {

@@ -84,7 +84,7 @@ export const PLANTED: readonly (Rewritten & { readonly row: string })[] = [
         instead: "() => undefined",
       },
       {
-        file: "agent/migration/source/freeze.ts",
+        file: "agent/migration/copy/freeze.ts",
         line: "this.#moments.seized.promise",
         instead: "Promise.resolve()",
       },

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vi
 
 import { hiddenState, semaphoresOf } from "../../agent/migration/preflight/hidden-state.ts";
 import { SHARING_STEP } from "../../agent/migration/steps.ts";
-import { enlargeTables, SIZES_FOR_ISOLATED } from "../../agent/runtime/limits/kernel-tables.ts";
+import { enlargeTables, SIZES_FOR_ISOLATED } from "../../agent/runtime/network/kernel-tables.ts";
 import { isLinuxFrom } from "../../shared/linux/kernel-release.ts";
 import { holderImage } from "../churn/image.ts";
 import { AS_USER, Holder } from "../churn/state/holder.ts";

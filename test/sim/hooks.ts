@@ -10,7 +10,7 @@ import { plant, type Planted } from "./plant.ts";
 const here = (name: string): string => new URL(`./replaced/${name}.ts`, import.meta.url).href;
 
 const REPLACED: Readonly<Record<string, string>> = {
-  "agent/runtime/container/runtime.ts": here("runtime"),
+  "agent/runtime/runtime.ts": here("runtime"),
   "agent/runtime/container/record-store.ts": here("record-store"),
   "agent/migration/source/source.ts": here("source"),
   "agent/migration/source/thaw.ts": here("thaw"),
@@ -26,7 +26,7 @@ const REPLACED: Readonly<Record<string, string>> = {
   "agent/criu/resumption.ts": here("resumption"),
   "agent/migration/rehearsal/expected-blackout.ts": here("expected-blackout"),
   "agent/migration/rehearsal/rehearse.ts": here("rehearse"),
-  "agent/migration/forecast/subject-sampler.ts": here("subject-sampler"),
+  "agent/migration/sampling/subject-sampler.ts": here("subject-sampler"),
   "agent/migration/preflight/inspector.ts": here("inspector"),
   "agent/supervisor/node/host-info.ts": here("host-info"),
   "agent/native/clocks.ts": here("boot-clock"),

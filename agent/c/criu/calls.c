@@ -9,7 +9,7 @@
 #include <sys/shm.h>
 #include <sys/wait.h>
 
-#include "../crowd/library.h"
+#include "crowd/library.h"
 #include "corrections/corrections.h"
 #include "moments.h"
 #include "proc-folder.h"

@@ -4,7 +4,7 @@
 
 #include <sys/prctl.h>
 
-#include "../crowd/library.h"
+#include "crowd/library.h"
 #include "corrections/corrections.h"
 #include "rpc.h"
 #include "shortcuts/shortcuts.h"

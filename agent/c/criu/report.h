@@ -4,7 +4,7 @@
 #include <sys/types.h>
 
 #include "plan.h"
-#include "report-file.h"
+#include "../report-file.h"
 
 extern struct run {
 	/* The folder of the dump. */

@@ -2,13 +2,13 @@
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 
-import { LXCFS_FILES } from "../../runtime/container/lxcfs.ts";
 import { withCgroupRoots } from "./cgroup-mounts.ts";
 import { withoutSizesOf } from "./changing-sizes.ts";
 import { keepTimersGoing } from "./files-image.ts";
 import { openPinnedPrograms } from "./pinned-programs.ts";
 import { openFilesOf } from "./process-files.ts";
 import { orderSocketPairs } from "./socket-pairs.ts";
+import { LXCFS_FILES } from "../../model/guest.ts";
 
 /** Returns the pids that hold each file, by its id. */
 function readHolders(imagesDir: string): Map<number, number[]> {

@@ -33,7 +33,7 @@ import { familiesToSeparate } from "./inheritance.ts";
 import { checkDescription, checkSettings } from "./notes.ts";
 import type { LookAt } from "./open-files.ts";
 import { dropMissingProfiles } from "./profiles.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 import { belongsToImage, isTmpfsArchive } from "./sent-files.ts";
 
 export class Admission {

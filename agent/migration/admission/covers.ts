@@ -9,7 +9,7 @@ import { imageEntries, imageOf } from "../../criu/dump-files/image-entries.ts";
 import { MountEntry } from "./criu-messages.ts";
 import { edited } from "../../criu/dump-files/edited-message.ts";
 import type { HostRules } from "./host-rules.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 import { readMessage } from "./strict-message.ts";
 
 /** Numbers of the fields of a MountEntry. */

@@ -23,7 +23,7 @@ import {
   SeccompFilters,
   Terminal,
 } from "./criu-messages.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 import { type ContentOf, type Message, readMessage } from "./strict-message.ts";
 
 interface Kind<T> {

@@ -3,7 +3,7 @@
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import type { Mapping, Memory } from "./criu-messages.ts";
 import type { Image } from "./image.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 /** End of user space on x86_64, and CRIU's flag for the only mapping beyond it, which every process has. */
 const END = 0x7fff_ffff_f000;

@@ -4,7 +4,7 @@ import type { MountEntry } from "./criu-messages.ts";
 import type { HostRules, MountRule } from "./host-rules.ts";
 import type { Image } from "./image.ts";
 import type { LookAt } from "./open-files.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 /**
  * @param images mounts by the number of their namespace

@@ -4,7 +4,7 @@ import { IMAGE_VERSION } from "../../criu/dump-files/parent-image.ts";
 import type { Inventory, KernelIds } from "./criu-messages.ts";
 import type { HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 const INIT = 1;
 /** Namespaces that are made for the container. */

@@ -3,7 +3,7 @@
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import type { ProcessSettings } from "../../criu/settings/settings.ts";
 import { MAX_REMEMBERED_FILES } from "../inodes/remembered-files.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 /** Name by which CRIU knows the container's output; see OutputPipes. Empty if the first process has closed it. */
 const PIPE = /^(pipe:\[\d+\])?$/;

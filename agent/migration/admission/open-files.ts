@@ -11,7 +11,7 @@ import type { HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";
 import { providedAmong } from "./own-mounts.ts";
 import { foldersAbove, isPlain, pathBelow } from "./paths.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 /**
  * Returns what is at a path in the container, without following a link there. Undefined means that nothing is there.

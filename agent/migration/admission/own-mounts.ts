@@ -9,7 +9,7 @@ import type { MountEntry } from "./criu-messages.ts";
 import { type HostRules, MOUNT_TYPES } from "./host-rules.ts";
 import type { Image } from "./image.ts";
 import { isPlain, pathBelow } from "./paths.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 const NEW_TYPES: ReadonlySet<number | undefined> = new Set(Object.values(MOUNT_TYPES));
 

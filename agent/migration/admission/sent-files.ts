@@ -1,12 +1,12 @@
 /** Decides which files another host may send as a part of a dump. */
 
 import { ARCHIVE } from "../../criu/dump-files/archive.ts";
-import { CGROUPS_FILE } from "../../runtime/guest/cgroups.ts";
+import { CGROUPS_FILE } from "../../runtime/container/delegation.ts";
 import { FLOWS_FILE } from "../../runtime/network/moving-flows.ts";
 import { CARRIED_FILE } from "../connections/carried-file.ts";
 import { CROWD_FILES } from "../crowd/crowd-note.ts";
 import { isImageFile } from "./image.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 
 /**
  * Files written by the other host's agent: settings of processes and of sockets, connections that belong to no

@@ -5,7 +5,7 @@
  */
 
 import { Cursor, Wire } from "../../criu/dump-files/cursor.ts";
-import { refuse as refuseIt } from "./refusal.ts";
+import { refuse as refuseIt } from "../refusal.ts";
 
 const refuse = (what: string): never => refuseIt(`a message with ${what}`);
 

@@ -4,7 +4,7 @@ import { ALLOW_LIST } from "../../runtime/container/allow-list.ts";
 import type { Core, Credentials, SeccompFilter } from "./criu-messages.ts";
 import { capabilityName, type HostRules } from "./host-rules.ts";
 import type { Image } from "./image.ts";
-import { refuse } from "./refusal.ts";
+import { refuse } from "../refusal.ts";
 import { isStrict } from "./system-calls.ts";
 
 /** CRIU's states of a process: it runs, it was stopped, or it has ended and nobody has asked for its exit code. */

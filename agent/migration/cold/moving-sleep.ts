@@ -16,7 +16,7 @@ import { collect, joinedBodies } from "../../stream/record-bodies.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
 import type { StreamRecord } from "../../stream/records.ts";
 import type { ImageSender } from "../../stream/sender.ts";
-import type { OutgoingMove } from "../source/copy-job.ts";
+import type { OutgoingMove } from "../copy/copy-job.ts";
 import { refuseForeignDump } from "../target/restoration.ts";
 import type { TargetInputs } from "../target/restore-job.ts";
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 
 import { type Pages, pagesOf } from "../../memory/page-runs.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";
-import { refuse } from "../admission/refusal.ts";
+import { refuse } from "../refusal.ts";
 
 const CROWD_FILE = "godwit-crowd.img";
 const NOTE_FILE = "godwit-crowd.json";

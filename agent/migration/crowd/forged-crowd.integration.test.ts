@@ -1,4 +1,4 @@
-/** Gives agent/c/crowd/restore/steps.c the files that a dishonest source could send. */
+/** Gives agent/c/criu/crowd/restore/steps.c the files that a dishonest source could send. */
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -58,10 +58,10 @@ const HONEST = [
 const folder = mkdtempSync(`${tmpdir()}/godwit-forged-crowd-`);
 
 beforeAll(() => {
-  const sources = ["restore/test/reads-plan.c", "restore/steps.c", "tcp.c"];
+  const sources = ["criu/crowd/restore/test/reads-plan.c", "criu/crowd/restore/steps.c", "crowd/tcp.c"];
   const flags = ["-fsanitize=address,undefined", "-fno-sanitize-recover", "-Wl,--wrap=mmap"];
   execFileSync("gcc", [...flags, "-o", `${folder}/reads-plan`, ...sources], {
-    cwd: `${import.meta.dirname}/../../c/crowd`,
+    cwd: `${import.meta.dirname}/../../c`,
     timeout: 60_000,
   });
   const index = new PageIndex();

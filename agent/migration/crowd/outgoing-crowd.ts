@@ -15,7 +15,7 @@ import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { AddressRange } from "../../native/pagemap-scan.ts";
 import type { KnownWriters } from "../../runtime/layer/writers.ts";
 import { contentsOf, siblingsAmong } from "../forecast/contents.ts";
-import type { Copy } from "../source/copy-job.ts";
+import type { Copy } from "../copy/copy-job.ts";
 import type { RseqArea } from "./crowd-note.ts";
 import { logMissed } from "../../criu/report.ts";
 import { WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";

@@ -1,4 +1,4 @@
-/** Tells agent/c/crowd/restore/steps.c where the pages of siblings lie among the files of a received dump. */
+/** Tells agent/c/criu/crowd/restore/steps.c where the pages of siblings lie among the files of a received dump. */
 
 import { writeFileSync } from "node:fs";
 

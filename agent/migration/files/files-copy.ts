@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import type { Logger } from "pino";
 
 import { attemptAllSync } from "../../../shared/attempt-all.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import { findWriters, type KnownWriters, type Writers } from "../../runtime/layer/writers.ts";
 import type { Copied } from "./copied.ts";
 import { HeldRecords } from "./held-records.ts";

@@ -11,8 +11,7 @@ import { collect } from "../../stream/record-bodies.ts";
 import { RecordWriter } from "../../stream/record-writer.ts";
 import { readRecords, type StreamRecord } from "../../stream/records.ts";
 import { openSender } from "../../stream/sender.ts";
-import { bandwidthOf } from "../source/copy-pilot.ts";
-import { offerEnds, STREAM_IDLE_MS } from "../stream-ends.ts";
+import { bandwidthOf, offerEnds, STREAM_IDLE_MS } from "../stream-ends.ts";
 
 /** Address space of a process; see page-run.ts. */
 const SPACE = /^1-\d{1,19}$/;

@@ -25,8 +25,8 @@ import { dumpedPages, withRows } from "./dumped-pages.ts";
 import type { RoundFigures } from "./round-figures.ts";
 import { type PageBuffer, type PageCopier, spaceOf } from "./page-copier.ts";
 import { LAST_ROUND, SIBLINGS_ROUND } from "./page-run.ts";
-import type { InTurn } from "../source/freeze.ts";
 import { PageWriter } from "./page-writer.ts";
+import type { InTurn } from "../../stream/sender.ts";
 
 export interface DumpToServe extends DumpSocket {
   readonly pids: Iterable<number>;

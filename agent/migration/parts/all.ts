@@ -8,7 +8,7 @@ import { Processes } from "./processes.ts";
 import { SharedMemory } from "./shared-memory.ts";
 import { Sockets } from "./sockets.ts";
 import { Volumes } from "./volumes.ts";
-import type { Copy } from "../source/copy-job.ts";
+import type { Copy } from "../copy/copy-job.ts";
 
 export const PARTS = {
   "private memory": PrivateMemory,

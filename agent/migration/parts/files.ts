@@ -6,7 +6,7 @@ import { findWriters } from "../../runtime/layer/writers.ts";
 import { estimateTree } from "../files/estimate.ts";
 import { FilesCopy } from "../files/files-copy.ts";
 import { treesOf } from "../files/trees.ts";
-import { baseOf, type Copy } from "../source/copy-job.ts";
+import { baseOf, type Copy } from "../copy/copy-job.ts";
 import type { Frozen, Part, Subject } from "./part.ts";
 
 export class Files implements Part {

@@ -3,7 +3,7 @@
 import type { Amounts } from "../../model/forecast.ts";
 import { logRange } from "../../shim/log-store.ts";
 import { sendLog } from "../files/log-copy.ts";
-import { baseOf, type Copy } from "../source/copy-job.ts";
+import { baseOf, type Copy } from "../copy/copy-job.ts";
 import type { Described, Frozen, Part, Subject } from "./part.ts";
 
 export class Output implements Part {

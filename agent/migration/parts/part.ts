@@ -4,12 +4,12 @@ import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.
 import type { MigrationHost } from "../migration-host.ts";
 import type { Amounts } from "../../model/forecast.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { MemorySample } from "../forecast/memory-sample.ts";
-import type { Copy } from "../source/copy-job.ts";
+import type { Copy } from "../copy/copy-job.ts";
 import type { Crowd } from "../crowd/outgoing-crowd.ts";
-import type { AtRest } from "../source/freeze-processes.ts";
-import type { InTurn } from "../source/freeze.ts";
+import type { AtRest } from "../copy/freeze-processes.ts";
+import type { InTurn } from "../../stream/sender.ts";
 
 export interface PartKind<P extends Part = Part> {
   /** Measures what there is to copy, and leaves the container undisturbed. The forecast adds up what all parts say. */

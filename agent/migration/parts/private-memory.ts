@@ -9,7 +9,7 @@ import { takeOffer } from "../held-memory/offer.ts";
 import { MemoryRounds } from "../pages/memory-rounds.ts";
 import { PostcopyRound } from "../pages/postcopy-round.ts";
 import type { RoundFigures } from "../pages/round-figures.ts";
-import { baseOf, type Copy } from "../source/copy-job.ts";
+import { baseOf, type Copy } from "../copy/copy-job.ts";
 import type { Described, Frozen, Part, Subject } from "./part.ts";
 import { logMissed } from "../../criu/report.ts";
 

@@ -7,7 +7,7 @@ import { hasUserNamespace } from "../../model/user-ids.ts";
 import { capabilitiesOf } from "../../runtime/container/confinement.ts";
 import { OutgoingSegments } from "../segments/outgoing-segments.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH } from "../segments/segment-watch.ts";
-import { baseOf, type Copy } from "../source/copy-job.ts";
+import { baseOf, type Copy } from "../copy/copy-job.ts";
 import type { Part, Subject } from "./part.ts";
 
 /** With these capabilities, a process can open an anonymous segment through /proc, and write to it untracked. */

@@ -21,8 +21,8 @@ import { addCarried } from "../connections/carried-file.ts";
 import type { OwnedSockets } from "../connections/carried.ts";
 import { readOwnedSockets } from "../connections/owned-sockets.ts";
 import { connectionsOf } from "../forecast/contents.ts";
-import { type Copy, recordFrozen } from "../source/copy-job.ts";
-import { cookiesOf, settleConnections } from "../source/settle-connections.ts";
+import { type Copy, recordFrozen } from "../copy/copy-job.ts";
+import { cookiesOf, settleConnections } from "./settle-connections.ts";
 import type { Frozen, Part, Subject } from "./part.ts";
 
 /** The container runs for twice as long as a turn freezes it. */

@@ -13,7 +13,7 @@ import { lockOnStorage } from "../../volumes/shared-storage.ts";
 import { filesInVolume } from "../files/estimate.ts";
 import { shareOfImage } from "../forecast/file-sample.ts";
 import { refuseSharedState } from "../preflight/shared-state.ts";
-import type { Copy } from "../source/copy-job.ts";
+import type { Copy } from "../copy/copy-job.ts";
 import type { Frozen, Part, Subject } from "./part.ts";
 
 export class Volumes implements Part {

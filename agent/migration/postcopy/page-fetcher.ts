@@ -10,7 +10,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { pagesOf } from "../../memory/page-runs.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { PageMessage } from "../../pager/page-messages.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import { PAGE_BYTES } from "../../model/page-size.ts";

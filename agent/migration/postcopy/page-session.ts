@@ -5,8 +5,7 @@ import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import { type ImageReceiver, openReceiver } from "../../stream/receiver.ts";
 import { type LinkedSender, openSender } from "../../stream/sender.ts";
 import type { MigrationHost } from "../migration-host.ts";
-import { bandwidthOf } from "../source/copy-pilot.ts";
-import { SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
+import { bandwidthOf, SESSION_IDLE_MS, sessionEnds } from "../stream-ends.ts";
 import { untilAborted } from "../until-aborted.ts";
 
 /**

@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import { inspect } from "./inspect.ts";
 
 export async function refuseObstacles(

@@ -1,7 +1,7 @@
 /** Estimates how long a rehearsal would freeze a container. */
 
 import { BLOCK_BYTES } from "../../native/files.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import { contentsOf } from "../forecast/contents.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import { departureMs } from "../../model/move-costs.ts";

@@ -11,9 +11,9 @@ import { findSegments, findSystemV, type FoundSegment, type Segment } from "../.
 import { PAGE_BYTES } from "../../model/page-size.ts";
 import { isSameSystemV } from "../../native/system-v.ts";
 import type { RecordWriter } from "../../stream/record-writer.ts";
-import type { InTurn } from "../source/freeze.ts";
 import { isWorthWatching, MAPPINGS_FOR_A_HASH, SegmentWatch, type WatchMeans } from "./segment-watch.ts";
 import { MAX_SEGMENTS, SegmentsProgram } from "./segments-program.ts";
+import type { InTurn } from "../../stream/sender.ts";
 
 /** The segments that a checkpoint has stored, for the next one to build upon. */
 export interface StoredSegments {

@@ -22,7 +22,7 @@ import { addEmptyParents } from "../target/criu-lists.ts";
 import { makeMemfd } from "../../native/memfd.ts";
 import { disownMutexes } from "../../native/robust-list.ts";
 import { openStreamPair, shutdownSocket } from "../../native/sockets.ts";
-import { shareDump } from "../../runtime/guest/staging.ts";
+import { shareDump } from "../../runtime/container/staging.ts";
 import { type ChangeName, type Correction, SHORTCUTS } from "../../criu/changes.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { criuVersion, dump, type DumpInputs, restore } from "../../criu/criu.ts";

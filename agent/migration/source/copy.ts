@@ -1,14 +1,14 @@
 /** Lists the steps in which the source copies a container to the other end of a stream. */
 
 import { WriteTracker } from "../../memory/tracking/write-tracker.ts";
-import { CachedFiles } from "../files/cached-files.ts";
+import { CachedFiles } from "./cached-files.ts";
 import type { Copied } from "../files/copied.ts";
 import { RecordWriter } from "../../stream/record-writer.ts";
 import { openParts, PART_NAMES } from "../parts/all.ts";
 import { refuseObstacles } from "../preflight/obstacles.ts";
-import type { Copy, CopyJob } from "./copy-job.ts";
+import type { Copy, CopyJob } from "../copy/copy-job.ts";
 import { FrozenCopy } from "./frozen-copy.ts";
-import { PreparedDump } from "./prepared-dump.ts";
+import { PreparedDump } from "../copy/prepared-dump.ts";
 import { RunningCopy } from "./running-copy.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 

@@ -5,7 +5,7 @@
 
 import type { PartName, Parts } from "../parts/all.ts";
 import type { Described, Frozen } from "../parts/part.ts";
-import type { Freeze } from "./freeze.ts";
+import type { Freeze } from "../copy/freeze.ts";
 
 /** Returns the work of each part. It is started, and later awaited, in the order of PARTS. */
 export function freezeOrder(

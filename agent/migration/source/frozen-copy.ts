@@ -23,12 +23,12 @@ import type { Described } from "../parts/part.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
 import { droppedPages, takeDigests, takePortrait } from "../verify/verification.ts";
-import { type Copy, recordFrozen } from "./copy-job.ts";
-import { dumpOptionsOf } from "./dump-options.ts";
+import { type Copy, recordFrozen } from "../copy/copy-job.ts";
+import { dumpOptionsOf } from "../copy/dump-options.ts";
 import { finishStream } from "./finish-stream.ts";
-import { type AtRest, freezeAtRest, unplug } from "./freeze-processes.ts";
+import { type AtRest, freezeAtRest, unplug } from "../copy/freeze-processes.ts";
 import { freezeOrder } from "./freeze-order.ts";
-import { Freeze } from "./freeze.ts";
+import { Freeze } from "../copy/freeze.ts";
 import { logMissed, logMissedIn } from "../../criu/report.ts";
 import type { Portrait } from "../verify/state/facts.ts";
 

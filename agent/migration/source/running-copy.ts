@@ -6,7 +6,7 @@ import { PAGE_BYTES } from "../../model/page-size.ts";
 import { carriesVolumes } from "../../volumes/moving-volumes.ts";
 import { PART_NAMES, type Parts } from "../parts/all.ts";
 import type { Part } from "../parts/part.ts";
-import type { Copy } from "./copy-job.ts";
+import type { Copy } from "../copy/copy-job.ts";
 
 /** Limits the extra rounds for processes that were forked during a round: some programs fork all the time. */
 const LATE_ROUNDS = 2;

@@ -7,15 +7,15 @@ import { filled } from "../../pager/lazy-pages.ts";
 import type { Recording } from "../held-memory/recording.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { openSender } from "../../stream/sender.ts";
-import { bandwidthOf, CopyPilot } from "./copy-pilot.ts";
+import { CopyPilot } from "../copy/copy-pilot.ts";
 import { copyContainer } from "./copy.ts";
-import type { CrowdHistory, OutgoingMove } from "./copy-job.ts";
+import type { CrowdHistory, OutgoingMove } from "../copy/copy-job.ts";
 import { makeDumpFolder } from "../files/dump-folder.ts";
 import { linkRateOf } from "../held-memory/offer.ts";
 import { PageSession } from "../postcopy/page-session.ts";
 import { messageForPeer } from "../../stream/peer-message.ts";
 import { reasonOf } from "../reason.ts";
-import { figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
+import { bandwidthOf, figuresOfWay, STREAM_IDLE_MS, streamEnds } from "../stream-ends.ts";
 import { carriesVolumes } from "../../volumes/moving-volumes.ts";
 import { tenantOf } from "../../../proto/contract/tenant.ts";
 

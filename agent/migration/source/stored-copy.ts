@@ -3,7 +3,7 @@
 import { MigrationOrder, MigrationPhase, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";
 import { MigrationProgress } from "../progress.ts";
-import type { CopyJob, OutgoingMove } from "./copy-job.ts";
+import type { CopyJob, OutgoingMove } from "../copy/copy-job.ts";
 
 interface Course extends Pick<OutgoingMove, "runtime" | "setStatus" | "signal"> {
   readonly id: string;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import type { ContainerRecord } from "../../model/record.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import { thaw } from "./thaw.ts";
 
 const STEPS = ["holdOutput", "processes", "reattachOutput", "plugIn", "limitCpu", "pinTo"];

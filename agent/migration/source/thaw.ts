@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { withDeadline } from "../../../shared/async/deadline.ts";
 import { attemptAll, faultOf } from "../../../shared/attempt-all.ts";
 import { GodwitError } from "../../../shared/error.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { ContainerRecord, InitProcess, RunningStatus } from "../../model/record.ts";
 import { endSocketRepair } from "../../native/socket-repair.ts";
 import { readText } from "../../../shared/linux/proc.ts";

@@ -8,7 +8,7 @@ import type { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { sharesLittle } from "../../model/move-costs.ts";
 import { readText } from "../../../shared/linux/proc.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 
 /** The agent logs a container's memory before its dump and after its restore with these words. Tests compare the two. */
 export const CHARGE_MESSAGE = "the memory is restored";

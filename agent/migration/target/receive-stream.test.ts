@@ -7,7 +7,7 @@ import { CheckpointDescription, RecordKind } from "../../../proto/gen/godwit/v1/
 import type { AgentConfig } from "../../config.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
 import { containerPaths } from "../../runtime/container/paths.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import { temporaryFolder } from "../../runtime/layer/testing/tree.ts";
 import { RecordWriter } from "../../stream/record-writer.ts";
 import { readRecords } from "../../stream/records.ts";

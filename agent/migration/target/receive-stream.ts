@@ -7,7 +7,7 @@ import { CheckpointDescription, Digests, RecordKind } from "../../../proto/gen/g
 import { MAX_LIST_BYTES } from "../../runtime/container/cache-warming.ts";
 import { belongsToImage } from "../admission/sent-files.ts";
 import type { LazyPages } from "../../pager/lazy-pages.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { HeldPages } from "../held-memory/held-pages.ts";
 import { applyDeletions, applyLayer } from "../../runtime/layer/apply.ts";
 import { decodePaths } from "../../runtime/layer/paths.ts";

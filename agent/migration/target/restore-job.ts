@@ -3,7 +3,7 @@
 import type { MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
 import type { AnonymousSegment } from "../../criu/dump-files/anonymous-segments.ts";
 import type { ContainerRecord, RecordStatus, Sleep } from "../../model/record.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { Hold } from "../../runtime/network/packet-hold.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import type { PageFetcher } from "../postcopy/page-fetcher.ts";

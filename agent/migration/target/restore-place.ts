@@ -8,10 +8,10 @@ import { Admission } from "../admission/admission.ts";
 import { CriuSession } from "../../criu/criu-session.ts";
 import { SocketSetter } from "../../criu/settings/socket-settings.ts";
 import { OutputPipes } from "../../runtime/container/output-pipes.ts";
-import { type ContainerRuntime } from "../../runtime/container/runtime.ts";
+import { type ContainerRuntime } from "../../runtime/runtime.ts";
 import type { MigrationHost } from "../migration-host.ts";
 import type { ContainerRecord } from "../../model/record.ts";
-import { limitNetwork } from "../../runtime/limits/net-rate.ts";
+import { limitNetwork } from "../../runtime/network/net-rate.ts";
 
 /** Everything that a restore needs and that can be prepared without the dump: cgroups, network and a waiting CRIU. */
 export class RestorePlace implements AsyncDisposable {

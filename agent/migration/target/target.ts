@@ -9,7 +9,7 @@ import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v
 import { CheckpointDescription } from "../../../proto/gen/godwit/v1/stream.ts";
 import { isMarkedResumed } from "../../criu/resumption.ts";
 import { endFilling, filled, forgetFilling, isUnfinished } from "../../pager/lazy-pages.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { InitProcess } from "../../model/record.ts";
 import { unmountAndRemove } from "../../native/remove-tree.ts";
 import { releaseClosings } from "../../runtime/network/closings.ts";

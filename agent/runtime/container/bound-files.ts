@@ -23,7 +23,7 @@ import { isPlainPath } from "../../../proto/settings/check/sandbox.ts";
 import { isGuest } from "../../model/guest.ts";
 import { rootIdOf } from "../../model/user-ids.ts";
 import { type FolderInside, mountedInside, readInside } from "../../native/read-inside.ts";
-import { reachablePath } from "../guest/staging.ts";
+import { reachablePath } from "./staging.ts";
 import type { ProvidedMount } from "./bundle.ts";
 import { boundFolder, memoryMountsOf } from "./memory-mounts.ts";
 import { type ContainerPaths, mountSource } from "./paths.ts";

@@ -16,7 +16,7 @@ import {
   ioSettings,
   ioWeightSetting,
   weightSetting,
-} from "../limits/cgroup-rates.ts";
+} from "./cgroup-rates.ts";
 import { parseCgroupMounts, type CgroupMode, v2ContainersParents } from "./cgroup-layout.ts";
 
 /** The usual mount point of the v2 hierarchy, where runc looks for it. */

@@ -5,9 +5,6 @@ import { readText } from "../../../shared/linux/proc.ts";
 
 /** Where Debian's lxcfs service mounts it. */
 export const LXCFS = "/var/lib/lxcfs";
-/** /proc/uptime is left out: lxcfs counts from the start of the first process, so each move would look like a reboot. */
-export const LXCFS_FILES = ["/proc/cpuinfo", "/proc/meminfo", "/proc/stat"];
-
 /** Reads the mount table instead of touching lxcfs, which may hang. */
 export const hasLxcfs = (): boolean =>
   parseMountinfo(readText("/proc/self/mountinfo")).some(

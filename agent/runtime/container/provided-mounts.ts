@@ -7,14 +7,14 @@ import { mkdirSync } from "node:fs";
 
 import { isInVolume, isVolume } from "../../../proto/contract/volumes.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
-import { isGuest } from "../../model/guest.ts";
+import { isGuest, LXCFS_FILES } from "../../model/guest.ts";
 import { hasUserNamespace, rootIdOf } from "../../model/user-ids.ts";
 import { stage } from "../../native/bind-mount.ts";
-import { delegateCgroup } from "../guest/cgroups.ts";
-import { beginStaging, reachablePath } from "../guest/staging.ts";
+import { delegateCgroup } from "./delegation.ts";
+import { beginStaging, reachablePath } from "./staging.ts";
 import { CGROUP_MOUNT, type ProvidedMount } from "./bundle.ts";
 import type { ContainerCgroup } from "./cgroup.ts";
-import { LXCFS, LXCFS_FILES } from "./lxcfs.ts";
+import { LXCFS } from "./lxcfs.ts";
 import { memoryMountsOf, memoryTreesOf } from "./memory-mounts.ts";
 import { type ContainerPaths, mountSource } from "./paths.ts";
 

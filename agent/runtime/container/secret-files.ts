@@ -23,7 +23,7 @@ import { SecretAnswer, SecretQuestion } from "../../../proto/gen/godwit/v1/secre
 import type { SecretMount } from "../../../proto/gen/godwit/v1/spec.ts";
 import { rootIdOf } from "../../model/user-ids.ts";
 import { carriedConfig } from "./carried-configs.ts";
-import type { RuntimeHost } from "./runtime-host.ts";
+import type { RuntimeHost } from "../runtime-host.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { folderInside } from "../../native/read-inside.ts";
 import { boundFilesOf, makeFolders, makeMountPoint } from "./bound-files.ts";

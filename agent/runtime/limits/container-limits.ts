@@ -8,7 +8,7 @@ import { Resources } from "../../../proto/gen/godwit/v1/spec.ts";
 import type { ContainerCgroup } from "../container/cgroup.ts";
 import type { Attachment } from "../network/attachment.ts";
 import { diskOf, sharingOf } from "./data-disk.ts";
-import { limitNetwork } from "./net-rate.ts";
+import { limitNetwork } from "../network/net-rate.ts";
 import type { QuotaDisk } from "../../disks/quota-disk.ts";
 import { LIMIT_KINDS, type LimitKind } from "../../../proto/settings/declared/limits.ts";
 

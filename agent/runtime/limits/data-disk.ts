@@ -5,7 +5,7 @@ import { existsSync, statSync } from "node:fs";
 import { runCommand } from "../../../shared/programs/command.ts";
 import { splitDeviceNumber } from "../../native/files.ts";
 import { readText } from "../../../shared/linux/proc.ts";
-import type { DiskSharing } from "./cgroup-rates.ts";
+import type { DiskSharing } from "../container/cgroup-rates.ts";
 
 /** Returns "major:minor" of the whole disk that holds a folder, or undefined if there is none, as with ZFS or NFS. */
 export async function diskOf(folder: string): Promise<string | undefined> {

@@ -12,7 +12,7 @@ import { hasOwnFileSystem } from "../../../shared/linux/mountinfo.ts";
 import { stage } from "../../native/bind-mount.ts";
 import { unmountBelow } from "../../native/remove-tree.ts";
 import { type ContainerPaths, volumeFolder } from "../container/paths.ts";
-import { reachablePath, placeOf } from "../guest/staging.ts";
+import { reachablePath, placeOf } from "../container/staging.ts";
 import { statEntry } from "../layer/scan.ts";
 import { bind } from "../../volumes/bind.ts";
 import { claim, isTaken } from "../../volumes/claim.ts";

@@ -10,7 +10,7 @@ import { mountPointsBelow } from "../../../shared/linux/mountinfo.ts";
 import { listFolder } from "../../../shared/linux/proc.ts";
 import { type ContainerPaths, volumeFolder } from "../container/paths.ts";
 import { askStorage, runOnStorage } from "../../volumes/storage-process.ts";
-import { placeOf } from "../guest/staging.ts";
+import { placeOf } from "../container/staging.ts";
 
 /** A storage counts as silent when a call has waited for it this long. */
 const SILENT_MS = 5_000;

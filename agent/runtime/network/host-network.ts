@@ -25,7 +25,7 @@ import type { StreamIdentity } from "../../stream/identity.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { capabilitiesOf } from "../container/confinement.ts";
 import { listContainers } from "../container/record-store.ts";
-import { enlargeTables, SIZES_FOR_ISOLATED } from "../limits/kernel-tables.ts";
+import { enlargeTables, SIZES_FOR_ISOLATED } from "./kernel-tables.ts";
 import {
   type AttachmentAddress,
   attachmentOf,

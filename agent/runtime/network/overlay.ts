@@ -20,7 +20,7 @@ import {
 } from "./facts.ts";
 import { NO_LINK_LOCAL } from "./ipv6.ts";
 import { BRIDGE, FLOOD, HAIRPIN_IN, HAIRPIN_OUT, LASTING_RULE, TUNNEL } from "./names.ts";
-import { enlargeTables, SIZES_FOR_ALL } from "../limits/kernel-tables.ts";
+import { enlargeTables, SIZES_FOR_ALL } from "./kernel-tables.ts";
 import { floodedHosts } from "./survey.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
 

@@ -14,7 +14,7 @@ function held(fromPort: number, flags: number): Buffer {
 }
 
 test("a late delivery leaves out the SYNs of open connections, and a quick one lists no sockets", () => {
-  const sockets = vi.fn(() => [
+  const sockets = vi.fn<Parameters<typeof unlessOvertaken>[0]>(() => [
     { ownPort: 80, peerPort: 1, state: TcpState.closeWait },
     { ownPort: 80, peerPort: 2, state: TcpState.synReceived },
   ]);

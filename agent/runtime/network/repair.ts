@@ -11,7 +11,7 @@ import { mustRun } from "../../../shared/programs/command.ts";
 import type { AgentConfig } from "../../config.ts";
 import type { ContainerRecord } from "../../model/record.ts";
 import { readRecord } from "../container/record-store.ts";
-import { limitNetwork } from "../limits/net-rate.ts";
+import { limitNetwork } from "./net-rate.ts";
 import { type AttachmentAddress, attachmentOf, replaceLink } from "./attachment.ts";
 import { isLost, LinkGroup, repairLink } from "./container-links.ts";
 import { type Difference, differencesOf, type Fact } from "./facts.ts";

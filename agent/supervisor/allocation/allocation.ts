@@ -19,7 +19,7 @@ import { ContainerSpec, MigrationMode } from "../../../proto/gen/godwit/v1/spec.
 import type { CheckpointReport } from "../../../proto/gen/godwit/v1/checkpoint.ts";
 import { CONTAINER_GONE_SUBJECT } from "../../../proto/contract/subjects.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
-import type { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import { Amending } from "./amending.ts";
 import { Finishing } from "./finishing.ts";
 import { HealthMonitor } from "./health-monitor.ts";

@@ -8,7 +8,7 @@ import { GodwitError } from "../../../shared/error.ts";
 import type { DesiredAllocation } from "../../../proto/gen/godwit/v1/agent.ts";
 import { ContainerSpec, Image, type HealthState } from "../../../proto/gen/godwit/v1/spec.ts";
 import { readRecord, writeRecord } from "../../runtime/container/record-store.ts";
-import { ContainerRuntime } from "../../runtime/container/runtime.ts";
+import { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { AgentContext } from "../agent-context.ts";
 import type { ContainerRecord, RecordStatus, SleepNotes } from "../../model/record.ts";
 

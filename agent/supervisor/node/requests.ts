@@ -5,7 +5,7 @@ import { confinerOf, specForRunc } from "../../runtime/container/confiner.ts";
 import { homeOf } from "../../runtime/container/home.ts";
 import { containerPaths } from "../../runtime/container/paths.ts";
 import { serveExec } from "../../sessions/exec/exec-service.ts";
-import { serveForecasts } from "../../migration/forecast/forecast-service.ts";
+import { serveForecasts } from "../../migration/sampling/forecast-service.ts";
 import type { AgentContext } from "../agent-context.ts";
 import { serveLayers } from "../../commit/layer-service.ts";
 import { serveKept } from "../../runtime/kept/kept-service.ts";

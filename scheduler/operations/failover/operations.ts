@@ -14,7 +14,13 @@ import { replaceCheck } from "../../state/rules/checkpoints.ts";
 import { Operations } from "../operations.ts";
 import { replicaFitCheck } from "../../state/rules/volumes.ts";
 import { dataGivenUp, failoverSet, leaseSet } from "../../state/rules/failover.ts";
-import { lossesAcknowledged, lossLines, lossWarnings, type UnseenLosses, unseenLosses } from "../../state/rules/losses.ts";
+import {
+  lossesAcknowledged,
+  lossLines,
+  lossWarnings,
+  type UnseenLosses,
+  unseenLosses,
+} from "../../state/rules/losses.ts";
 import { ProtectionSet } from "../../../proto/gen/godwit/v1/failover.ts";
 import { protectionSet } from "../../state/protection.ts";
 

@@ -9,8 +9,21 @@ import { applicationPartsDropped, applicationSet } from "./applications.ts";
 import { backupEnded, backupHealthNoted, containerReverted, volumeBackupEnded } from "./backups.ts";
 import { definitionsNoted } from "./definitions.ts";
 import { balanceAdvised, balanceMeasured, balancePaused, balanceSet } from "./balancing.ts";
-import { checkpointFailed, checkpointRemoved, checkpointStarted, checkpointStored, containerRestored } from "./checkpoints.ts";
-import { allocationObserved, allocationPlaced, containerCreated, containerDesiredSet, containerRemoved, containerRemoveRequested } from "./containers.ts";
+import {
+  checkpointFailed,
+  checkpointRemoved,
+  checkpointStarted,
+  checkpointStored,
+  containerRestored,
+} from "./checkpoints.ts";
+import {
+  allocationObserved,
+  allocationPlaced,
+  containerCreated,
+  containerDesiredSet,
+  containerRemoved,
+  containerRemoveRequested,
+} from "./containers.ts";
 import { containerPauseSet } from "./container-pause.ts";
 import { containerUpdated } from "./container-update.ts";
 import { dataGivenUp, failoverSet, leaseSet, nodeFenced, nodeFenceSet } from "./failover.ts";
@@ -20,21 +33,70 @@ import { previousVotersDropped, votersSet } from "./voters.ts";
 import { imageAdded, imageRemoved } from "./images.ts";
 import { ingressSet } from "./ingress.ts";
 import { hostAdmitted, hostInvited } from "./invitations.ts";
-import { jobRemoved, jobRemoveRequested, jobsApplied, jobScheduleRewritten, jobSuspended, serviceCleared } from "./jobs.ts";
-import { jobAttemptCreated, jobAttemptEnded, jobAttemptTimedOut, jobDue, jobOutputKept, jobRunGivenUp, jobRunRequested, jobStopRequested } from "./job-runs.ts";
+import {
+  jobRemoved,
+  jobRemoveRequested,
+  jobsApplied,
+  jobScheduleRewritten,
+  jobSuspended,
+  serviceCleared,
+} from "./jobs.ts";
+import {
+  jobAttemptCreated,
+  jobAttemptEnded,
+  jobAttemptTimedOut,
+  jobDue,
+  jobOutputKept,
+  jobRunGivenUp,
+  jobRunRequested,
+  jobStopRequested,
+} from "./job-runs.ts";
 import { keepSet, keptCopyRestored } from "./kept.ts";
 import { leavingEnded, leavingStarted, shutdownDrainSet } from "./leaving.ts";
 import { defaultLimitsSet } from "./limits.ts";
 import { drainEnded, drainStarted, returnEnded, returnStarted } from "./maintenance.ts";
-import { directMovesSet, migrationAborted, migrationCancelRequested, migrationFinished, migrationLost, migrationReturned, migrationSwitched } from "./migrations.ts";
+import {
+  directMovesSet,
+  migrationAborted,
+  migrationCancelRequested,
+  migrationFinished,
+  migrationLost,
+  migrationReturned,
+  migrationSwitched,
+} from "./migrations.ts";
 import { migrationStarted } from "./migration-start.ts";
-import { connectivitySet, encryptionStaged, entryMoved, networkCreated, networkRemoved, networkShared } from "./networks.ts";
+import {
+  connectivitySet,
+  encryptionStaged,
+  entryMoved,
+  networkCreated,
+  networkRemoved,
+  networkShared,
+} from "./networks.ts";
 import { nodeJoined, nodeKeyTrusted, nodeRemoved, nodeSchedulableSet, nodeStateChanged } from "./nodes.ts";
-import { allocationReleased, containerPreempted, nodeLabelsSet, placementDefaultSet, projectRemoved, projectSet } from "./placement.ts";
+import {
+  allocationReleased,
+  containerPreempted,
+  nodeLabelsSet,
+  placementDefaultSet,
+  projectRemoved,
+  projectSet,
+} from "./placement.ts";
 import { nodePowerSet, powerChanged } from "./power.ts";
 import { secretRemoved, secretSet } from "./secrets.ts";
-import { serviceRemoved, serviceRemoveRequested, serviceRolledBack, serviceRolloutEnded, servicesApplied, serviceScaled } from "./services.ts";
-import { serviceContainerAmended, serviceContainerCreated, serviceContainerRetired } from "./service-containers.ts";
+import {
+  serviceRemoved,
+  serviceRemoveRequested,
+  serviceRolledBack,
+  serviceRolloutEnded,
+  servicesApplied,
+  serviceScaled,
+} from "./services.ts";
+import {
+  serviceContainerAmended,
+  serviceContainerCreated,
+  serviceContainerRetired,
+} from "./service-containers.ts";
 import { serviceOutputKept } from "./service-failures.ts";
 import { sleepRequested, sleepSecretSet } from "./sleep.ts";
 import { volumeChanged, volumeCreated, volumeRemoved, volumeReplicaSet } from "./volumes.ts";

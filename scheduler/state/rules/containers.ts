@@ -36,16 +36,7 @@ import { hasRun, isFenced, isHomeless, observeState } from "../failover.ts";
 import { hasHadItsRun, noteAttempt } from "../jobs.ts";
 import { CompactContainer } from "../compact-container.ts";
 import { defaultsFor, settleLimits } from "./limits.ts";
-import {
-  endWaiting,
-  enter,
-  keptName,
-  leave,
-  nameOf,
-  nextEpoch,
-  reindex,
-  type Cluster,
-} from "../cluster.ts";
+import { endWaiting, enter, keptName, leave, nameOf, nextEpoch, reindex, type Cluster } from "../cluster.ts";
 import { touchContainer } from "../touched.ts";
 import { targetCheck } from "../move-check.ts";
 import { reexamine } from "../port-claims.ts";

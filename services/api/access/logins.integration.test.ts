@@ -16,7 +16,7 @@ import { NatsServer } from "../../../test/support/nats-server.ts";
 import { runCommand } from "../../cli/testing/run-command.ts";
 import { readContext } from "../../client/contexts.ts";
 import { connect, type Godwit } from "../../client/mod.ts";
-import { discover, refresh } from "../../web/oidc.ts";
+import { discover, refresh } from "../../client/oidc.ts";
 import { LOGOUT_PATH, REFRESH_PATH, type Refreshed } from "../../web/protocol.ts";
 import { uiServer } from "../../web/server.ts";
 import { type Manner, startCompanyProvider, Visitor } from "../../web/testing/company-provider.ts";

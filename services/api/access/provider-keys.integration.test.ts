@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 
 import { expect, test } from "vitest";
 
-import type { OidcConfig } from "../../web/oidc.ts";
+import type { OidcConfig } from "../../client/oidc.ts";
 import { startCompanyProvider } from "../../web/testing/company-provider.ts";
 import { ProviderKeys } from "./provider-keys.ts";
 

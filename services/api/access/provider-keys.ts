@@ -10,7 +10,7 @@ import { createLocalJWKSet, type JSONWebKeySet, type JWTVerifyGetKey } from "jos
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { replaceFile } from "../../../shared/files/replace-file.ts";
 import { fetchOutside } from "../../../shared/net/outbound.ts";
-import { discover, type OidcConfig } from "../../web/oidc.ts";
+import { discover, type OidcConfig } from "../../client/oidc.ts";
 
 /** A key that the provider has withdrawn is trusted for this long at most, if the provider can be reached. */
 const REFRESH_MS = 600_000;

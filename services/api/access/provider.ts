@@ -4,7 +4,7 @@ import { errors, type JWTPayload, jwtVerify } from "jose";
 
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import type { LoginProvider } from "../../../proto/gen/godwit/v1/login.ts";
-import { type OidcConfig, partsOf } from "../../web/oidc.ts";
+import { type OidcConfig, partsOf } from "../../client/oidc.ts";
 import type { Credential } from "./credential.ts";
 import { type Keys, ProviderKeys } from "./provider-keys.ts";
 import { UserInfo } from "./user-info.ts";

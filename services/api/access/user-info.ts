@@ -6,7 +6,7 @@ import type { JWTPayload } from "jose";
 import { fetchUserInfo } from "openid-client";
 
 import { GodwitError } from "../../../shared/error.ts";
-import { askProvider, discover, type OidcClient } from "../../web/oidc.ts";
+import { askProvider, discover, type OidcClient } from "../../client/oidc.ts";
 
 const MAX_REMEMBERED = 10_000;
 /** A token that has failed causes no further request for this long. */

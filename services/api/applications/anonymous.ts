@@ -18,8 +18,8 @@ import {
   serviceWithImageVolumes,
 } from "../image-volumes.ts";
 import type { StateContainer } from "../view/container.ts";
-import { formerNames, isAnonymous } from "./leftovers.ts";
-import type { Wanted, Component, WantedVolume } from "./wanted.ts";
+import { formerNames, isAnonymous } from "../components/leftovers.ts";
+import type { Wanted, Component, WantedVolume } from "../components/wanted.ts";
 
 /** Finds the container's files that must be copied into the volume `target`. Returns undefined if there is nothing to copy. */
 function earlierFiles(

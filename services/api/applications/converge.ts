@@ -13,11 +13,11 @@ import { GodwitError } from "../../../shared/error.ts";
 import { demand, may } from "../access/scope.ts";
 import { unseal } from "../secrets/seal.ts";
 import { SecretService } from "../service/secrets.ts";
-import { mayBeBind, newBinds } from "./binds.ts";
-import { checkReplicaVolumes, isAdopted, versionOf } from "./ownership.ts";
+import { mayBeBind, newBinds } from "../components/binds.ts";
+import { checkReplicaVolumes, isAdopted, versionOf } from "../components/ownership.ts";
 import { type Pass, WHOLE } from "./pass.ts";
 import { convergeVolumes } from "./volumes.ts";
-import { isOfReplicas, componentsOf, type Component } from "./wanted.ts";
+import { isOfReplicas, componentsOf, type Component } from "../components/wanted.ts";
 import { assumeImages, convergeWorkloads } from "./workloads.ts";
 
 export async function converge(pass: Pass, requestId: string): Promise<void> {

@@ -9,7 +9,7 @@ import type { ApplicationPart } from "../../../proto/gen/godwit/v1/application.t
 import type { Operable, DryRun } from "../../../scheduler/mod.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import type { VolumeService } from "../service/volumes.ts";
-import type { Wanted, Component } from "./wanted.ts";
+import type { Wanted, Component } from "../components/wanted.ts";
 
 export interface Means {
   readonly volumes: Pick<VolumeService, "checkSize" | "isFilling">;

@@ -13,7 +13,7 @@ import {
 import { GodwitError } from "../../../shared/error.ts";
 import { withFullNames } from "../access/own-names.ts";
 import type { Pass } from "./pass.ts";
-import { namedMounts, type WantedVolume } from "./wanted.ts";
+import { namedMounts, type WantedVolume } from "../components/wanted.ts";
 
 type Present = DeepReadonlyState["volumes"][string];
 

@@ -6,7 +6,7 @@
 
 import { componentKey } from "../../../proto/contract/applications.ts";
 import { cycleFrom, kindAwaited } from "../../../proto/contract/order.ts";
-import type { Wanted } from "./wanted.ts";
+import type { Wanted } from "../components/wanted.ts";
 
 /** The jobs of a wave are applied before its services. */
 type Wave = Pick<Wanted, "jobs" | "services">;

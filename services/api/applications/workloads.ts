@@ -14,7 +14,7 @@ import { withFullNames } from "../access/own-names.ts";
 import { applyJobs } from "../service/jobs.ts";
 import { applyServices } from "../service/apply-services.ts";
 import { type Pass, WHOLE } from "./pass.ts";
-import type { Component } from "./wanted.ts";
+import type { Component } from "../components/wanted.ts";
 import { wavesOf } from "./waves.ts";
 
 type Workload = { readonly template: ContainerSpec | undefined };

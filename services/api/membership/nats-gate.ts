@@ -9,7 +9,7 @@ import { encodeAuthorizationResponse, encodeUser, fromSeed, type KeyPair } from 
 import type { Msg, NatsConnection } from "@nats-io/transport-node";
 import type { Logger } from "pino";
 
-import { AUTH_SUBJECT, rightsOf } from "../../../deploy/nats/rights.ts";
+import { AUTH_SUBJECT, rightsOf } from "../../../proto/contract/nats-rights.ts";
 import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import { agentUser } from "../../../proto/contract/subjects.ts";
 import type { DeepReadonlyState } from "../../../scheduler/mod.ts";

@@ -8,6 +8,7 @@ import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import { GodwitError } from "../../../shared/error.ts";
 import { kindOf, secretKey } from "../../../proto/contract/secrets.ts";
 import type { SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
+import type { Secret } from "../../../proto/gen/godwit/v1/secret.ts";
 
 const CIPHER = "aes-256-gcm";
 const NONCE_BYTES = 12;
@@ -38,5 +39,15 @@ export function unseal(sealKey: string | undefined, ref: SecretRef, sealed: Uint
   } catch (cause) {
     const message = `the ${kindOf(ref)} ${ref.name} was sealed with another sealKey than this API has`;
     throw new GodwitError("corrupt", message, { cause });
+  }
+}
+
+/** Returns undefined if the secret was sealed with another key. */
+export function valueOf(key: string | undefined, secret: Secret): Buffer | undefined {
+  try {
+    return unseal(key, secret, secret.sealed);
+  } catch (error) {
+    if (error instanceof GodwitError) return undefined;
+    throw error;
   }
 }

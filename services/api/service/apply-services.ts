@@ -11,7 +11,7 @@ import { charge } from "../access/call-meter.ts";
 import { fullName } from "../access/own-names.ts";
 import { demand, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
-import { checkUnowned } from "../applications/ownership.ts";
+import { checkUnowned } from "../components/ownership.ts";
 import { checkDataCopied, checkDataMounted, serviceWithImageVolumes } from "../image-volumes.ts";
 import { serviceChange } from "../view/service.ts";
 import type { VolumeService } from "./volumes.ts";

@@ -24,14 +24,10 @@ import type { ImageRemoval } from "../image/image-removal.ts";
 import type { PieceSource } from "../image/serve-pieces.ts";
 import type { ImportSettings } from "../image/import.ts";
 import type { ProjectImports } from "../image/project-imports.ts";
-import { imageInfo, type ImageRecord, listingObject, referencedLayers } from "../view/image.ts";
+import { imageInfo, listingObject, referencedLayers } from "../view/image.ts";
 import { splitUpload } from "../upload.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
-
-const hasHints = (config: ImageRecord["config"]): boolean =>
-  config !== undefined &&
-  (config.health !== undefined || config.volumes.length + config.exposedPorts.length > 0);
 
 export class ImageService {
   readonly #scheduler: Scheduler;

@@ -16,7 +16,7 @@ import { fullName, type Names } from "../access/own-names.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import { demand, lookUpOwn, may, projectFor } from "../access/scope.ts";
 import { authorizeSpec } from "../access/specs.ts";
-import { checkUnowned } from "../applications/ownership.ts";
+import { checkUnowned } from "../components/ownership.ts";
 import type { Calls } from "../calls.ts";
 import { follow } from "../follow.ts";
 import { checkDataMounted, jobWithImageVolumes } from "../image-volumes.ts";

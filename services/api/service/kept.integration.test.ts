@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 
 import { keptSubject } from "../../../proto/contract/subjects.ts";
 import { KeptAnswer, KeptQuestion, KeptVolumeKind } from "../../../proto/gen/godwit/v1/kept.ts";
-import { Feature } from "../../../proto/contract/sandbox.ts";
 import { SimulatedAgent } from "../../../scheduler/testing/simulated-agent.ts";
 import { NatsServer } from "../../../test/support/nats-server.ts";
 import { runCommand } from "../../cli/testing/run-command.ts";

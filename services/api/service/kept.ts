@@ -43,7 +43,7 @@ export class KeptService {
     const needsSpares = Object.values(volumes).some(
       ({ node }) => node !== "" && all[node]?.state !== NodeState.READY,
     );
-    const nodes = Object.entries(all).flatMap(([node, { info, state }]) => {
+    const nodes = Object.entries(all).flatMap(([node, { state }]) => {
       // A host is switched off only if it has no kept files but spare copies of volumes.
       if (isDown(all[node]) && state !== NodeState.READY) {
         if (needsSpares)

@@ -14,9 +14,8 @@ import {
 } from "../../../proto/gen/godwit/v1/secret.ts";
 import { type DeepReadonlyState, type Operable, secretOf } from "../../../scheduler/mod.ts";
 import { projectFor, sight } from "../access/scope.ts";
-import { checkReadable } from "../applications/binds.ts";
-import { valueOf } from "../definitions/seal.ts";
-import { seal, unseal } from "../secrets/seal.ts";
+import { checkReadable } from "../components/binds.ts";
+import { seal, unseal, valueOf } from "../secrets/seal.ts";
 import { type Handlers, inProject } from "../access/policy.ts";
 import type { Calls } from "../calls.ts";
 

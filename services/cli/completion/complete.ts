@@ -4,9 +4,9 @@ import type { Command } from "commander";
 
 import type { ApiClient } from "../../client/api-client.ts";
 import { contextNames, selectContext } from "../../client/contexts.ts";
-import { say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { say } from "../../local/say.ts";
 import { expectedAfter, type NameKind } from "./expected.ts";
+import { connectApi } from "../../local/connect.ts";
 
 /** The timeout is short because the user is waiting at a prompt. */
 const PATIENCE_MS = 2_000;

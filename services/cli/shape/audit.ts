@@ -2,7 +2,7 @@
 
 import { type AuditGap, AuditRecord } from "../../../proto/gen/godwit/v1/access.ts";
 import { jsonText } from "../output.ts";
-import { oneLine } from "../say.ts";
+import { oneLine } from "../../local/say.ts";
 import { isoTime } from "./iso-time.ts";
 
 export type AuditFormat = "table" | "json" | "csv" | "syslog";

@@ -11,7 +11,7 @@ import type { Pressure } from "../../../proto/gen/godwit/v1/spec.ts";
 import { type Column } from "../output.ts";
 import { formatBytes, formatCpus } from "../../../shared/text/quantity.ts";
 import { textOrNull } from "../../text/words.ts";
-import { oneLine } from "../say.ts";
+import { oneLine } from "../../local/say.ts";
 
 export function placementDocument(report: PlacementReport): Record<string, unknown> {
   return {

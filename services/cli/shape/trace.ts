@@ -3,7 +3,7 @@
 import type { MigrationInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import type { BlackoutTrace } from "../../../proto/gen/godwit/v1/spec.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
-import { oneLine } from "../say.ts";
+import { oneLine } from "../../local/say.ts";
 
 const STYLE = `:root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif; }
 body { max-width: 70rem; margin: 2rem auto; padding: 0 1rem; }

@@ -9,7 +9,7 @@ import { reasonLines } from "./placement.ts";
 import { migrationDetail, migrationSummary } from "./migration.ts";
 import { sleepDocument, sleepPhrases } from "../../text/sleep.ts";
 import { timeOrNull } from "../../text/words.ts";
-import { oneLine } from "../say.ts";
+import { oneLine } from "../../local/say.ts";
 
 export function whyDocument(report: WhyReport): Record<string, unknown> {
   const { container } = report;

@@ -6,9 +6,9 @@ import { Binding, type Grant } from "../../../proto/gen/godwit/v1/access.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
 import { doubtAbout, groupsWithRoles, outcomeOf } from "../revocation.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { timeOrNull } from "../../text/words.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -14,10 +14,10 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { timeOrNull } from "../../text/words.ts";
 import { removeComponents, type RemovingOptions } from "./remove-components.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -12,11 +12,12 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { printJson, type OutputFormat } from "../output.ts";
-import { remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { addressLines } from "../../../proto/settings/declared/routes.ts";
 import { removeComponents } from "./remove-components.ts";
 import { untilApplied } from "./until-applied.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface FileOptions {
   readonly api?: string;

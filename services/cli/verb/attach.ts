@@ -11,13 +11,13 @@ import { RelayLink } from "../attach/relay-link.ts";
 import { detachKeys, type Output } from "../attach/relay-protocol.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { RawTerminal } from "../raw-terminal.ts";
-import { remark } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark } from "../../local/say.ts";
 import { hasEnded } from "../shape/container.ts";
 import { TerminalModes } from "../terminal-modes.ts";
 import { nameOf } from "./lifecycle.ts";
 import { write } from "./stream.ts";
 import { exitCodeOf, remarkOnEnd, untilEnded } from "./wait.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const RETRY_MS = 250;
 /** The command gives up when it cannot connect to a running container for this long. */

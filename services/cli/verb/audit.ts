@@ -15,11 +15,12 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { AuditExport } from "../audit-export.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
-import { remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { type AuditFormat, auditLine, CSV_HEADER, gapText } from "../shape/audit.ts";
 import { type PrintedPage, printedPage } from "../shape/audit-page.ts";
 import { write } from "./stream.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options extends Pick<AuditRequest, "about" | "call" | "follow" | "result" | "who"> {
   readonly api?: string;

@@ -16,11 +16,11 @@ import { type Column, type OutputFormat, printJson, printList } from "../output.
 import { startProgress } from "../../local/progress.ts";
 import { lastOf, required } from "../progress-stream.ts";
 import { formatAge, formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { timeOrNull } from "../../text/words.ts";
 import { bringBack, failuresOf, isLeftAlone, withoutReplicas } from "./definitions.ts";
 import { reportStart } from "./run.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -9,7 +9,7 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { untilMoved } from "./move.ts";
 import { printFields, printJson, printList, table, type OutputFormat } from "../output.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import {
   ADVICE_COLUMNS,
   BALANCE_NODE_COLUMNS,
@@ -19,7 +19,8 @@ import {
   planDocument,
 } from "../shape/balance.ts";
 import { migrationDetail, migrationSummary } from "../shape/migration.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export type BalanceAction = "status" | "plan" | "run" | "set";
 

@@ -6,10 +6,11 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
 import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { lookUpAll } from "../several-names.ts";
 import { checkpointColumns, checkpointRow } from "../shape/checkpoint.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

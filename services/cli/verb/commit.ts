@@ -10,9 +10,9 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { lastOf, required } from "../progress-stream.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { reportRun, type RunOptions } from "./run.ts";
+import { connectApi } from "../../local/connect.ts";
 
 async function committed(api: ApiClient, request: CommitRequest): Promise<CommitProgress & { image: Image }> {
   const last = await lastOf<CommitProgress>(api, request.image, (stub) => stub.commitContainer(request));

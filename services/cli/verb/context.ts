@@ -14,7 +14,7 @@ import {
 } from "../../client/contexts.ts";
 import { apiAddresses } from "../../client/address.ts";
 import { type Column, type OutputFormat, printList } from "../output.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
 
 const { env } = process;
 

@@ -7,7 +7,7 @@ import { describeFindings } from "../../application/findings.ts";
 import type { Finding } from "../../application/model.ts";
 import { inputsAt } from "../../application/read.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { harmlessJson, oneLine, remark } from "../say.ts";
+import { harmlessJson, oneLine, remark } from "../../local/say.ts";
 
 function say(findings: readonly Finding[]): void {
   for (const line of describeFindings(findings)) remark(oneLine(line));

@@ -8,10 +8,10 @@ import { ExecStart } from "../../../proto/gen/godwit/v1/api.ts";
 import { type ApiClient, messagesOf } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { tarOf } from "../../local/local-tar.ts";
-import { remark } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark } from "../../local/say.ts";
 import { unpackCopy } from "../unpack-copy.ts";
 import { sendInput } from "./exec.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Remote {
   readonly nameOrId: string;

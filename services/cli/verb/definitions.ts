@@ -11,10 +11,11 @@ import { ending, EXIT, ExitWith } from "../failure.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { startProgress } from "../../local/progress.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { timeOrNull } from "../../text/words.ts";
 import { untilRolledOut } from "./roll-out.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

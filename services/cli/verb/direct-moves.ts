@@ -1,9 +1,9 @@
 /** `direct-moves`: shows or sets whether the hosts of a move send to each other directly. */
 
 import { printJson, type OutputFormat } from "../output.ts";
-import { say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { say } from "../../local/say.ts";
 import { PORTS } from "../../../proto/contract/ports.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export async function directMoves(
   enabled: boolean | undefined,

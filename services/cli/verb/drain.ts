@@ -9,9 +9,10 @@ import { printJson, table, type OutputFormat } from "../output.ts";
 import { patiently, PATIENCE_MS, type WaitsFor } from "../patience.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
 import { isWatched } from "../../local/progress.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { DRAIN_COLUMNS, drainDocument, drainLines, PLAN_COLUMNS } from "../shape/drain.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Common {
   readonly api?: string;

@@ -6,10 +6,11 @@ import { Event, type EventFilter, GodwitService } from "../../../proto/gen/godwi
 import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
 import { jsonText, type OutputFormat } from "../output.ts";
-import { oneLine } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { oneLine } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { eventLine, eventRow } from "../shape/cluster.ts";
 import { write } from "./stream.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface EventsOptions {
   readonly api?: string;

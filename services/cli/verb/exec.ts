@@ -7,10 +7,10 @@ import { GodwitError } from "../../../shared/error.ts";
 import { messagesOf, untilWritable } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { RawTerminal } from "../raw-terminal.ts";
-import { connectApi } from "../session.ts";
 import { TerminalModes } from "../terminal-modes.ts";
 import { write } from "./stream.ts";
-import { remark } from "../say.ts";
+import { remark } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface ExecOptions {
   readonly api?: string;

@@ -2,9 +2,9 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { type OutputFormat, printJson } from "../output.ts";
-import { connectApi } from "../session.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export async function failover(
   enabled: boolean | undefined,

@@ -3,8 +3,8 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { snapshotOfImage } from "../../../proto/contract/snapshots.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 /** A committed image may be the only copy of its files, so nothing is removed without `yes`. */
 export async function pruneImages(options: { readonly api?: string; readonly yes: boolean }): Promise<void> {

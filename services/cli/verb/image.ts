@@ -11,11 +11,12 @@ import type { Build } from "../../application/model.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { lookUpAll } from "../several-names.ts";
 import { imageRow } from "../shape/image.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
 import { openFile, type Source, uploadImage } from "../../local/upload.ts";
+import { connectApi } from "../../local/connect.ts";
 
 /** A folder with one of these is taken for a root file system; "rootfs" is where Incus images have theirs. */
 const ROOT_FOLDERS = ["bin", "etc", "usr", "rootfs"];

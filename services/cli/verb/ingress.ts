@@ -6,9 +6,9 @@ import { GodwitError } from "../../../shared/error.ts";
 import { authorityWords, LETS_ENCRYPT, MAX_ACME_ROOT_BYTES } from "../../../proto/contract/ingress.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { readText } from "../../local/read-input.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { ingressDocument, ingressFields, ROUTE_COLUMNS, routeRow } from "../shape/route.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const START_MS = 120_000;
 const POLL_MS = 250;

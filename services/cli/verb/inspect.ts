@@ -6,12 +6,12 @@ import { expiryText, HOW_TO_RENEW, WARN_BEFORE_MS } from "../../../shared/net/ex
 import type { ApiClient } from "../../client/api-client.ts";
 import { isUnreachable } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { connectApi } from "../session.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
 import { isWell, statusDocument, statusFields } from "../shape/cluster.ts";
 import { imageColumns, imageRow } from "../shape/image.ts";
 import { migrationColumns, migrationDetail, migrationFields } from "../shape/migration.ts";
 import { NODE_COLUMNS, nodeRow } from "../shape/node.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface ListOptions {
   readonly api?: string;

@@ -10,8 +10,8 @@ import { followStream } from "../follow.ts";
 import type { LogFlags } from "../log-flags.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { patiently } from "../patience.ts";
-import { oneLine, remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { oneLine, remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { lookUpAll } from "../several-names.ts";
 import {
   exitCodeOf,
@@ -23,6 +23,7 @@ import {
   runDocument,
 } from "../shape/job.ts";
 import { printLog, readLogOf } from "./stream.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

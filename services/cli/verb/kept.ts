@@ -3,9 +3,9 @@
 import { GodwitError } from "../../../shared/error.ts";
 import { printJson, printList, type OutputFormat } from "../output.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
-import { connectApi } from "../session.ts";
 import { keptColumns, keptRow } from "../shape/kept.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 /** Files that are in a snapshot have to be copied to become another volume. */
 const LONGEST_RESTORE_MS = 6 * 3_600_000;

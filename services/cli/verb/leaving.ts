@@ -9,9 +9,10 @@ import { GodwitError } from "../../../shared/error.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { type OutputFormat, printJson, table } from "../output.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { LEAVING_COLUMNS, leavingDocument, leavingSummary } from "../shape/leaving.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const LOOK_MS = 500;
 

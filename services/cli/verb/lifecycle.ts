@@ -6,8 +6,9 @@ import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { ending, EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { waitForContainer } from "../patience.ts";
-import { connectApi, lastAddress, waitInterruptibly } from "../session.ts";
-import { say } from "../say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
+import { say } from "../../local/say.ts";
+import { connectApi, lastAddress } from "../../local/connect.ts";
 
 export type Action = "start" | "stop" | "restart";
 

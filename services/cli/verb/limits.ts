@@ -2,9 +2,9 @@
 
 import type { DefaultLimitsInfo, SetDefaultLimitsRequest } from "../../../proto/gen/godwit/v1/api.ts";
 import { printJson, type OutputFormat } from "../output.ts";
-import { connectApi } from "../session.ts";
 import { defaultLimitLines, defaultLimitsDocument } from "../../text/limits.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -35,12 +35,12 @@ import {
   revokeRefreshToken,
   scopeFor,
   tokensIn,
-} from "../../web/oidc.ts";
+} from "../../client/oidc.ts";
 import { readText } from "../../local/read-input.ts";
-import { remark, say } from "../say.ts";
-import { lastAddress } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { trustedAuthority, type TrustOptions } from "../trust.ts";
 import { warnOfVariables } from "./context.ts";
+import { lastAddress } from "../../local/connect.ts";
 
 const MAX_TOKEN_BYTES = 64 * 1024;
 

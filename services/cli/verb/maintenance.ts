@@ -15,10 +15,10 @@ import { runLocally } from "../local-command.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
 import { ReadyWatch } from "../ready-watch.ts";
-import { connectApi } from "../session.ts";
 import { drainDocument, PLAN_COLUMNS } from "../shape/drain.ts";
 import { drainOf, followMoves, returnOf, type Followed, type MovingMany } from "./drain.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface MaintenanceOptions {
   readonly api?: string;

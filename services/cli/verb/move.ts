@@ -8,10 +8,11 @@ import { followStream } from "../follow.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { patiently } from "../patience.ts";
 import { startProgress } from "../../local/progress.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { copyWords, migrationRow, migrationSummary } from "../shape/migration.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
 import { WITH_CROWD } from "../../../proto/contract/crowd-fault.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface MoveOptions {
   readonly api?: string;

@@ -7,8 +7,7 @@ import {
   type NetworkShared,
 } from "../../../proto/gen/godwit/v1/network.ts";
 import { type OutputFormat, printFields, printJson, printList, table } from "../output.ts";
-import { say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { say } from "../../local/say.ts";
 import { lookUpAll } from "../several-names.ts";
 import {
   connectivityDocument,
@@ -19,6 +18,7 @@ import {
   networkRow,
   rangesText,
 } from "../shape/network.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -5,9 +5,9 @@ import type { Invitation } from "../../../proto/gen/godwit/v1/membership.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { type OutputFormat, printJson } from "../output.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
-import { connectApi } from "../session.ts";
 import { lookUpAll } from "../several-names.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export function sayInvitation({ token, validSeconds }: Invitation): void {
   say(

@@ -6,11 +6,11 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { printJson, printList, table, type OutputFormat } from "../output.ts";
 import { parseLabelChanges } from "../../../proto/settings/parse/placement.ts";
-import { connectApi } from "../session.ts";
 import { placementDocument, placementLines, PROJECT_COLUMNS, projectRow } from "../shape/placement.ts";
 import { WHY_COLUMNS } from "../shape/why.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
 import { strategyWord } from "../../../proto/settings/words.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Common {
   readonly api?: string;

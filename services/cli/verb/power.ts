@@ -4,9 +4,10 @@ import { setTimeout as delay } from "node:timers/promises";
 
 import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
-import { say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { lookUpNodes } from "./node.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const LOOK_MS = 500;
 

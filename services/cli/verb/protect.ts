@@ -6,8 +6,8 @@ import { type Column, type OutputFormat, printList } from "../output.ts";
 import { failoverNotice } from "../../text/failover.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
 import { summedUp } from "../../text/warnings.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface ProtectOptions {
   readonly api?: string;

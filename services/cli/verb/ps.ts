@@ -5,8 +5,7 @@ import type { ContainerInfo } from "../../../proto/gen/godwit/v1/api.ts";
 import { inspectFields, listFields } from "../docker/fields.ts";
 import { containerFilter } from "../docker/filters.ts";
 import { type OutputFormat, printFields, printJson, printList, table } from "../output.ts";
-import { say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { say } from "../../local/say.ts";
 import {
   containerColumns,
   containerDetail,
@@ -15,6 +14,7 @@ import {
   hasEnded,
 } from "../shape/container.ts";
 import { compileTemplate } from "../template/render.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface ShowOptions {
   readonly api?: string;

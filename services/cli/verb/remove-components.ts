@@ -5,8 +5,8 @@ import type { Removal, RemovalOptions } from "../../application/down.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import type { OutputFormat } from "../output.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 
 export interface RemovingOptions {
   readonly output: OutputFormat;

@@ -10,8 +10,9 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { waitForContainer } from "../patience.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
-import { say } from "../say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export async function restartFromImage(
   names: readonly string[],

@@ -6,7 +6,7 @@ import { isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
-import { remark } from "../say.ts";
+import { remark } from "../../local/say.ts";
 import { failedSince, noOutputText } from "../shape/service.ts";
 
 // oxlint-disable-next-line no-control-regex

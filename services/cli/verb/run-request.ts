@@ -13,7 +13,7 @@ import { generatedName, type Reading, settleOrder } from "../docker/run-order.ts
 import type { OutputFormat } from "../output.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
 import { inputName, readText } from "../../local/read-input.ts";
-import { remark } from "../say.ts";
+import { remark } from "../../local/say.ts";
 
 export interface RunFlags {
   readonly api?: string;

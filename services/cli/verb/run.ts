@@ -13,16 +13,17 @@ import { remarkOnLimits } from "../limit-notices.ts";
 import { printJson, type OutputFormat } from "../output.ts";
 import { waitForContainer } from "../patience.ts";
 import { formatBytes } from "../../../shared/text/quantity.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { sizeText } from "../../../proto/settings/plain.ts";
 import { addressLines } from "../../../proto/settings/declared/routes.ts";
 import { containerDetail } from "../shape/container.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
 import { attachTo, checkTerminal } from "./attach.ts";
 import { gone } from "./lifecycle.ts";
 import { planRun } from "./placement.ts";
 import { requestOf, type RunArguments, type RunFlags } from "./run-request.ts";
 import { exitCodeOf } from "./wait.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface RunOptions {
   readonly api?: string;

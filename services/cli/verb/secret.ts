@@ -6,9 +6,9 @@ import type { SecretInfo, SecretRef } from "../../../proto/gen/godwit/v1/secret.
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { formatAge, formatBytes } from "../../../shared/text/quantity.ts";
 import { inputName, readInput } from "../../local/read-input.ts";
-import { harmless, remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { harmless, remark, say } from "../../local/say.ts";
 import { timeOrNull } from "../../text/words.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -6,11 +6,12 @@ import { GRPC, isCallFailure, isUnreachable } from "../../client/call-failure.ts
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { linePrefixer } from "../line-prefix.ts";
-import { remark } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { noOutputText } from "../shape/service.ts";
 import { terminalFilter } from "../terminal-log.ts";
 import { type LogsOptions, readLog, write } from "./stream.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options extends LogsOptions {
   readonly prefix: boolean;

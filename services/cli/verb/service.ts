@@ -9,7 +9,7 @@ import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { printFields, printJson, printList, type OutputFormat } from "../output.ts";
 import { patiently, type WaitsFor } from "../patience.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { lookUpAll } from "../several-names.ts";
 import { containerColumns } from "../shape/container.ts";
 import {
@@ -24,7 +24,8 @@ import {
   serviceSummary,
 } from "../shape/service.ts";
 import { untilRolledOut } from "./roll-out.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface ListOptions {
   readonly api?: string;

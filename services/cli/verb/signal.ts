@@ -7,9 +7,9 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { waitForContainer } from "../patience.ts";
-import { connectApi } from "../session.ts";
 import { hasEnded } from "../shape/container.ts";
 import { found, nameOf, settled, together, type WaitOptions, type Work } from "./lifecycle.ts";
+import { connectApi } from "../../local/connect.ts";
 
 /** SIGKILL stops a container for good. Any other signal is only sent. */
 export async function kill(

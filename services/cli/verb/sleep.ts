@@ -5,9 +5,9 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
 import { waitForContainer } from "../patience.ts";
-import { connectApi } from "../session.ts";
 import { sizeWords } from "../../text/sleep.ts";
 import { found, nameOf, together, type WaitOptions, type Work } from "./lifecycle.ts";
+import { connectApi } from "../../local/connect.ts";
 
 type Action = "sleep" | "wake";
 

@@ -5,10 +5,10 @@ import type { CommitProgress } from "../../../proto/gen/godwit/v1/commit.ts";
 import { type Column, type OutputFormat, printJson, printList } from "../output.ts";
 import { lastOf, required } from "../progress-stream.ts";
 import { formatAge } from "../../../shared/text/quantity.ts";
-import { say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { say } from "../../local/say.ts";
 import { timeOrNull } from "../../text/words.ts";
 import { reportStart, type RunOptions } from "./run.ts";
+import { connectApi } from "../../local/connect.ts";
 
 interface Options {
   readonly api?: string;

@@ -7,8 +7,8 @@ import type { StatsReport } from "../../../proto/gen/godwit/v1/api.ts";
 import type { ApiClient } from "../../client/api-client.ts";
 import { isUnreachable } from "../../client/call-failure.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
-import { connectApi } from "../session.ts";
 import { CONTAINER_STATS_COLUMNS, NODE_STATS_COLUMNS, statsDocument } from "../shape/stats.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface StatsOptions {
   readonly api?: string;

@@ -7,10 +7,11 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { followStream } from "../follow.ts";
 import type { LogFlags } from "../log-flags.ts";
 import { periodFilter } from "../log-period.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { terminalFilter } from "../terminal-log.ts";
 import { memoryKillsText } from "../shape/container.ts";
-import { oneLine, remark } from "../say.ts";
+import { oneLine, remark } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export interface LogsOptions extends LogFlags {
   readonly api?: string;

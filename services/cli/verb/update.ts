@@ -7,9 +7,10 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { remarkOnLimits } from "../limit-notices.ts";
 import { PATIENCE_MS } from "../patience.ts";
-import { remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { settled } from "./lifecycle.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const ASK_AGAIN_MS = 500;
 

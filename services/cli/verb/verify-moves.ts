@@ -1,8 +1,8 @@
 /** `verify-moves`: shows or sets whether the cluster verifies moves and checkpoints. */
 
 import { printJson, type OutputFormat } from "../output.ts";
-import { say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export async function verifyMoves(
   enabled: boolean | undefined,

@@ -12,12 +12,13 @@ import type {
 } from "../../../proto/gen/godwit/v1/volume.ts";
 import { type OutputFormat, printFields, printJson, printList } from "../output.ts";
 import { formatBytes, formatDuration } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
+import { remark, say } from "../../local/say.ts";
 import { patiently } from "../patience.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { lookUpAll } from "../several-names.ts";
 import { snapshotColumns, snapshotRow, volumeColumns, volumeFields, volumeRow } from "../shape/volume.ts";
 import { openFile, packForVolume, importVolume } from "../../local/upload.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const LONGEST_MOVE_MS = 6 * 3_600_000;
 const LOOK_EVERY_MS = 500;

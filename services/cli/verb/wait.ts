@@ -6,10 +6,11 @@ import type { ApiClient } from "../../client/api-client.ts";
 import { GRPC, isCallFailure } from "../../client/call-failure.ts";
 import { EXIT, ExitWith } from "../failure.ts";
 import { followStream } from "../follow.ts";
-import { remark, say } from "../say.ts";
-import { connectApi, waitInterruptibly } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
+import { waitInterruptibly } from "../interruptible.ts";
 import { hasEnded } from "../shape/container.ts";
 import { found, nameOf } from "./lifecycle.ts";
+import { connectApi } from "../../local/connect.ts";
 
 /**
  * Waits for the container's next end, through moves and changes of the leader. That may take any time.

@@ -3,9 +3,9 @@
 import type { Fate } from "../../../proto/gen/godwit/v1/failover.ts";
 import { type Column, type OutputFormat, printJson, table } from "../output.ts";
 import { formatDuration } from "../../../shared/text/quantity.ts";
-import { remark, say } from "../say.ts";
-import { connectApi } from "../session.ts";
+import { remark, say } from "../../local/say.ts";
 import { textOrNull } from "../../text/words.ts";
+import { connectApi } from "../../local/connect.ts";
 
 const comesBack = ({ afterMs }: Fate): boolean => afterMs > 0;
 

@@ -1,9 +1,9 @@
 /** `why`: explains why a container is where it is, and where it can be moved. */
 
-import { connectApi } from "../session.ts";
 import { printJson, table, type OutputFormat } from "../output.ts";
 import { WHY_COLUMNS, whyDocument, whyLines } from "../shape/why.ts";
-import { say } from "../say.ts";
+import { say } from "../../local/say.ts";
+import { connectApi } from "../../local/connect.ts";
 
 export async function why(
   nameOrId: string,

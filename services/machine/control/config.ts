@@ -2,7 +2,7 @@
 
 import { fromSeed } from "@nats-io/jwt";
 
-import { AUTH_SUBJECT, rightsOf, SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
+import { AUTH_SUBJECT, rightsOf, SCHEDULER_USER } from "../../../proto/contract/nats-rights.ts";
 import { API_SOCKET } from "../../client/address.ts";
 import { NATS_DIR, pairOf } from "../files.ts";
 import type { ControlPlane, Member } from "./plane.ts";

@@ -9,7 +9,7 @@ import { open, writeFile } from "node:fs/promises";
 import { jetstreamManager, type StreamInfo } from "@nats-io/jetstream";
 import { connect, createInbox, type NatsConnection } from "@nats-io/transport-node";
 
-import { SCHEDULER_USER } from "../../../deploy/nats/rights.ts";
+import { SCHEDULER_USER } from "../../../proto/contract/nats-rights.ts";
 import { GodwitError, messageOf } from "../../../shared/error.ts";
 import { IMAGE_STREAM } from "../../../proto/contract/image-pieces.ts";
 import { isNobody } from "../../../shared/net/nats-errors.ts";

@@ -5,7 +5,7 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { mustRun, runCommand } from "../../../shared/programs/command.ts";
 import { GodwitError } from "../../../shared/error.ts";
 import { VERSION } from "../../../shared/daemon/version.ts";
-import { remark } from "../../cli/say.ts";
+import { remark } from "../../local/say.ts";
 import type { ControlPlane } from "../control/plane.ts";
 import { needRole } from "../control/role.ts";
 import { connectToPlane, saveStreams } from "../control/streams.ts";

@@ -9,7 +9,7 @@ import { keyHashOf } from "../../../proto/contract/join-token.ts";
 import type { State } from "../../../proto/gen/godwit/v1/log.ts";
 import { isStolen, rewriteState } from "../../../scheduler/mod.ts";
 import { ROLES, selfSigned } from "../../api/membership/authority.ts";
-import { remark, say } from "../../cli/say.ts";
+import { remark, say } from "../../local/say.ts";
 import { askApi, awaitAgents, awaitControlPlane, listNodes } from "../cluster.ts";
 import { leadsAt } from "../control-client.ts";
 import { type ControlPlane, type Member, namesOf } from "../control/plane.ts";

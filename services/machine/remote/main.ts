@@ -10,7 +10,7 @@ import type { TLSSocket } from "node:tls";
 import { GodwitError } from "../../../shared/error.ts";
 import { VERSION } from "../../../shared/daemon/version.ts";
 import { ROLES } from "../../api/membership/authority.ts";
-import { remark } from "../../cli/say.ts";
+import { remark } from "../../local/say.ts";
 import { pairOf, readText } from "../files.ts";
 import { BODY_HEADER, ORDERS, type Verb } from "./orders.ts";
 

@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from "jose";
 
-import type { OidcConfig } from "../oidc.ts";
+import type { OidcConfig } from "../../client/oidc.ts";
 
 const CLIENT = "godwit";
 

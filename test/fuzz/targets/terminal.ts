@@ -3,7 +3,7 @@
 import { oneLine as messageLine } from "../../../services/api/status.ts";
 import { TerminalModes } from "../../../services/cli/terminal-modes.ts";
 import { jsonText } from "../../../services/cli/output.ts";
-import { harmless, oneLine } from "../../../services/cli/say.ts";
+import { harmless, oneLine } from "../../../services/local/say.ts";
 import { holds, sameText, type Target } from "../target.ts";
 
 /** Characters that a terminal, or a reader of its lines, would treat as more than text. */

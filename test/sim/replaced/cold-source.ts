@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
-import type { OutgoingMove } from "../../../agent/migration/source/copy-job.ts";
+import type { OutgoingMove } from "../../../agent/migration/copy/copy-job.ts";
 import { context, isReachable, machineOf } from "../context.ts";
 import { sendVolumes } from "../storage/containers.ts";
 import { sleep } from "./timers.ts";

@@ -1,4 +1,4 @@
-/** Replaces agent/runtime/container/runtime.ts: a container on a simulated host. */
+/** Replaces agent/runtime/runtime.ts: a container on a simulated host. */
 
 import { GodwitError } from "../../../shared/error.ts";
 import type { AgentContext } from "../../../agent/supervisor/agent-context.ts";

@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase } from "../../../proto/gen/godwit/v1/agent.ts";
-import type { OutgoingMove } from "../../../agent/migration/source/copy-job.ts";
+import type { OutgoingMove } from "../../../agent/migration/copy/copy-job.ts";
 import type { CopyOutcome } from "../../../agent/migration/source/source.ts";
 import type { RecordStatus } from "../../../agent/model/record.ts";
 import { context, isReachable, machineOf } from "../context.ts";

@@ -1,4 +1,4 @@
-/** Replaces agent/migration/forecast/subject-sampler.ts: there is nothing to measure. */
+/** Replaces agent/migration/sampling/subject-sampler.ts: there is nothing to measure. */
 export class SubjectSampler implements Disposable {
   [Symbol.dispose](): void {}
 }

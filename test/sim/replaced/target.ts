@@ -2,7 +2,7 @@
 
 import { GodwitError } from "../../../shared/error.ts";
 import { MigrationPhase, type MigrationOrder } from "../../../proto/gen/godwit/v1/agent.ts";
-import type { ContainerRuntime } from "../../../agent/runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../../agent/runtime/runtime.ts";
 import type { TargetInputs } from "../../../agent/migration/target/restore-job.ts";
 import type { InitProcess } from "../../../agent/model/record.ts";
 import { MigrationMode } from "../../../proto/gen/godwit/v1/spec.ts";

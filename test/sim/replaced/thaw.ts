@@ -1,6 +1,6 @@
 /** Replaces agent/migration/source/thaw.ts. */
 
-import type { ContainerRuntime } from "../../../agent/runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../../agent/runtime/runtime.ts";
 import { type ContainerRecord, type RunningStatus } from "../../../agent/model/record.ts";
 import { context } from "../context.ts";
 import { sleep } from "./timers.ts";

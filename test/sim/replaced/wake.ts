@@ -2,7 +2,7 @@
 
 import { MigrationProgress } from "../../../agent/migration/progress.ts";
 import { afterFailedWake } from "../../../agent/model/sleep-step.ts";
-import type { ContainerRuntime } from "../../../agent/runtime/container/runtime.ts";
+import type { ContainerRuntime } from "../../../agent/runtime/runtime.ts";
 import type { WakeInputs, WakePlace, Woken } from "../../../agent/sleep/wake.ts";
 import { MigrationPhase, Role } from "../../../proto/gen/godwit/v1/agent.ts";
 import { GodwitError } from "../../../shared/error.ts";

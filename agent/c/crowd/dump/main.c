@@ -23,7 +23,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "../../criu/report-file.h"
+#include "../../report-file.h"
 #include "../registers.h"
 #include "../tcp.h"
 #include "crowd.h"
