@@ -12,6 +12,7 @@ import { encodeRecordHeader, readRecords, type StreamRecord } from "../stream/re
 import { FileSender } from "../stream/file-sender.ts";
 import type { SleepFiles } from "./sleep-files.ts";
 import { SlotIndexWriter } from "./slot-index.ts";
+import { CAN_RESTORE_ARRIVING } from "../migration/connections/arriving.ts";
 
 /** A sync begins after this many batches of pages (64 MiB), unless the last one is still under way. */
 const SYNC_BATCHES = 32;
@@ -28,7 +29,7 @@ export class SleepSink extends FileSender {
    * A page that forked processes share is stored once. The other optional formats are off: any host may have to wake
    * the container, and may have to try more than once.
    */
-  readonly peer = { takesConnections: true, takesInherited: true };
+  readonly peer = { takesArriving: CAN_RESTORE_ARRIVING, takesConnections: true, takesInherited: true };
   rawBytes = 0;
   readonly #files: SleepFiles;
   readonly #pages: SealedPagesWriter;

@@ -102,8 +102,15 @@ class StreamReceiver implements ImageReceiver {
     this.#clock = options.clock ?? systemClock;
     this.#idleTimeoutMs = options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS;
     this.#signal = options.signal;
-    const { offersPages = false, takesArchive, takesCrowd, takesInherited, takesSegments } = options;
-    this.#offers = { offersPages, takesArchive, takesCrowd, takesInherited, takesSegments };
+    const {
+      offersPages = false,
+      takesArchive,
+      takesArriving,
+      takesCrowd,
+      takesInherited,
+      takesSegments,
+    } = options;
+    this.#offers = { offersPages, takesArchive, takesArriving, takesCrowd, takesInherited, takesSegments };
     this.#heardAtMs = options.waitsForPeer === true ? Infinity : this.#clock.nowMs();
     this.#link = new SecureLink(this.#host, options.ends, this.#clock, {
       established: () => {

@@ -52,7 +52,13 @@ export interface SenderOptions {
 export type Abilities = Partial<
   Pick<
     Credit,
-    "offersPages" | "takesArchive" | "takesConnections" | "takesCrowd" | "takesInherited" | "takesSegments"
+    | "offersPages"
+    | "takesArchive"
+    | "takesArriving"
+    | "takesConnections"
+    | "takesCrowd"
+    | "takesInherited"
+    | "takesSegments"
   >
 >;
 

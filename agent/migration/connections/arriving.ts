@@ -14,7 +14,10 @@ import type { SocketQueues } from "../../native/socket-queues.ts";
 import { Mark } from "../../runtime/network/closings.ts";
 import { restoreTimeWait } from "./closed.ts";
 import { awaitEffect, checkedEnds, type PeerDouble } from "./peer-double.ts";
+import { isLinuxFrom } from "../../../shared/linux/kernel-release.ts";
 
+/** Linux 4.15 to 6.9 forget that number before the listener sees the SYN. A source then waits for such connections instead. */
+export const CAN_RESTORE_ARRIVING = isLinuxFrom(6, 10);
 /** From tcp_timewait_state_process in Linux. */
 const BEHIND_TIME_WAIT = 65_535 + 2;
 /** With its headers, a segment of this size just fills a buffer of 32 KiB. */

@@ -19,10 +19,13 @@ import { ADDRESS, MAC, TestWire } from "../../runtime/network/testing/wire.ts";
 import { CarriedConnections } from "./carried.ts";
 import { addCarried } from "./carried-file.ts";
 import { socketProgram } from "./testing/socket-program.ts";
+import { CAN_RESTORE_ARRIVING } from "./arriving.ts";
+import { testIf } from "../../../test/ci/test-if.ts";
 
 const ADDRESS6 = "fd00::9";
 const NONE = { connectingSockets: [], failedSockets: [] };
 const logger = pino({ level: "silent" });
+const arrivingTest = testIf(CAN_RESTORE_ARRIVING, "it needs Linux 6.10");
 
 let wire: TestWire;
 beforeEach(async () => {
@@ -142,48 +145,50 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
     },
   );
 
-  test.each([0, 2_000, 1_000_000])(
-    "connections that wait to be accepted keep their order, bytes and endings (buffer %i)",
-    async (bufferBytes) => {
-      const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
-        Program,
-        Program,
-        Program,
-      ];
-      const all = [0, 1, 40_001, 2_500_000].flatMap((size) =>
-        ["", "end", "reset"].map((ending) => ({ size, ending })),
-      );
-      const fitting = all.filter(
-        ({ ending, size }) => ending !== "reset" || size < (bufferBytes || 100_000) / 2,
-      );
-      // The queue is full: the kernel takes one more than the backlog.
-      for (const one of [server, next]) await one(`listen(5000, ${fitting.length - 1}, ${bufferBytes})`);
-      for (const [at, { ending, size }] of fitting.entries()) {
-        await client(`connect(${at}, "${address}", 5000, ${7_000 + at})`, `write(${at}, ${size})`);
-        if (ending === "reset") await expect.poll(() => unreadAt(7_000 + at)).toBe(size);
-        if (ending !== "") await client(`${ending}(${at})`);
-      }
+  for (const bufferBytes of [0, 2_000, 1_000_000])
+    arrivingTest(
+      `connections that wait to be accepted keep their order, bytes and endings (buffer ${bufferBytes})`,
+      async () => {
+        const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
+          Program,
+          Program,
+          Program,
+        ];
+        const all = [0, 1, 40_001, 2_500_000].flatMap((size) =>
+          ["", "end", "reset"].map((ending) => ({ size, ending })),
+        );
+        const fitting = all.filter(
+          ({ ending, size }) => ending !== "reset" || size < (bufferBytes || 100_000) / 2,
+        );
+        // The queue is full: the kernel takes one more than the backlog.
+        for (const one of [server, next]) await one(`listen(5000, ${fitting.length - 1}, ${bufferBytes})`);
+        for (const [at, { ending, size }] of fitting.entries()) {
+          await client(`connect(${at}, "${address}", 5000, ${7_000 + at})`, `write(${at}, ${size})`);
+          if (ending === "reset") await expect.poll(() => unreadAt(7_000 + at)).toBe(size);
+          if (ending !== "") await client(`${ending}(${at})`);
+        }
 
-      const [pid = 0, descriptor = 0] = (await next("[os.getpid(), held[5000].fileno()]")) as number[];
-      using listener = new InetSocket(takeDescriptor(pid, descriptor));
-      const room = (): Promise<unknown> => next("held[5000].getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF)");
-      const before = await room();
-      expect(await move("released", [listener])).toEqual(fitting.map(() => OwnerlessStage.WAITING));
-      expect(await room()).toBe(before);
+        const [pid = 0, descriptor = 0] = (await next("[os.getpid(), held[5000].fileno()]")) as number[];
+        using listener = new InetSocket(takeDescriptor(pid, descriptor));
+        const room = (): Promise<unknown> =>
+          next("held[5000].getsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF)");
+        const before = await room();
+        expect(await move("released", [listener])).toEqual(fitting.map(() => OwnerlessStage.WAITING));
+        expect(await room()).toBe(before);
 
-      for (const [at, { ending, size }] of fitting.entries()) {
-        expect(await next(`accept(${at}, 5000)`)).toBe(7_000 + at);
-        if (ending === "") await client(`end(${at})`);
-        const expected = ending === "reset" ? "ConnectionResetError" : "end";
-        expect(await next(`read_all(${at})`)).toBe(`${size} right bytes, ${expected}`);
-        if (ending === "reset") continue;
-        await next(`write(${at}, 100000)`, `close(${at})`);
-        expect(await client(`read_all(${at})`)).toBe("100000 right bytes, end");
-      }
-    },
-  );
+        for (const [at, { ending, size }] of fitting.entries()) {
+          expect(await next(`accept(${at}, 5000)`)).toBe(7_000 + at);
+          if (ending === "") await client(`end(${at})`);
+          const expected = ending === "reset" ? "ConnectionResetError" : "end";
+          expect(await next(`read_all(${at})`)).toBe(`${size} right bytes, ${expected}`);
+          if (ending === "reset") continue;
+          await next(`write(${at}, 100000)`, `close(${at})`);
+          expect(await client(`read_all(${at})`)).toBe("100000 right bytes, end");
+        }
+      },
+    );
 
-  test("handshakes whose last packets were lost are completed, also beyond the backlog", async () => {
+  arrivingTest("handshakes whose last packets were lost are completed, also beyond the backlog", async () => {
     const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
       Program,
       Program,
@@ -206,7 +211,7 @@ describe.each([ADDRESS, ADDRESS6])("at %s", (address) => {
     }
   });
 
-  test("a carried handshake's connection acknowledges the peer's last FIN", async () => {
+  arrivingTest("a carried handshake's connection acknowledges the peer's last FIN", async () => {
     const [server, next, client] = [wire.inside, wire.away, wire.far].map(socketProgram) as [
       Program,
       Program,

@@ -34,7 +34,7 @@ async function countFreezes(
     child.pid ?? 0,
     {
       plug,
-      losesOwnerless: true,
+      uncarried: { count: plug.unfinishedConnections },
     } as never,
     undefined,
     new AbortController().signal,

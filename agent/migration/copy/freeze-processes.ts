@@ -13,6 +13,7 @@ import { finishAsyncIo } from "./finish-io.ts";
 import type { ContainerSpec } from "../../../proto/gen/godwit/v1/spec.ts";
 import { halfReadFolder } from "../preflight/folders.ts";
 import { firstObstacle, awaitPassing } from "./passing.ts";
+import type { Uncarried } from "../connections/uncarried.ts";
 
 const TRIES = 40;
 /**
@@ -40,8 +41,7 @@ const NETLINK_LOOKS = 20;
 export interface Link {
   readonly plug: NetworkPlug;
   readonly stragglers: Stragglers;
-  /** Connections that belong to no process can neither be carried along nor stay behind with the container. */
-  readonly losesOwnerless?: boolean;
+  readonly uncarried?: Uncarried | undefined;
 }
 
 /** State that the freeze has found in the container and that a dump by CRIU does not preserve. */
@@ -59,7 +59,7 @@ export interface AtRest {
 export async function freezeAtRest(
   runtime: ContainerRuntime,
   initPid: number,
-  { losesOwnerless = false, plug }: Omit<Link, "stragglers">,
+  { plug, uncarried }: Omit<Link, "stragglers">,
   folders: Pick<ContainerSpec, "volumes"> | undefined,
   signal: AbortSignal,
 ): Promise<AtRest> {
@@ -75,7 +75,7 @@ export async function freezeAtRest(
     if (losesSenders && tries >= TRIES) throw new DumpRefused(`${LOST_SENDERS}; try again`);
     const arriving =
       losesSenders ||
-      (losesOwnerless && plug.unfinishedConnections() > 0) ||
+      (uncarried?.count() ?? 0) > 0 ||
       hasUnreadAncillary(local, pids) ||
       (tries <= LOCAL_CONNECTION_LOOKS && local.some(({ waiting }) => waiting.length > 0)) ||
       (tries <= NETLINK_LOOKS && hasUnreadNetlink(initPid));

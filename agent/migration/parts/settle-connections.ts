@@ -6,6 +6,7 @@ import { readText } from "../../../shared/linux/proc.ts";
 import { hasUnreadNetlink } from "../../native/netlink-backlog.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
 import { tcpSocketsIn } from "../../runtime/network/waiting-clients.ts";
+import type { Uncarried } from "../connections/uncarried.ts";
 
 /** The wait ends after `longestMs`, or after `withoutProgressMs` in which no connection has finished. */
 interface Patience {
@@ -37,14 +38,13 @@ export function cookiesOf(pid: number): { readonly sent: number; readonly return
 interface Settling {
   readonly plug: NetworkPlug;
   readonly initPid: number;
-  /** See Link. */
-  readonly losesOwnerless: boolean;
+  readonly uncarried?: Uncarried | undefined;
   /** Whether a listener has lately sent SYN cookies. */
   readonly usesCookies: boolean;
 }
 
 export async function settleConnections(
-  { initPid, losesOwnerless, plug, usesCookies }: Settling,
+  { initPid, plug, uncarried, usesCookies }: Settling,
   signal: AbortSignal,
 ): Promise<void> {
   plug.holdConnections();
@@ -57,13 +57,13 @@ export async function settleConnections(
   const left = (): number => {
     const cookies = usesCookies ? cookiesOf(initPid) : { sent: 0, returned: 0 };
     return (
-      (losesOwnerless ? plug.unfinishedConnections() : plug.waitingConnections() + plug.handshakes()) +
+      (uncarried?.count() ?? plug.waitingConnections() + plug.handshakes()) +
       Math.max(0, cookies.sent - cookies.returned) +
       // The hold sends a netlink message to programs that watch network interfaces, such as name servers.
       Number(hasUnreadNetlink(initPid))
     );
   };
-  await untilNone(left, losesOwnerless ? FOR_LOST : usesCookies ? FOR_COOKIES : FOR_CARRIED, signal);
+  await untilNone(left, uncarried ? FOR_LOST : usesCookies ? FOR_COOKIES : FOR_CARRIED, signal);
 }
 
 async function untilNone(

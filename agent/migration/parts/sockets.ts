@@ -11,7 +11,7 @@ import { RecordKind } from "../../../proto/gen/godwit/v1/stream.ts";
 import { DumpRefused } from "../../criu/dump-refused.ts";
 import { SocketSettings } from "../../criu/settings/socket-settings.ts";
 import type { Amounts } from "../../model/forecast.ts";
-import { isUnfinished, portsOf, type TcpSocket } from "../../model/tcp-socket.ts";
+import { portsOf, type TcpSocket } from "../../model/tcp-socket.ts";
 import { type KernelTcp, kernelTcp } from "../../native/kernel-tcp.ts";
 import { saveFlows } from "../../runtime/network/moving-flows.ts";
 import type { NetworkPlug } from "../../runtime/network/plug.ts";
@@ -24,6 +24,8 @@ import { connectionsOf } from "../forecast/contents.ts";
 import { type Copy, recordFrozen } from "../copy/copy-job.ts";
 import { cookiesOf, settleConnections } from "./settle-connections.ts";
 import type { Frozen, Part, Subject } from "./part.ts";
+import { type Uncarried, uncarriedOf } from "../connections/uncarried.ts";
+import { isArriving } from "../connections/arriving.ts";
 
 /** The container runs for twice as long as a turn freezes it. */
 const BETWEEN_TURNS_MS = 20;
@@ -87,9 +89,9 @@ export class Sockets implements Part {
   /** New connections wait from now on, and then reach the target. */
   async hold(): Promise<void> {
     this.#isHeld = true;
-    const [{ losesOwnerless, plug }, initPid] = [this, this.#copy.running.init.pid];
+    const [{ plug, uncarried }, initPid] = [this, this.#copy.running.init.pid];
     const usesCookies = this.keepsConnections && cookiesOf(initPid).sent > this.#cookiesBefore;
-    await settleConnections({ plug, initPid, losesOwnerless, usesCookies }, this.#copy.signal);
+    await settleConnections({ plug, initPid, uncarried, usesCookies }, this.#copy.signal);
   }
 
   get keepsConnections(): boolean {
@@ -97,13 +99,11 @@ export class Sockets implements Part {
   }
 
   /** At a shutdown the connections end anyway, and only the container can be saved. */
-  get losesOwnerless(): boolean {
-    const { purpose } = this.#copy;
-    return (
-      typeof this.#kernel === "string" &&
-      this.keepsConnections &&
-      !(purpose.kind === "sleep" && purpose.isForShutdown)
-    );
+  get uncarried(): Uncarried | undefined {
+    const { purpose, sender } = this.#copy;
+    if (!this.keepsConnections || (purpose.kind === "sleep" && purpose.isForShutdown)) return undefined;
+    const whyNone = typeof this.#kernel === "string" ? this.#kernel : undefined;
+    return uncarriedOf(this.plug, whyNone, sender.peer.takesArriving === true);
   }
 
   /**
@@ -125,16 +125,15 @@ export class Sockets implements Part {
   }
 
   #readConnections(namespacePath: string): { sockets: TcpSocket[]; ownerless: OwnerlessConnection[] } {
-    if (typeof this.#kernel === "string") {
-      const sockets = tcpSocketsIn(namespacePath);
-      if (this.losesOwnerless && sockets.some(isUnfinished))
-        throw new DumpRefused(
-          `some of its connections are not accepted yet, or closed with bytes still to send, and cannot be carried along because ${this.#kernel}; try again`,
-        );
-      return { sockets, ownerless: [] };
-    }
+    const { uncarried } = this;
+    if (uncarried !== undefined && uncarried.count() > 0) throw new DumpRefused(uncarried.refusal);
+    if (typeof this.#kernel === "string") return { sockets: tcpSocketsIn(namespacePath), ownerless: [] };
     const sockets = this.#kernel.list(namespacePath);
-    return { sockets, ownerless: this.#kernel.ownerless(sockets) };
+    const { takesArriving } = this.#copy.sender.peer;
+    return {
+      sockets,
+      ownerless: this.#kernel.ownerless(sockets).filter((one) => takesArriving || !isArriving(one)),
+    };
   }
 
   /** Saves what the complete dump lacks of the processes' own sockets. */

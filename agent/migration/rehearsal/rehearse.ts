@@ -90,7 +90,7 @@ export async function rehearseDump(inputs: RehearsalInputs): Promise<void> {
   inputs.setStatus({ kind: "frozen", init, startedAtMs, migrationId: REHEARSAL, sent: "no" });
   const freeze = async (): Promise<void> => {
     deadline.set(AT_REST_MS, `its processes and connections did not settle within ${AT_REST_MS} ms`);
-    await settleConnections({ plug, initPid: init.pid, losesOwnerless: false, usesCookies: false }, signal);
+    await settleConnections({ plug, initPid: init.pid, usesCookies: false }, signal);
     frozenAtMs = performance.now();
     // A CPU limit would also slow down the code that CRIU runs inside the container. The thaw sets the limit again.
     runtime.cgroup.limitCpu(0);

@@ -18,6 +18,7 @@ import type { RestoreJob, TargetInputs } from "./restore-job.ts";
 import { RestorePlace } from "./restore-place.ts";
 import { warmUpOnce } from "./warm-up.ts";
 import { type Received, type ReceiveEvents, receiveStream } from "./receive-stream.ts";
+import { CAN_RESTORE_ARRIVING } from "../connections/arriving.ts";
 
 interface Reception {
   /** Resolves when the whole container is here. */
@@ -47,6 +48,7 @@ export async function openReception(
   const receiver = undo.use(
     await preparation.openStream(order, {
       offersPages: loan !== undefined && !isPostcopy,
+      takesArriving: CAN_RESTORE_ARRIVING,
       takesInherited: host.config.withoutShortcuts?.includes("inherited") !== true,
       takesSegments: segments !== undefined,
       takesArchive: host.config.withoutShortcuts?.includes("archive") !== true,

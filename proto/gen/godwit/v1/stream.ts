@@ -430,6 +430,10 @@ export interface Credit {
   takesConnections?:
     | boolean
     | undefined;
+  /** The target's kernel can also make handshakes again, and connections that wait to be accepted. */
+  takesArriving?:
+    | boolean
+    | undefined;
   /** The target takes a CACHED_FILES record. Always set; only a source of 0.4 reads it. */
   takesCachedFiles?:
     | boolean
@@ -943,6 +947,7 @@ function createBaseCredit(): Credit {
     takesCrowd: undefined,
     takesInherited: undefined,
     takesConnections: undefined,
+    takesArriving: undefined,
     takesCachedFiles: undefined,
     takesEarlyFiles: undefined,
     needsNoChecksums: undefined,
@@ -990,6 +995,9 @@ export const Credit: MessageFns<Credit> = {
     }
     if (message.takesConnections !== undefined) {
       writer.uint32(104).bool(message.takesConnections);
+    }
+    if (message.takesArriving !== undefined) {
+      writer.uint32(112).bool(message.takesArriving);
     }
     if (message.takesCachedFiles !== undefined) {
       writer.uint32(58800).bool(message.takesCachedFiles);
@@ -1124,6 +1132,14 @@ export const Credit: MessageFns<Credit> = {
             message.takesConnections = reader.bool();
             continue;
           }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.takesArriving = reader.bool();
+            continue;
+          }
           case 7350: {
             if (tag !== 58800) {
               break;
@@ -1230,6 +1246,11 @@ export const Credit: MessageFns<Credit> = {
         : isSet(object.takes_connections)
         ? globalThis.Boolean(object.takes_connections)
         : undefined,
+      takesArriving: isSet(object.takesArriving)
+        ? globalThis.Boolean(object.takesArriving)
+        : isSet(object.takes_arriving)
+        ? globalThis.Boolean(object.takes_arriving)
+        : undefined,
       takesCachedFiles: isSet(object.takesCachedFiles)
         ? globalThis.Boolean(object.takesCachedFiles)
         : isSet(object.takes_cached_files)
@@ -1302,6 +1323,9 @@ export const Credit: MessageFns<Credit> = {
     if (message.takesConnections !== undefined) {
       obj.takesConnections = message.takesConnections;
     }
+    if (message.takesArriving !== undefined) {
+      obj.takesArriving = message.takesArriving;
+    }
     if (message.takesCachedFiles !== undefined) {
       obj.takesCachedFiles = message.takesCachedFiles;
     }
@@ -1343,6 +1367,7 @@ export const Credit: MessageFns<Credit> = {
     message.takesCrowd = object.takesCrowd ?? undefined;
     message.takesInherited = object.takesInherited ?? undefined;
     message.takesConnections = object.takesConnections ?? undefined;
+    message.takesArriving = object.takesArriving ?? undefined;
     message.takesCachedFiles = object.takesCachedFiles ?? undefined;
     message.takesEarlyFiles = object.takesEarlyFiles ?? undefined;
     message.needsNoChecksums = object.needsNoChecksums ?? undefined;
