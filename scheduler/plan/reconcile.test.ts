@@ -144,7 +144,7 @@ describe("observations", () => {
 });
 
 describe("removal", () => {
-  const REMOVED = [{ $case: "containerRemoved", value: { id: idOf(1), keepsImages: true } }];
+  const REMOVED = [{ $case: "containerRemoved", value: { id: idOf(1), keepsImages: true, notesUser: true } }];
   const removing = (force = true): ReturnType<typeof setup> => {
     const all = setup("n1", "n2");
     all.drive.run(1, "web", "n1");
