@@ -89,6 +89,7 @@ function adopted({ node, record }: Copy, known: Container | undefined, nowMs: nu
     // The host's first report says whether it sleeps.
     asleep: undefined,
     hasRun: true,
+    paused: (record.paused === true && ended === undefined) || undefined,
     state: ended === undefined ? AllocationState.RUNNING : AllocationState.EXITED,
     exitCode: ended?.exitCode ?? 0,
     readyAtMs: ended === undefined ? known?.allocation?.readyAtMs || nowMs : 0,

@@ -66,12 +66,14 @@ function hostsOf(cluster: Cluster): Host[] {
         ({ containerId: id }) =>
           cluster.state.containers[id]?.allocation?.node === name && !cluster.state.containers[id].removing,
       )
-      .map(({ address, addresses, containerId, desired, epoch, image, mac, restartGeneration, spec }) =>
-        encodeRecord({
-          ...{ containerId, epoch, address, addresses, mac, restartGeneration, restarts: 0 },
-          ...{ spec: ContainerSpec.create(spec), image: Image.create(image) },
-          status: desired === DesiredState.RUNNING ? RUNNING : STOPPED,
-        }),
+      .map(
+        ({ address, addresses, containerId, desired, epoch, image, mac, paused, restartGeneration, spec }) =>
+          encodeRecord({
+            ...{ containerId, epoch, address, addresses, mac, restartGeneration, restarts: 0 },
+            ...{ spec: ContainerSpec.create(spec), image: Image.create(image) },
+            paused: paused === true,
+            status: desired === DesiredState.RUNNING ? RUNNING : STOPPED,
+          }),
       ),
   }));
 }
