@@ -9,7 +9,7 @@ export const fenceMarginMs = (leaseMs: number): number =>
 
 /**
  * How long hosts may need to reconnect after an outage: a NATS client notices only by unanswered
- * pings that its server is gone, which takes agents before 0.4 up to 15 s. Until then, a host's silence proves nothing.
+ * pings that its server is gone, which can take up to 15 s. Until then, a host's silence proves nothing.
  */
 export const wayBackMs = (leaseMs: number): number => Math.min(15_000, leaseMs);
 

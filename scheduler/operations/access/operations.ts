@@ -11,8 +11,6 @@ import {
 import type { Command } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../state/command.ts";
 import { Operations } from "../operations.ts";
-import { auditArchived, callBegun, callEnded } from "../../state/rules/audit.ts";
-import { bindingRemoved, bindingSet, hookAdvanced } from "../../state/rules/access.ts";
 
 export class AccessOperations extends Operations {
   /** Returns a name's effective binding. If the name is stored in several spellings, the one that was set last applies. */

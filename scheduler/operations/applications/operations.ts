@@ -3,7 +3,6 @@
 import type { ApplicationPartsDropped, ApplicationSet } from "../../../proto/gen/godwit/v1/application.ts";
 import { command } from "../../state/command.ts";
 import { Operations } from "../operations.ts";
-import { applicationPartsDropped, applicationSet } from "../../state/rules/applications.ts";
 
 export class ApplicationOperations extends Operations {
   /**

@@ -13,14 +13,7 @@ import { command } from "../../state/command.ts";
 import { nextEpoch } from "../../state/cluster.ts";
 import { roomCheck } from "../../state/resting.ts";
 import { allow, Operations } from "../operations.ts";
-import {
-  revertCheck,
-  backupEnded,
-  backupHealthNoted,
-  containerReverted,
-  volumeBackupEnded,
-} from "../../state/rules/backups.ts";
-import { definitionsNoted } from "../../state/rules/definitions.ts";
+import { revertCheck } from "../../state/rules/backups.ts";
 import { dueVerification, dueVolumes, isNews, nextBackup } from "./schedule.ts";
 
 export class BackupOperations extends Operations {

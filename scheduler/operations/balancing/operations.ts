@@ -15,7 +15,7 @@ import { exclusionOf } from "../../plan/balance/simulate.ts";
 import { command } from "../../state/command.ts";
 import { observedOn } from "../../plan/observed-cluster.ts";
 import { type LeaderReports, Operations } from "../operations.ts";
-import { balanceSettingsOf, balanceSet } from "../../state/rules/balancing.ts";
+import { balanceSettingsOf } from "../../state/rules/balancing.ts";
 import { isPowerSetting, powerSettingsOf } from "../../model/power-settings.ts";
 
 const MOVES_SHOWN = 20;

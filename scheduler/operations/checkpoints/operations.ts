@@ -9,12 +9,7 @@ import type { Outcome } from "../../state/rejection.ts";
 import { roomCheck } from "../../state/resting.ts";
 import { allow, Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
-import {
-  restoreCheck,
-  checkpointRemoved,
-  checkpointStarted,
-  containerRestored,
-} from "../../state/rules/checkpoints.ts";
+import { restoreCheck } from "../../state/rules/checkpoints.ts";
 
 export class CheckpointOperations extends Operations {
   /**

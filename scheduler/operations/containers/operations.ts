@@ -23,14 +23,7 @@ import { isAsleep } from "../../state/sleep.ts";
 import { breaksRule, requestCheck, underRule } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownImage, unknownNode, knownContainer } from "../unknown.ts";
-import {
-  containerCreated,
-  containerDesiredSet,
-  containerRemoveRequested,
-  newContainerCheck,
-} from "../../state/rules/containers.ts";
-import { containerPauseSet } from "../../state/rules/container-pause.ts";
-import { containerUpdated } from "../../state/rules/container-update.ts";
+import { newContainerCheck } from "../../state/rules/containers.ts";
 import { isIsolated } from "../../../proto/contract/isolation.ts";
 import { routeNotices } from "../../state/route-owners.ts";
 import { imageOf } from "../../state/image-of.ts";

@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import { ServiceSpec } from "../../../proto/gen/godwit/v1/service.ts";
 import { ContainerSpec, type DeepPartial, Image, Sandbox } from "../../../proto/gen/godwit/v1/spec.ts";
 import { resolveSpec } from "../../model/resolve-spec.ts";
-import { command } from "../../state/command.ts";
 import { Drive } from "../../testing/drive.ts";
 import { ServiceOperations } from "../services/operations.ts";
 import { contextOf } from "../../testing/operations-context.ts";

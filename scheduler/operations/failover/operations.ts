@@ -13,16 +13,8 @@ import { sharersOf, volumesNeededBy } from "../../state/sharing.ts";
 import { replaceCheck } from "../../state/rules/checkpoints.ts";
 import { Operations } from "../operations.ts";
 import { replicaFitCheck } from "../../state/rules/volumes.ts";
-import { dataGivenUp, failoverSet, leaseSet } from "../../state/rules/failover.ts";
-import {
-  lossesAcknowledged,
-  lossLines,
-  lossWarnings,
-  type UnseenLosses,
-  unseenLosses,
-} from "../../state/rules/losses.ts";
+import { lossLines, lossWarnings, type UnseenLosses, unseenLosses } from "../../state/rules/losses.ts";
 import { ProtectionSet } from "../../../proto/gen/godwit/v1/failover.ts";
-import { protectionSet } from "../../state/protection.ts";
 
 const STOP_POLL_MS = 100;
 const MAX_STOP_POLLS = 150;

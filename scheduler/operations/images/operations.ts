@@ -5,7 +5,6 @@ import { checkImage } from "../../model/spec-check.ts";
 import { command } from "../../state/command.ts";
 import { type CountedImage, imageQuotaCheck } from "../../state/quota.ts";
 import { allow, Operations } from "../operations.ts";
-import { imageAdded, imageRemoved } from "../../state/rules/images.ts";
 
 export class ImageOperations extends Operations {
   async add(image: Image): Promise<void> {

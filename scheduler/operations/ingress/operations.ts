@@ -7,7 +7,6 @@ import { command } from "../../state/command.ts";
 import { CHECKS_PORTS, portsCheck } from "../../state/port-owners.ts";
 import { type DeclaredRoute, declaredRoutesOf } from "../../state/routes.ts";
 import { allow, Operations } from "../operations.ts";
-import { ingressSet } from "../../state/rules/ingress.ts";
 
 export class IngressOperations extends Operations {
   /** The API sets this function, because only the API talks to the proxy. */

@@ -3,7 +3,7 @@
 import type { HostAdmitted, HostInvited } from "../../../proto/gen/godwit/v1/membership.ts";
 import { command } from "../../state/command.ts";
 import { allow, Operations } from "../operations.ts";
-import { invitationCheck, hostAdmitted, hostInvited } from "../../state/rules/invitations.ts";
+import { invitationCheck } from "../../state/rules/invitations.ts";
 
 export class InvitationOperations extends Operations {
   async create(invited: HostInvited): Promise<void> {

@@ -25,14 +25,7 @@ import { presentVersion, withVersions } from "../../state/secret-versions.ts";
 import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../../state/rules/secrets.ts";
-import {
-  jobRemoveRequested,
-  jobsApplied,
-  jobsCheck,
-  jobSuspended,
-  startsRun,
-} from "../../state/rules/jobs.ts";
-import { jobOutputKept, jobRunRequested, jobStopRequested } from "../../state/rules/job-runs.ts";
+import { jobsCheck, startsRun } from "../../state/rules/jobs.ts";
 import { jobInfo, progressOf } from "./view.ts";
 import { sameValue } from "../../../shared/same-value.ts";
 import { hasNewSetting } from "../../state/upgrade.ts";

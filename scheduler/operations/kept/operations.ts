@@ -11,7 +11,7 @@ import { CHECKS_PORTS, portsCheck } from "../../state/port-owners.ts";
 import { withoutVersions } from "../../state/secret-versions.ts";
 import { Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
-import { keepSeconds, keepSet, keptCopyRestored } from "../../state/rules/kept.ts";
+import { keepSeconds } from "../../state/rules/kept.ts";
 import { withoutSlot } from "../../../proto/contract/isolation.ts";
 import { routesCheck } from "../../state/route-owners.ts";
 

@@ -15,7 +15,6 @@ import { findTarget } from "../../plan/movable.ts";
 import { byImportance } from "../../plan/timetable.ts";
 import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
-import { leavingEnded, leavingStarted, shutdownDrainSet } from "../../state/rules/leaving.ts";
 import { leavingStatusOf } from "./progress.ts";
 
 export interface Notice {

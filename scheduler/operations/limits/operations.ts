@@ -4,7 +4,7 @@ import { DefaultLimits } from "../../../proto/gen/godwit/v1/spec.ts";
 import { command } from "../../state/command.ts";
 import type { Cluster } from "../../state/cluster.ts";
 import { Operations } from "../operations.ts";
-import { RECOMMENDED_LIMITS, defaultLimitsSet } from "../../state/rules/limits.ts";
+import { RECOMMENDED_LIMITS } from "../../state/rules/limits.ts";
 
 export class LimitsOperations extends Operations {
   /** Undefined when no defaults were ever set. */

@@ -11,14 +11,7 @@ import { command } from "../../state/command.ts";
 import { describeLeaving, MOVES_PER_LINK } from "../../state/leaving.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
-import {
-  drainCheck,
-  drainEnded,
-  drainStarted,
-  returnCheck,
-  returnEnded,
-  returnStarted,
-} from "../../state/rules/maintenance.ts";
+import { drainCheck, returnCheck } from "../../state/rules/maintenance.ts";
 import {
   drainProgressOf,
   plannedDrain,

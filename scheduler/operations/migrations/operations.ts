@@ -13,11 +13,9 @@ import { companionsCheck } from "../../state/group-move.ts";
 import { leaveCheck, modeFor, resolveMode } from "../../state/move-check.ts";
 import { sharersOf } from "../../state/sharing.ts";
 import { isAsleep } from "../../state/sleep.ts";
-import { isVerified, verifyCheck, verifyMovesSet } from "../../state/verification.ts";
+import { isVerified, verifyCheck } from "../../state/verification.ts";
 import { allow, Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
-import { directMovesSet, migrationCancelRequested } from "../../state/rules/migrations.ts";
-import { migrationStarted } from "../../state/rules/migration-start.ts";
 import { staysStopped } from "../../state/conditions.ts";
 
 export interface MoveRequest {

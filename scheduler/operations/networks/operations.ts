@@ -14,12 +14,6 @@ import { command } from "../../state/command.ts";
 import { nameOf } from "../../state/cluster.ts";
 import { wireGuardPortFault } from "../../state/port-owners.ts";
 import { Operations } from "../operations.ts";
-import {
-  connectivitySet,
-  networkCreated,
-  networkRemoved,
-  networkShared,
-} from "../../state/rules/networks.ts";
 
 /** A private network that specifies no range gets one of these. */
 const USUAL_RANGES = Array.from({ length: 256 }, (_, at) => `10.78.${at}.0/24`);

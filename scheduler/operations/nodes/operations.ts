@@ -6,12 +6,9 @@ import { NodeState, type Container } from "../../../proto/gen/godwit/v1/log.ts";
 import { command } from "../../state/command.ts";
 import { removalOf, type NodeRemoval } from "../../plan/node-removal.ts";
 import { nameOf } from "../../state/cluster.ts";
-import { hostBarred } from "../../state/removed-hosts.ts";
-import { nodeZoneSet } from "../../state/zones.ts";
 import { isLostWithSource } from "../../state/rules/migrations.ts";
 import { allow, Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
-import { nodeKeyTrusted, nodeRemoved, nodeSchedulableSet } from "../../state/rules/nodes.ts";
 import { stoppingCheck } from "../../state/power.ts";
 
 export class NodeOperations extends Operations {

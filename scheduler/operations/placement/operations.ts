@@ -13,12 +13,6 @@ import { imageMeter, projectUse } from "../../state/quota.ts";
 import { ruleWarnings } from "../../state/isolation-rule.ts";
 import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
-import {
-  nodeLabelsSet,
-  placementDefaultSet,
-  projectRemoved,
-  projectSet,
-} from "../../state/rules/placement.ts";
 import { checkDomains } from "../../../proto/contract/routes.ts";
 
 const NO_LIMITS: ProjectShare = { memoryBytes: 0, cpuMillis: 0, containers: 0, diskBytes: 0 };

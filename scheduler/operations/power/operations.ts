@@ -7,7 +7,6 @@ import { command } from "../../state/command.ts";
 import { isSavingPower } from "../../state/power.ts";
 import { Operations } from "../operations.ts";
 import { unknownNode } from "../unknown.ts";
-import { nodePowerSet } from "../../state/rules/power.ts";
 
 export class PowerOperations extends Operations {
   /** Describes what is done, or would be done, to save power, and what prevents further savings. */

@@ -5,7 +5,7 @@ import type { Secret, SecretRef } from "../../../proto/gen/godwit/v1/secret.ts";
 import { command } from "../../state/command.ts";
 import { versionKey } from "../../state/secret-versions.ts";
 import { Operations } from "../operations.ts";
-import { nextVersion, secretRemoved, secretSet } from "../../state/rules/secrets.ts";
+import { nextVersion } from "../../state/rules/secrets.ts";
 
 export class SecretOperations extends Operations {
   async set(secret: Secret): Promise<void> {

@@ -33,15 +33,7 @@ import { presentVersion, versionKey, withVersions } from "../../state/secret-ver
 import { requestCheck } from "../../state/isolation-rule.ts";
 import { allow, Operations } from "../operations.ts";
 import { secretsCheck } from "../../state/rules/secrets.ts";
-import {
-  claimantOf,
-  serviceRemoveRequested,
-  serviceRolledBack,
-  servicesApplied,
-  serviceScaled,
-  servicesCheck,
-} from "../../state/rules/services.ts";
-import { serviceOutputKept } from "../../state/rules/service-failures.ts";
+import { claimantOf, servicesCheck } from "../../state/rules/services.ts";
 import { pathsCheck, routeNotices } from "../../state/route-owners.ts";
 import { sameValue } from "../../../shared/same-value.ts";
 import { hasNewSetting } from "../../state/upgrade.ts";

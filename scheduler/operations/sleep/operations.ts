@@ -3,7 +3,7 @@
 import { command } from "../../state/command.ts";
 import { allow, Operations } from "../operations.ts";
 import { knownContainer } from "../unknown.ts";
-import { requestCheck, sleepRequested } from "../../state/rules/sleep.ts";
+import { requestCheck } from "../../state/rules/sleep.ts";
 
 export class SleepOperations extends Operations {
   /**

@@ -15,15 +15,7 @@ import { missingFeatures } from "../../state/host-match.ts";
 import { userOf, usersBeside, usersOf } from "../../state/sharing.ts";
 import { carriedCheck } from "../../state/volumes.ts";
 import { allow, Operations } from "../operations.ts";
-import {
-  holderCheck,
-  volumeChangeCheck,
-  volumeChanged,
-  volumeCreated,
-  volumeRemoved,
-} from "../../state/rules/volumes.ts";
-import { volumeMoveBegun, volumeMoveEnded } from "../../state/rules/volume-move.ts";
-import { volumeRestored, volumeTakenOver } from "../../state/rules/volume-rescue.ts";
+import { holderCheck, volumeChangeCheck } from "../../state/rules/volumes.ts";
 import { defaultFileSystem } from "../../state/default-file-system.ts";
 import { defaultCopies, protectionSet } from "../../state/protection.ts";
 

@@ -60,7 +60,7 @@ function newerSettings(
   const isSameStart =
     ordered?.imageDigest === record.spec.imageDigest &&
     record.restartGeneration <= (known?.restartGeneration ?? 0);
-  // Agents before version 0.4 do not record changed rules of the network.
+  // A record that an earlier agent has written may lack changed rules of the network.
   const held = { ...record.spec, networking: ordered?.networking };
   if (isSameStart && !isAmended(held, ordered)) return undefined;
   // A host knows the volumes of a service's container by their full names.
