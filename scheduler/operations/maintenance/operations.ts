@@ -59,7 +59,7 @@ export interface ReturnOptions {
 }
 
 export class MaintenanceOperations extends Operations {
-  #checkDrain(node: string, { all, deadlineMs = 0, waitConnectionsMs }: Partial<DrainOptions>): void {
+  #checkDrain(node: string, { deadlineMs = 0 }: Partial<DrainOptions>): void {
     this.#checkReports(node, "nothing can be moved off it until it reports again");
     if (deadlineMs < 0 || !Number.isSafeInteger(deadlineMs))
       throw new GodwitError("invalid", `invalid deadline: ${deadlineMs} ms`);
