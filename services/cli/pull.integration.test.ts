@@ -59,7 +59,7 @@ beforeAll(async () => {
     return store(MANIFEST, { schemaVersion: 2, mediaType: MANIFEST, config, layers });
   };
   ({ digest } = imageOf("serve"));
-  const second = execFileSync("tar", ["-cC", import.meta.dirname, "say.ts"]);
+  const second = execFileSync("tar", ["-cC", import.meta.dirname, "main.ts"]);
   const manifests = [{ ...imageOf("other", second), platform: { os: "linux", architecture: "amd64" } }];
   const list = store(LIST, { schemaVersion: 2, mediaType: LIST, manifests });
   cluster = await ApiCluster.start(
