@@ -6,7 +6,7 @@
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { Orders } from "../../proto/contract/orders.ts";
 import { ReportBook } from "../../proto/contract/report-book.ts";
-import { desiredSubject, reportSubject } from "../../proto/contract/subjects.ts";
+import { desiredSubject, keptSubject, reportSubject } from "../../proto/contract/subjects.ts";
 import { CheckpointPhase, CheckpointReport } from "../../proto/gen/godwit/v1/checkpoint.ts";
 import {
   Desired,
@@ -22,6 +22,8 @@ import { Asleep, SleepCause, SleepReport, WakeCause } from "../../proto/gen/godw
 import { MigrationFigures } from "../../proto/gen/godwit/v1/spec.ts";
 import { connectionOptions } from "../log/connection.ts";
 import { sampleNode, sampleSight } from "./sample.ts";
+import { KeptAnswer, KeptQuestion } from "../../proto/gen/godwit/v1/kept.ts";
+import { LeavingStage } from "../../proto/gen/godwit/v1/leaving.ts";
 
 type Phase = MigrationPhase;
 
@@ -34,6 +36,8 @@ export interface AgentScript {
   readonly fails?: (phase: Phase, containerId: string) => string | undefined;
   /** Returns why this host cannot do what a request for sleep or a wake asks; undefined when it can. */
   readonly refusesSleep?: (wake: boolean, containerId: string) => string | undefined;
+  /** Answers a question about kept files. By default the host keeps none. */
+  readonly kept?: (question: KeptQuestion) => KeptAnswer;
 }
 
 interface Held {
@@ -92,6 +96,13 @@ export class SimulatedAgent implements AsyncDisposable {
     connection.subscribe(desiredSubject(info.name), {
       callback: (error, message) => {
         if (error === null && !this.#muted) this.#take(Desired.decode(message.data));
+      },
+    });
+    connection.subscribe(keptSubject(info.name), {
+      callback: (error, message) => {
+        if (error !== null || this.#muted) return;
+        const answer = this.script.kept?.(KeptQuestion.decode(message.data)) ?? KeptAnswer.create();
+        message.respond(KeptAnswer.encode(answer).finish());
       },
     });
     this.#timer = setInterval(() => this.act(), 50);
@@ -376,6 +387,8 @@ export class SimulatedAgent implements AsyncDisposable {
       desiredEpoch: this.#orders.leaderEpoch,
       ...(this.hasFence ? (this.#leaseMs === undefined ? {} : { fenceMs: this.#leaseMs }) : { fenceMs: 0 }),
       migrations: [...this.#migrations.values()],
+      ...(this.replies.at(-1)?.leaving?.isDrained &&
+        this.held.size === 0 && { leaving: { stage: LeavingStage.SAVED } }),
     });
     let reply: ReportReply;
     const sentAtMs = performance.now();

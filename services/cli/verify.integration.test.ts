@@ -68,9 +68,7 @@ test("the container's setting comes before the cluster's, and forecasts know the
   await cluster.run("three", "n1");
   expect(await json("verify-moves on")).toEqual({ verifyMoves: true });
   expect(await must("move three n2 --dry-run")).toContain("; to be verified");
-  await must("node cordon n3");
   await must("node drain n1 --dry-run");
-  await must("node uncordon n3");
   await connection.close();
   expect(forecasts).toEqual([true, true, true, true]);
 
@@ -80,9 +78,7 @@ test("the container's setting comes before the cluster's, and forecasts know the
   expect(await must("inspect three")).toMatch(/Migration.*, not verified/);
   expect(await json("move three n2")).toMatchObject({ verified: false });
   await must("update three --unset-verify-moves");
-  expect(await must("move three n3")).toContain(
-    "; not verified, because the agent of n3 has an earlier version",
-  );
+  expect(await json("move three n1")).toMatchObject({ verified: true });
 });
 
 test("direct-moves is a setting of the cluster, and a move says when NATS had to take over", async () => {
