@@ -20,6 +20,7 @@ import { type Lane, type Transfer, Transfers } from "./transfers.ts";
 import { VolumeFiles } from "./volume-files.ts";
 import { makeFolder, readNotes, renameFolder, writeNotes } from "./volume-folders.ts";
 import { mayBeUnique, type VolumeNotes } from "./volume-notes.ts";
+import { keepLaterState } from "./later-state.ts";
 
 /** noatime: otherwise reads would cause changes to replicate. nodev: another host's device nodes must not work here. */
 const MOUNT_OPTIONS = ["noatime", "nodev"];
@@ -363,6 +364,10 @@ export class LocalVolume {
     const state = snapshotAt(snapshots, moment) ?? snapshots.at(-1);
     if (state === undefined) throw this.#missing();
     this.note({ takenOverAtMs: moment });
+    // A volume without room for that snapshot must still fail over.
+    await keepLaterState(this.files, state).catch((err: unknown) =>
+      this.logger.warn({ err }, "cannot keep the writes that the volume's group lacks"),
+    );
     await this.files.revertTo(state);
     this.logger.info({ snapshot: state }, "the replica has become the volume");
   }

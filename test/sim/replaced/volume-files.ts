@@ -9,6 +9,8 @@ import { sleep } from "./timers.ts";
 
 const commit = (signal?: AbortSignal): Promise<void> => sleep(context().random.between(1, 30), signal);
 
+type Prepared = AsyncDisposable & { readonly source: string };
+
 export class VolumeFiles {
   readonly live = "live";
   readonly isAtomic = true;
@@ -99,20 +101,20 @@ export class VolumeFiles {
   close(): void {
     // Nothing stays open.
   }
-  prepareCopy(): Promise<AsyncDisposable> {
-    return Promise.resolve(new AsyncDisposableStack());
+  prepareCopy(source = this.live): Promise<Prepared> {
+    return Promise.resolve(Object.assign(new AsyncDisposableStack(), { source }));
   }
   freeRoom(): Promise<void> {
     return Promise.resolve();
   }
 
-  async take(kind: SnapshotKind, label?: string, atMs = Date.now()): Promise<string> {
+  async take(kind: SnapshotKind, label?: string, atMs = Date.now(), prepared?: Prepared): Promise<string> {
     const name = nextName(this.snapshots().at(-1), atMs, kind, label);
     await commit();
     const { hasBallast, isFull, snapshots } = this.#fileSystem;
     if (isFull && hasBallast) throw new GodwitError("exhausted", "ENOSPC");
     if (snapshots.has(name)) throw new Error(`EEXIST: ${name}`);
-    const { content } = this.subvolumeAt(this.live);
+    const { content } = this.subvolumeAt(prepared?.source ?? this.live);
     snapshots.set(name, dataReferee().newSubvolume(content));
     this.#changed(`takes ${name} of ${content.id}`);
     return name;
