@@ -17,7 +17,7 @@ import type { Outcome } from "./simulation.ts";
 const SEEDS = 150;
 const WITH_STORAGE = 30;
 /** The target of a group loses its power when only one container has run. If a change of timing takes that from this seed, look for another. */
-const GROUP_SEED = 1_000_490;
+const GROUP_SEED = 1_000_784;
 const WITH_SLEEP = 5;
 /** Sleepers move in few seeds. If a change of timing takes that from these, look for others. */
 const SLEEP_SEED = FIRST_SLEEP_SEED + 16;
