@@ -281,7 +281,7 @@ test("a move that is not possible is refused with the reason", async () => {
   expect(plan({ stopped: true, mode: MigrationMode.PRECOPY })).toThrow(
     /is stopped, so it cannot be moved live/,
   );
-  expect(plan({ stopped: true })).toThrow("the agent of n1 is too old to move stopped containers");
+  expect(plan({ stopped: true })).toThrow("no node fits: 1 of 1 cordoned");
 });
 
 test("a drain moves what it can and says why the rest stays", async () => {

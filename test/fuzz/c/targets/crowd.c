@@ -14,7 +14,7 @@ static void *next_file(size_t bytes)
 #define mmap(address, bytes, ...) next_file(bytes)
 #define setsockopt(socket, level, name, value, bytes) check_readable(value, bytes)
 #define send(socket, data, bytes, flags) (check_readable(data, bytes) + (bytes))
-#include "crowd/restore/steps.c"
+#include "criu/crowd/restore/steps.c"
 #include "crowd/tcp.c"
 
 void seed(void)

@@ -2,8 +2,8 @@
 #include "fuzz.h"
 
 #include "crowd/registers.c"
-#include "crowd/restore/make.c"
-#include "crowd/restore/porter.c"
+#include "criu/crowd/restore/make.c"
+#include "criu/crowd/restore/porter.c"
 #include "tasks/tracee.c"
 
 struct arrival arrival;

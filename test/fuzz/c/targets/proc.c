@@ -8,7 +8,7 @@
 #include "criu/shortcuts/epoll.c"
 #include "criu/shortcuts/smaps.c"
 #include "criu/tasks.c"
-#include "crowd/hide.c"
+#include "criu/crowd/hide.c"
 
 int is_on(enum change change)
 {
